@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/scan"
 	"github.com/pawl-go/pawl/internal/topics"
 )
@@ -60,6 +61,7 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 		g.byName, g.byType = map[string]*actorType{}, map[reflect.Type]*actorType{}
 	}
 	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor, codec: app.cfg.Codec}, where: callerPlace()}
+	r.t.rt.Language = fate.Go
 	r.t.rt.Edition, r.t.rt.Patient = max(g.edition, engine.Edition1), g.defaultPolicy().Patient
 	if app.codec != nil {
 		r.t.rt.SameValue = app.codec.sameValue

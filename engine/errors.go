@@ -3,6 +3,8 @@ package engine
 import (
 	"errors"
 	"strings"
+
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // Code is one of a closed set of errors. A Code is itself an error, so it can be used
@@ -135,6 +137,9 @@ func (e *Error) Error() string {
 	if e.Err != nil {
 		cause = e.Err.Error()
 	}
+	if name, _, found := strings.Cut(cause, wording.IsParked); found && e.isParked(name) {
+		return prefix + cause // it has the code, the place, and a command with the id
+	}
 	var place []string
 	switch {
 	case e.Actor != "" && e.Method != "" && !e.omitsMethod:
@@ -150,6 +155,11 @@ func (e *Error) Error() string {
 		return text
 	}
 	return text + " (" + strings.Join(place, ", ") + ")"
+}
+
+// isParked reports whether e says that the invocation with a name is parked.
+func (e *Error) isParked(name string) bool {
+	return e.Code == ErrParked && e.Actor != "" && (name == e.Actor || name == e.Actor+"."+e.Method)
 }
 
 // Unwrap returns the cause.

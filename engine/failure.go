@@ -1,8 +1,12 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+
+	"github.com/pawl-go/pawl/internal/shell"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // FailureKind is the origin of an error.
@@ -60,6 +64,7 @@ func (f *Failure) Doubted() *Failure {
 	if f.InDoubt() {
 		return f
 	}
+	// stored text: a replay builds it again, and it can be a part of an error that a workflow has passed to a step
 	return f.Because(Fail(ErrOutcomeUnknown, "a try of an action may have happened"))
 }
 
@@ -86,11 +91,34 @@ func Parked(r *Request, cause *Failure) *Failure {
 	if cause != nil && cause.IsRejectedStart() && r.IsRun() {
 		return cause
 	}
+	// stored text: the engine builds it again for a calling workflow, which may have passed it to a step
 	f := Fail(ErrParked, "given up: an operator can resume, answer, skip or cancel it")
 	f.Invocation, f.Actor, f.Method = r.ID.String(), r.Actor.String(), r.Method
 	if cause != nil {
-		f.Message = strings.TrimPrefix(cause.Text(), string(ErrParked)+": ") + "; " + f.Message
+		f.Message = cmp.Or(explainParked(r, cause), strings.TrimPrefix(cause.Text(), string(ErrParked)+": ")+"; "+f.Message)
 		f.Causes = []*Failure{cause}
 	}
 	return f
+}
+
+// explainParked returns the message for a client. It is "" if the caller is a method or a workflow, or if the cause has no hint.
+func explainParked(r *Request, cause *Failure) string {
+	i := slices.IndexFunc(cause.Causes, func(c *Failure) bool { return c.Is(wording.CodeHint) })
+	if i < 0 || r.Nested() || r.Delegation != nil {
+		return ""
+	}
+	message := strings.TrimPrefix(strings.TrimPrefix(cause.Text(), string(ErrParked)+": "), string(ErrBadState)+": ")
+	summary, fixes := wording.Explain(cause.Causes[i].Message, message)
+	rest := "Details: " + shell.Command("pawl invocations show", "", r.ID.String())
+	if r.IsRun() {
+		rest = "Details: " + shell.Command("pawl runs show", "", r.Actor.String())
+	}
+	if strings.HasPrefix(message, wording.Nondeterministic) {
+		rest = "Other causes" + strings.TrimPrefix(rest, "Details")
+	}
+	if r.IsRun() && cause.AwaitsRelease() {
+		rest = "The run continues when you deploy the fix. " + rest
+	}
+	lines := []string{wording.Call(r.Actor.Type, r.Actor.ID, r.Method) + wording.IsParked + summary, fixes, rest}
+	return strings.Join(slices.DeleteFunc(lines, func(line string) bool { return line == "" }), "\n")
 }

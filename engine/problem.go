@@ -29,15 +29,18 @@ func errorOfAction(f *Failure) string {
 	if f == nil {
 		return ""
 	}
-	for _, words := range []string{`" has failed in try `, `" after try `} {
-		if _, rest, found := strings.Cut(f.Text(), words); found {
-			_, rest, _ = strings.Cut(rest, ": ")
-			rest, _, _ = strings.Cut(rest, ". Remove the cause and resume")
-			return rest
-		}
+	text := f.Text()
+	found := lastErrorOfAction.FindStringIndex(text)
+	if found == nil {
+		return ""
 	}
-	return ""
+	text, _, _ = strings.Cut(text[found[1]:], ". It may still have taken effect")
+	text, _, _ = strings.Cut(text, ". Remove the cause and resume")
+	return text
 }
+
+// lastErrorOfAction matches the words before that error. The first two forms are in the data of release 0.9 and earlier.
+var lastErrorOfAction = regexp.MustCompile(`" (?:has failed in try |after try |failed [\w ]+; last error)[^:]*: `)
 
 // needsMoreThanResume reports whether f waits for a release, for a choice or for a settlement.
 func needsMoreThanResume(f *Failure) bool {

@@ -13,9 +13,9 @@ import (
 // Explain returns a text that explains why an invocation has not ended, or how it has
 // ended if not with a value. Engines call it when all other fields of an Info are set:
 //
-//	try 12 at 14:03:22 UTC: connection refused
-//	2 before it on Order/17; waits for Order/17.Ship, which is running since 14:03:22 UTC
-//	no component has Order.GiveUp
+//	attempt 12 at 14:03:22 UTC: connection refused
+//	queued behind 2 on Order/17; waits for Order/17.Ship, which is running since 14:03:22 UTC
+//	no worker has Order.GiveUp
 func (in *Info) Explain(now time.Time) string { return wording.Plain(in.explain(now)) }
 
 func (in *Info) explain(now time.Time) string {
@@ -34,7 +34,7 @@ func (in *Info) explain(now time.Time) string {
 		return "waits for " + t.String()
 	}
 	if q := in.Question; q != nil {
-		text := fmt.Sprintf("for the answer to %q", q.Name) // not its id, which permits an answer
+		text := fmt.Sprintf("for the event %q", q.Name) // not its id, which permits an answer
 		if !q.Expires.IsZero() {
 			text += " until " + clock(q.Expires, now)
 		}
@@ -68,11 +68,11 @@ func (in *Info) explain(now time.Time) string {
 	case in.Limit != "":
 		say("waits for the limit %s", in.Limit)
 	case in.Missing != "":
-		say("no component has %s", in.Missing)
+		say("no worker has %s", in.Missing)
 	case in.Before >= mostBefore:
-		say("%d or more before it on %v", mostBefore, in.Request.Actor)
+		say("queued behind %d or more on %v", mostBefore, in.Request.Actor)
 	case in.Before > 0:
-		say("%d before it on %v", in.Before, in.Request.Actor)
+		say("queued behind %d on %v", in.Before, in.Request.Actor)
 	}
 	switch {
 	case in.HeldBy != nil:
@@ -81,7 +81,7 @@ func (in *Info) explain(now time.Time) string {
 		say("since %s", clock(in.Began, now))
 	}
 	if in.Behind != "" {
-		say("its own process waits for %s, which is behind it: it waits for itself if it made that call with another context than its own", in.Behind)
+		say("its own process waits for %s, which is queued behind it. If this method made that call without its own context, it waits for itself", in.Behind)
 	}
 	return strings.Join(reasons, "; ")
 }
@@ -113,13 +113,13 @@ func (in *Info) tries(now time.Time) string {
 	next := cmp.Or(in.Tries, in.Attempts) + 1
 	switch {
 	case in.NextAttempt.After(now):
-		return fmt.Sprintf("try %d at %s: %s", next, clock(in.NextAttempt, now), text)
+		return fmt.Sprintf("attempt %d at %s: %s", next, clock(in.NextAttempt, now), text)
 	case in.Began.IsZero() || in.Action != "" && in.Limit != "":
-		return fmt.Sprintf("try %d is due: %s", next, text)
+		return fmt.Sprintf("attempt %d is due: %s", next, text)
 	case in.Action != "":
-		return fmt.Sprintf("try %d since %s; the one before: %s", next, clock(in.NextAttempt, now), text)
+		return fmt.Sprintf("attempt %d since %s; last error: %s", next, clock(in.NextAttempt, now), text)
 	}
-	return fmt.Sprintf("try %d since %s; the one before: %s", in.Attempts, clock(in.Began, now), text)
+	return fmt.Sprintf("attempt %d since %s; last error: %s", in.Attempts, clock(in.Began, now), text)
 }
 
 // String returns "Order/17.Ship, which is parked: connection refused".

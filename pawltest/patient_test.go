@@ -27,7 +27,7 @@ func patientOrder(answer error) func(*pawltest.World) {
 }
 
 func TestExploreNamesASkippedHandler(t *testing.T) {
-	if text, failed := pawltest.Summary(t, patientOrder(pawl.Final(errDeclined))); failed || !strings.Contains(text, "order/ann has not got the refusal") {
+	if text, failed := pawltest.Summary(t, patientOrder(pawl.Final(errDeclined))); failed || !strings.Contains(text, "order/ann did not receive the declared error") {
 		t.Errorf("with a plain refusal: %s", text)
 	}
 	if text, failed := pawltest.Summary(t, patientOrder(pawl.HoldsForKey(errDeclined))); failed || strings.Contains(text, "warning") {

@@ -172,7 +172,7 @@ func (c *commands) runsShow() *cobra.Command {
 			c.describeRun(&run.Invocation, &run.Timeline)
 			fmt.Fprintln(c.Out)
 			drawSteps(l, &run.Timeline)
-			l.Note = repairsOf(&run.Invocation) + undoRepairs(cmd.Context(), cl, run.Advice)
+			l.Note = repairsOf(&run.Invocation) + remediesOf(&run.Invocation) + undoRepairs(cmd.Context(), cl, run.Advice)
 			return c.Show(l)
 		})
 	}

@@ -252,8 +252,8 @@ func TestAdviceLeadsToReports(t *testing.T) {
 
 func TestTheRowOfARunThatDiffersHasTheCauseAndNoRemedy(t *testing.T) {
 	for _, reason := range []replay.Reason{replay.InputDiffers, replay.NotReached, replay.Renamed, replay.Overtaken} {
-		message := (&replay.Conflict{Step: &replay.Step{}, Reason: reason}).Error()
-		if short := wording.WithoutRemedies(message); !strings.Contains(short, "the action") || strings.Contains(short, "--accept") {
+		message := (&replay.Conflict{Step: &replay.Step{Unique: "charge"}, Reason: reason}).Error()
+		if short := wording.WithoutRemedies(message); !strings.Contains(short, `"charge"`) || strings.Contains(short, "--accept") {
 			t.Errorf("%q is shortened to %q", message, short)
 		}
 	}

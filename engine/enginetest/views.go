@@ -37,15 +37,15 @@ var views = []test{
 		n := w.Node()
 		before := time.Now()
 		id := n.Tell("A/a", "go", "")
-		in := w.view(id, engine.StatusRetrying, "try 2 at .*@: connection refused")
+		in := w.view(id, engine.StatusRetrying, "attempt 2 at .*@: connection refused")
 		if d := in.NextAttempt.Sub(before); in.Attempts != 1 || d < time.Hour || d > time.Hour+patience {
 			w.Errorf("%d attempts, the next one in %v", in.Attempts, d)
 		}
 		next := n.Tell("A/a", "next", "")
-		w.view(next, engine.StatusQueued, "1 before it on A/a; waits for A/a.go, which is retrying: try 2 at .*@: connection refused")
+		w.view(next, engine.StatusQueued, "queued behind 1 on A/a; waits for A/a.go, which is retrying: attempt 2 at .*@: connection refused")
 		w.Crash()
 		w.Node("None")
-		if in := w.view(id, engine.StatusRetrying, ".*connection refused; no component has A"); in.LastError == nil || in.Lost != 0 {
+		if in := w.view(id, engine.StatusRetrying, ".*connection refused; no worker has A"); in.LastError == nil || in.Lost != 0 {
 			w.Errorf("after a crash: %d lost, %v", in.Lost, in.LastError)
 		}
 	}},
@@ -57,15 +57,15 @@ var views = []test{
 		w.Hear("at b")
 		w.view(outer, engine.StatusWaiting, "waits for B/b.go, which is running since @")
 		second, third := n.Tell("B/b", "go", ""), n.Tell("B/b", "go", "")
-		w.view(second, engine.StatusQueued, "1 before it on B/b; waits for B/b.go, which is running since @")
-		w.view(third, engine.StatusQueued, "2 before it on B/b; waits for B/b.go, which is running since @")
+		w.view(second, engine.StatusQueued, "queued behind 1 on B/b; waits for B/b.go, which is running since @")
+		w.view(third, engine.StatusQueued, "queued behind 2 on B/b; waits for B/b.go, which is running since @")
 		op, c := n.Session().Operator(), engine.Actor{Type: "B", ID: "c"}
 		if err := op.Pause(w.ctx, c); err != nil {
 			w.Fatal(err)
 		}
 		paused, nobody := n.Tell("B/c", "go", ""), n.Tell("C/c", "go", "")
 		w.view(paused, engine.StatusQueued, "B/c is paused")
-		w.view(nobody, engine.StatusQueued, "no component has C")
+		w.view(nobody, engine.StatusQueued, "no worker has C")
 		w.Open("b")
 		if in := w.view(outer, engine.StatusDone, ""); in.Attempts != 1 || in.Ran <= 0 || in.Began.After(in.Ended) || in.Began.IsZero() {
 			w.Errorf("%d attempts, it began at %v and ran for %v", in.Attempts, in.Began, in.Ran)

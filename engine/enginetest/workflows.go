@@ -112,7 +112,7 @@ var workflows = []test{
 		n := w.Node()
 		id := n.Tell("A/a", engine.WorkflowMethod, "first")
 		n.Offer("1", "")
-		for _, why := range []string{"(nap)", "try 2 at"} {
+		for _, why := range []string{"(nap)", "attempt 2 at"} {
 			w.suspended(n, id, why)
 			n = w.restart(n)
 			if in := w.suspended(n, id, why); in.Attempts != 1 || in.Lost != 0 {

@@ -233,7 +233,7 @@ func TestNewMethod(t *testing.T) {
 		t.Fatal(err)
 	}
 	id := s.missing("Order.Wrap")
-	rig.Start(t, "show", nil, rig.Pawl(t), "invocations", "show", id, "--engine", s.url).Line("no component has Order.Wrap")
+	rig.Start(t, "show", nil, rig.Pawl(t), "invocations", "show", id, "--engine", s.url).Line("no worker has Order.Wrap")
 	s.start("third")
 	if got := s.raw("1", "Wrapped", ""); got != "true" {
 		t.Errorf("wrapped: %s", got)

@@ -114,6 +114,7 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 		}
 		given = &engine.Failure{Message: fmt.Sprintf("the action %q may have had an effect, and was then refused: %s", a.name, brief.Text())}
 	case fate.GivenUp:
+		// stored text: package report and engine.ProblemOf of each release look for these words
 		given = &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, f.Counts.Tries, brief.Text()), Causes: []*engine.Failure{brief}}
 		if !f.Doubt { // else its doubt tells the error from a refusal
 			given = errmark.Spent.Put(given)
@@ -141,9 +142,9 @@ const ExploredRefusal = "explore.refused"
 
 func (a *Action) logSkippedHandler(refusal *engine.Failure) {
 	if req := a.attempt.req; a.Backoff.Patient && refusal.Code != ExploredRefusal {
-		a.attempt.c.log.Warn("a refusal is in doubt", "actor", req.Actor, "invocation", req.ID, LogSkippedHandler, fmt.Sprintf(
-			"after a lost answer, %v has not got the refusal %q of its action %q, so a handler of that refusal is skipped. "+
-				"If the provider stores that answer under the idempotency key, declare that the refusal holds for the key", req.Actor, refusal.Text(), a.name))
+		a.attempt.c.log.Warn("a declared error is in doubt", "actor", req.Actor, "invocation", req.ID, LogSkippedHandler, fmt.Sprintf(
+			"%[1]v did not receive the declared error %[2]q of action %[3]q, because an earlier attempt lost its response and may have taken effect. Your handler for that error is skipped. "+
+				"If the provider always returns the same response for an idempotency key, declare that the error holds for the key", req.Actor, refusal.Text(), a.name))
 	}
 }
 

@@ -45,7 +45,7 @@ func (a *Action) declare(ctx context.Context) {
 	a.attempt.run.declare(ctx, a.step, a.Declared)
 }
 
-var errCutOff = &engine.Failure{Message: "an earlier attempt has begun it, and has not got its answer"}
+var errCutOff = &engine.Failure{Message: "an earlier attempt started it, and received no answer"}
 
 // endWithoutTry records the outcome of such an action that an earlier attempt or repetition has begun.
 func (a *Action) endWithoutTry() (err error) {

@@ -192,7 +192,7 @@ func (attempt *Attempt) Check() error {
 	if errors.Is(err, errTimedOut) || errors.Is(err, errRests) {
 		return attempt.errorf(engine.ErrEnded, "%w", err)
 	}
-	return attempt.errorf(engine.ErrEnded, "the attempt is over (%w): its context was kept, or one of its goroutines outlives it", err)
+	return attempt.errorf(engine.ErrEnded, "the attempt is over (%w): do not use its context, or leave concurrent work running, after the method returns", err)
 }
 
 func (attempt *Attempt) errorf(code engine.Code, format string, args ...any) error {

@@ -78,7 +78,7 @@ func (c *Component) Backfill(ctx context.Context, b Backfill) (Backfilled, error
 	}
 	err = c.startFirings(ctx, &b, r, times, plan, &done)
 	if n := len(done.Unknown); n > 0 {
-		c.log.Warn("a backfill has started firings that may have run before, since their runs are purged or their Keep is over",
+		c.log.Warn("a backfill started firings that may have run before: Pawl cannot tell, because their runs were purged or are no longer kept",
 			"workflow", r.Actor.Type, "count", n, "first", done.Unknown[0], "last", done.Unknown[n-1])
 	}
 	return done, err

@@ -76,7 +76,7 @@ func (attempt *Attempt) CheckWaits(b *Backoff) error {
 		return attempt.errorf(engine.ErrBadMethod, "the retry policy of an action contradicts itself: %s", why)
 	}
 	if b.KeyLife < 0 || (b.Patient || b.KeyLife > 0) && !attempt.Edition().Has(edition.Policies) && !attempt.read {
-		return attempt.errorf(engine.ErrBadMethod, "a patient policy and the life of a key need edition 2, and that life must be positive")
+		return attempt.errorf(engine.ErrBadMethod, "the retry policy options Patient and KeyLife need edition 2 or later, and KeyLife must be positive")
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func CheckBackoff(b *Backoff) error {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only an action saves progress, so the backoff of a method cannot have a ProgressTimeout")}
 	}
 	if b.Patient || b.KeyLife != 0 {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only the policy of an action can be patient, or have the life of a key")}
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only the retry policy of an action can set Patient or KeyLife: remove them from the method's policy")}
 	}
 	if min(b.First, b.Max, b.Timeout) < 0 || b.Attempts < 0 {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf(

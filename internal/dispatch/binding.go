@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // Config describes one component.
@@ -65,7 +66,7 @@ type Gate interface {
 
 func (c *Config) validate() error {
 	if c.Name == "" {
-		return errors.New("dispatch: a component needs a name")
+		return errors.New("dispatch: a process needs a name")
 	}
 	if c.Logger == nil {
 		c.Logger = slog.Default()
@@ -109,6 +110,7 @@ type Type struct {
 	Identity string // of the implementation; see engine.Type
 	Indexes  []engine.Index
 	Edition  engine.Edition     // of the code; edition 2 implies Checked and ParkOnPanic
+	Language fate.Language      // of the code, for the advice in messages; "" if it is unknown
 	Patient  bool               // the code has a patient default policy
 	Methods  map[string]*Method // by every name they are called by, former ones included
 	// Any runs the methods that are not in Methods, for a binding that learns only from the

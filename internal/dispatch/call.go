@@ -63,7 +63,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	defer e.free()
 	if call.Undo != nil {
 		if !p.req.Once {
-			return nil, attempt.errorf(engine.ErrBadMethod, "only a nested call that is made once can have an undo: give the call a name")
+			return nil, attempt.errorf(engine.ErrBadMethod, "a call can have an undo only if it is made once: give the call a name")
 		}
 		undo, err := attempt.undo(ctx, p.id, *call.Undo, call.Payload)
 		if err != nil {
@@ -132,7 +132,7 @@ func (attempt *Attempt) tooDeep(depth int32) error {
 	if int(depth) <= attempt.c.cfg.Depth {
 		return nil
 	}
-	return attempt.errorf(engine.ErrTooDeep, "a call of depth %d, the limit is %d", depth, attempt.c.cfg.Depth)
+	return attempt.errorf(engine.ErrTooDeep, "calls are nested %d deep, and the limit is %d: look for endless recursion, or use a tail call", depth, attempt.c.cfg.Depth)
 }
 
 // Tell makes a request whose outcome nobody waits for. It leaves with the outcome

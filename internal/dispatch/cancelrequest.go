@@ -32,7 +32,7 @@ func (c *Component) cancels(ids []engine.ID, reason string) ([]engine.Stop, erro
 	for i, id := range ids {
 		cancels[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, defaultReason)}
 	}
-	return cancels, cmp.Or(c.Needs("a cancel"), engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit))
+	return cancels, cmp.Or(c.Needs("a cancellation"), engine.CheckSize("the reason for the cancellation", len(reason), engine.ReasonLimit))
 }
 
 // Holders returns the invocations that a cancel of an actor is for: see engine.Operator.
@@ -44,7 +44,7 @@ func (c *Component) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, e
 	if err := n.open(); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(checkActor(a), n.Needs("a cancel")); err != nil {
+	if err := cmp.Or(checkActor(a), n.Needs("a cancellation")); err != nil {
 		return nil, err
 	}
 	return n.session.Operator().Holders(ctx, a)

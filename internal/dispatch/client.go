@@ -262,11 +262,11 @@ func (c *Component) open() error {
 	select {
 	case <-c.joined:
 	default:
-		return &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the component has not started")}
+		return &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("this process has not joined its engine yet")}
 	}
 	select {
 	case <-c.ended:
-		return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("the component has ended")}
+		return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("this process has left its engine")}
 	default:
 		return nil
 	}

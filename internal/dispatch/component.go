@@ -175,7 +175,7 @@ func (c *Component) watch() {
 	case <-c.session.Fenced():
 		limit = c.returns()
 		if limit == 0 && !c.leaving.Load() {
-			c.log.Warn("component was fenced: nothing it does counts any more", "component", c.cfg.Name)
+			c.log.Warn("this process was fenced: the engine treats it as failed, and rejects its writes", "component", c.cfg.Name)
 		}
 	case <-c.ended:
 	}

@@ -86,10 +86,10 @@ func (w *Crowd) show(c *Component, b Bound) {
 func (w *Crowd) warn(c *Component, slots, waiting int) {
 	switch w.Method {
 	case "":
-		c.log.Warn("all slots for methods are taken, and invocations wait: see pawl waits", "component", c.cfg.Name, "slots", slots, "waiting", waiting)
+		c.log.Warn("all concurrency slots for methods are in use, so invocations wait: see pawl waits", "component", c.cfg.Name, "slots", slots, "waiting", waiting)
 	case engine.WorkflowMethod: // its runs make room by themselves
 	default:
-		c.log.Warn("many invocations of a method wait in memory for a retry or a limit, and further ones do not begin: see pawl waits. A workflow would wait on disk",
+		c.log.Warn("many invocations of a method wait in memory for a retry or a limit, so no more of them start: see pawl waits. To wait on disk, write the method as a workflow",
 			"type", w.Type, "method", w.Method, "in_memory", slots, "queued", waiting)
 	}
 }

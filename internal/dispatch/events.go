@@ -58,12 +58,12 @@ func (q *Question) hasten(within time.Duration) error {
 // already waits for the next question with the name. Close does nothing for a sleep.
 func (q *Question) Close() error {
 	attempt, c := q.attempt, q.attempt.c
-	r, err := attempt.RunFor("close a question", "let the end of the method withdraw it")
-	if err = cmp.Or(err, c.needsRuns("closing a question")); err != nil || q.sleep {
+	r, err := attempt.RunFor("stop waiting for an event", "let the wait end with the method")
+	if err = cmp.Or(err, c.needsRuns("closing a wait for an event")); err != nil || q.sleep {
 		return err
 	}
 	if q.IsDelegate() {
-		return attempt.errorf(engine.ErrBadMethod, "%q is a delegate, and only a question can be closed: cancel its actor", q.Name())
+		return attempt.errorf(engine.ErrBadMethod, "%q is a child, and only a wait for an event can be closed: cancel the child instead", q.Name())
 	}
 	c.mu.Lock()
 	if err := r.check(); err != nil || q.taken != nil || r.replay.Received(q.ID()) {

@@ -35,7 +35,7 @@ func (a *Action) LoseResult(err error) error {
 	switch {
 	case isRepetitionHarmless || f.Is(engine.ErrBadMethod):
 	case a.AtMostOnce:
-		f.Message = strings.TrimSuffix(f.Message, ".") + ". To go on, settle the action with its result"
+		f.Message = strings.TrimSuffix(f.Message, ".") + ". To continue, settle the action with its result"
 	default:
 		f.Message = strings.TrimSuffix(f.Message, ".") + ". A resume or the next release runs the action again, with the same idempotency key. " +
 			"To prevent that, first settle the action with its result: pawl problems has the command"
@@ -47,9 +47,9 @@ func (a *Action) LoseResult(err error) error {
 
 func faultOf(action string, err error) *engine.Failure {
 	f := *failureOf(err)
-	what := "has happened, but its result cannot be kept"
+	what := "took effect, but its result cannot be recorded"
 	if f.Is(engine.ErrBadMethod) {
-		what = "cannot go on"
+		what = "cannot continue"
 	}
 	f.Message = fmt.Sprintf("the action %q %s: %s", action, what, f.Message)
 	return &f
@@ -147,6 +147,7 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	attempt.noteProgress()
 	attempt.discard()
 	f = attempt.run.markBug(attempt.run.markDifference(attempt.markAging(attempt.markUnreadableUndo(f))))
+	f = attempt.run.explain(f)
 	// The engine may hand the run to another release, or park a canceled run.
 	if c.trace != nil && attempt.run != nil && (f.AwaitsRelease() || attempt.run.replay.Strict && attempt.e.canceled() != nil) {
 		attempt.traceKind(trace.Rest)

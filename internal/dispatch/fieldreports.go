@@ -98,12 +98,12 @@ func (u UnknownField) message() string {
 		return fmt.Sprintf("a value of %s has both %q and %q, which are two names of one field, for example in %v. The code reads only %[2]q. "+
 			"Set the right value, and remove %[3]q, with pawl state. Then skip this report", cell, own, stored, u.Actor)
 	}
-	finding := fmt.Sprintf("a value of %s has the field %q, which the code lacks, for example in %v. ", cell, stored, u.Actor)
+	finding := fmt.Sprintf("a stored value of %s has the field %q, which the code lacks, for example in %v. ", cell, stored, u.Actor)
 	if u.Own != "" {
-		finding += fmt.Sprintf("It has nothing under %q. If a release has renamed the field, the code misses the stored value: declare %s, "+
-			"and correct the values that have been written since. ", own, u.declaration(stored, own))
+		finding += fmt.Sprintf("It has nothing under %q. If you renamed the field, the code misses the stored value: declare %s, "+
+			"and fix the values that were written since. ", own, u.declaration(stored, own))
 	} else {
-		finding += "The code has written the cell. "
+		finding += "The code wrote that value. "
 	}
 	if u.Language == fate.TypeScript { // it has no types that could drop a field
 		return finding + fmt.Sprintf("If the value is meant to have several forms, set PAWL_CHECK_IGNORE=%s. Then skip this report", cell)

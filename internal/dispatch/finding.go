@@ -87,7 +87,7 @@ func (a *Action) Reject(reason string) error {
 	if err := a.abandon(); err != nil {
 		return err
 	}
-	reason = fmt.Sprintf("%.1000s", cmp.Or(reason, "it does not fit"))
-	why := &engine.Failure{Message: fmt.Sprintf("the code has rejected the settlement of the action %q: %s. Settle the action again", a.name, reason)}
+	reason = fmt.Sprintf("%.1000s", cmp.Or(reason, "the code cannot use its value"))
+	why := &engine.Failure{Message: fmt.Sprintf("the code rejected the settlement of the action %q: %s. Settle the action again", a.name, reason)}
 	return a.stop(a.attempt.awaitingSettlement(why.Rejecting(a.finding, reason)))
 }

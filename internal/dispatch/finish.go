@@ -8,7 +8,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // ending is how the code of an attempt has ended.
@@ -308,7 +307,7 @@ func (attempt *Attempt) discard() {
 // unable parks a request that cannot be run.
 func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	r := e.d.Request
-	f = f.Shortened(briefFailure)
+	f = withFinalHint(r, f.Shortened(briefFailure))
 	f.Actor, f.Method = r.Actor.String(), r.Method
 	by := engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts}
 	c.mu.Lock()
@@ -317,12 +316,11 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 	about := []any{"actor", r.Actor, "method", r.Method, "invocation", r.ID, "cause", f.Message}
 	switch _, differs := f.DiffersAt(); {
 	case differs && r.IsRun() && c.cfg.Version != "":
-		about[len(about)-1] = wording.WithoutRemedies(f.Message) // only a parked run needs the remedies
-		c.log.Warn("this release cannot continue a run, which goes to another release or is parked", about...)
+		c.log.Warn("this release cannot continue a run: Pawl moves the run to another release, or parks it", about...)
 	case r.IsRun():
-		c.log.Error("a run is parked", about...)
+		c.log.Error("a run is parked", append(about, "fix", fixInLog(r, f))...)
 	default:
-		c.log.Error("invocation is parked", about...)
+		c.log.Error("invocation is parked", append(about, "fix", fixInLog(r, f))...)
 	}
 	err := c.insist(func() error {
 		_, err := c.sessionOf(r.Actor).Park(by, f)

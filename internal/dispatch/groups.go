@@ -65,7 +65,7 @@ func (attempt *Attempt) checkGroup(step string, to engine.Actor, method string) 
 	if !attempt.leavesGroup(to) {
 		return nil
 	}
-	own, remedy := attempt.req.Actor.Group(), "use a start, a tell or an offer"
+	own, remedy := attempt.req.Actor.Group(), "use a start, a tell or an event"
 	if step == "undo" {
 		remedy = "let an undo in this group tell that actor"
 	}

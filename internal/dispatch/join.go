@@ -19,7 +19,7 @@ type Join struct {
 func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
 	c := attempt.c
 	call.labels = attempt.labels(ctx)
-	if err := cmp.Or(attempt.writable("delegate"), c.check(&call), c.Needs("a delegate"), attempt.checkDelegate(name, &call)); err != nil {
+	if err := cmp.Or(attempt.writable("delegate"), c.check(&call), c.Needs("a child"), attempt.checkDelegate(name, &call)); err != nil {
 		return nil, err
 	}
 	if call.Method == engine.WorkflowMethod {
@@ -64,7 +64,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 	defer attempt.mu.Unlock()
 	x := attempt.extras()
 	if len(x.delegates) >= engine.DelegateLimit {
-		return nil, attempt.errorf(engine.ErrTooLarge, "the step has %d delegates, which is the limit: delegate the next page in the method that gets these results", len(x.delegates))
+		return nil, attempt.errorf(engine.ErrTooLarge, "the step has %d children, which is the limit: start the next page in the method that gets these results", len(x.delegates))
 	}
 	if attempt.mu.last == nil {
 		attempt.mu.last = map[*engine.Request]bool{}
@@ -76,21 +76,21 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 func (attempt *Attempt) checkDelegate(name string, call *Call) error {
 	switch {
 	case name == "" || !utf8.ValidString(name):
-		return attempt.errorf(engine.ErrBadMethod, "a delegate needs a name in UTF-8, such as the id of its item, and has %q", name)
+		return attempt.errorf(engine.ErrBadMethod, "a child needs a name in UTF-8, such as the id of its item, and has %q", name)
 	case call.Key != "":
-		return attempt.errorf(engine.ErrBadMethod, "the delegate %q starts exactly once by itself: leave out the option Key", name)
+		return attempt.errorf(engine.ErrBadMethod, "the child %q starts exactly once by itself: leave out the option Key", name)
 	case call.Once != "":
-		return attempt.errorf(engine.ErrBadMethod, "the delegate %q starts exactly once by itself: leave out the option Once", name)
+		return attempt.errorf(engine.ErrBadMethod, "the child %q starts exactly once by itself: leave out the option Once", name)
 	case call.AtOnce || call.Immediately:
-		return attempt.errorf(engine.ErrBadMethod, "the delegate %q starts with the outcome: leave out the option Immediately", name)
+		return attempt.errorf(engine.ErrBadMethod, "the child %q starts only when the method ends: leave out the option Immediately", name)
 	}
 	for above := attempt.req.Caller; above != nil; above = above.Caller {
 		if above.Actor == call.To {
-			return attempt.errorf(engine.ErrDeadlock, "the delegate %q would wait for %v, which a caller holds until the delegate has ended: "+
+			return attempt.errorf(engine.ErrDeadlock, "the child %q would wait for %v, which a caller keeps locked until the child ends: "+
 				"make a nested call instead, or begin this flow with a tell", name, call.To)
 		}
 	}
-	return engine.CheckName("name of the delegate", name, engine.KeyLimit)
+	return engine.CheckName("name of the child", name, engine.KeyLimit)
 }
 
 // IsDelegate reports whether the question is answered by a delegate.
@@ -105,16 +105,16 @@ func (attempt *Attempt) after(j *Join) (*engine.After, error) {
 		return nil, err
 	}
 	if len(j.Parts) == 0 && !j.All {
-		return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for the first of no answers, which would never come")
+		return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for the first of an empty list, which would never end")
 	}
 	id, join := attempt.c.session.NewID(), &engine.Join{All: j.All, Total: len(j.Parts)}
 	seen := make(map[engine.ID]bool, len(j.Parts))
 	for i, q := range j.Parts {
 		switch {
 		case q.attempt != attempt:
-			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait for the questions and delegates of this attempt, and %q is not one", q.Name())
+			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait for the events and children of this attempt, and %q is neither", q.Name())
 		case seen[q.ID()]:
-			return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for %q twice, or for two delegates that start the same workflow", q.Name())
+			return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for %q twice, or for two children that start the same workflow", q.Name())
 		case q.IsDelegate():
 			g := q.delegate.Delegation
 			g.Join, g.Index, g.Any = id, i, !j.All

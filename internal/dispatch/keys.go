@@ -114,13 +114,13 @@ func (a *Action) checkKey() error {
 	case !a.doubt:
 		return nil
 	case a.isHeld():
-		return a.stopForSettlement(fmt.Sprintf("an operator has stopped the tries of the action %q, which may have happened. "+
-			"Settle the action, or resume to try again with the same key", a.name))
+		return a.stopForSettlement(fmt.Sprintf("an operator stopped the retries of the action %q, which may have happened. "+
+			"Settle the action, or resume to retry with the same idempotency key", a.name))
 	case fate.MayTry(a.policy(), a.past()):
 		return nil
 	}
-	return a.stopForSettlement(fmt.Sprintf("the action %q may have happened, and its idempotency key was %v old at its next try, so the provider may have forgotten it. "+
-		"Ask the provider what has become of the key %s, and settle the action", a.name, time.Since(a.since).Round(time.Second), a.Key()))
+	return a.stopForSettlement(fmt.Sprintf("the action %q may have happened, and is not retried: its idempotency key is %v old, so the provider may have forgotten the key. "+
+		"Ask the provider what happened to the key %s, and settle the action", a.name, time.Since(a.since).Round(time.Second), a.Key()))
 }
 
 func (a *Action) stopForSettlement(why string) error {

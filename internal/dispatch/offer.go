@@ -25,9 +25,9 @@ type Offer struct {
 // effectsOfOffer checks an offer, and returns its effects. The labels are those of a start.
 func (c *Component) effectsOfOffer(ctx context.Context, o *Offer, labels engine.Labels) (engine.Effects, error) {
 	e := engine.Effects{Offers: []engine.Offer{o.Offer}}
-	err := cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit), c.Needs("an offer"))
+	err := cmp.Or(o.Check(), engine.CheckSize("the event", len(o.Value), c.cfg.PayloadLimit), c.Needs("an event"))
 	if err == nil && o.UnlessEnded {
-		err = c.needsRuns("an offer that an ended run refuses")
+		err = c.needsRuns("an event that an ended run rejects")
 	}
 	if err = cmp.Or(err, c.checkEvent(o)); o.StartsNext {
 		e.Offers[0].NextRun = &engine.NextRun{Input: o.Input, Labels: labels, Release: c.cfg.Version}
@@ -93,19 +93,20 @@ func (c *Component) offered(ctx context.Context, o Offer, at engine.Position) er
 
 func unknownOffer(o *Offer, cause error) error {
 	return &engine.Error{Code: engine.ErrOutcomeUnknown, Actor: o.Actor.String(), Err: errors.Join(
-		errors.New("the offer may or may not be recorded: only one with a key is safe to repeat"), cause)}
+		errors.New("the event may or may not be recorded: sending it again is safe only if it has a key"), cause)}
 }
 
 // Offer makes an offer with the outcome of the attempt. That of a run leaves now, and once.
 func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 	if o.UnlessEnded {
-		return attempt.errorf(engine.ErrBadMethod, "only a client can have its offer refused by an ended run: leave the option out, and operators get a report of a late offer")
+		return attempt.errorf(engine.ErrBadMethod, "%s cannot be used inside a workflow or an actor. Remove it from this call of %s. "+
+			"An event that arrives after its run has ended is then listed in pawl problems", attempt.spelling().UnlessEnded, attempt.spelling().Offer)
 	}
 	if o.Kind == engine.OfferRequest {
-		return attempt.errorf(engine.ErrBadMethod, "a request counts at once, whatever becomes of the method: make it inside an action, or in a workflow")
+		return attempt.errorf(engine.ErrBadMethod, "a method cannot send a request directly, because a retry of the method would send it again: send it inside an action, or in a workflow")
 	}
 	e, err := attempt.c.effectsOfOffer(ctx, &o, attempt.labels(ctx))
-	if err = cmp.Or(attempt.writable("offer"), err); err != nil {
+	if err = cmp.Or(attempt.writable("send events"), err); err != nil {
 		return err
 	}
 	if attempt.run != nil {
@@ -115,7 +116,7 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 	defer attempt.mu.Unlock()
 	x := attempt.extras()
 	if len(x.offers) >= engine.OfferLimit {
-		return attempt.errorf(engine.ErrTooLarge, "the step has %d offers, which is the limit: continue with a tail call", len(x.offers))
+		return attempt.errorf(engine.ErrTooLarge, "the step sends %d events, which is the limit: continue with a tail call", len(x.offers))
 	}
 	if o.Starts && slices.ContainsFunc(attempt.mu.held, func(r *engine.Request) bool { return r.ID == e.Requests[0].ID }) {
 		e.Requests = nil // the first start counts
@@ -149,7 +150,7 @@ func (attempt *Attempt) collectExtras() *engine.Failure {
 	for _, r := range x.delegates {
 		if g := r.Delegation; g.Join.IsZero() {
 			return failureOf(attempt.errorf(engine.ErrTailMisuse,
-				"the method has ended without waiting for the delegate %q: end it with a wait for all or any of its delegates, or use a tell", g.Name))
+				"the method ended without waiting for the child %q: end it with a wait for all or any of its children, or use a tell", g.Name))
 		}
 	}
 	return nil

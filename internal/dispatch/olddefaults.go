@@ -59,7 +59,7 @@ func (c *Component) adviseEdition(t *Type) {
 // warnOfSkippedEffect warns if a run that is not checked makes a new step, although its code leaves out a recorded effect.
 func (r *Run) warnOfSkippedEffect(j *rehearsal.Judgement) {
 	if req := r.attempt.req; j.Kind == rehearsal.Differs && j.Doubt == "" && len(j.Admitted) > 0 && !r.Checked() {
-		r.c.log.Warn("a run makes a new step although its replay differs, so a renamed step happens twice. Edition 2 parks such a run",
+		r.c.log.Warn("a run starts a new step although the code does not match its recorded steps, so a renamed step happens twice. Edition 2 parks such a run",
 			"actor", req.Actor, "invocation", req.ID, "new_step", j.Admitted[0].Name, "difference", j.Detail)
 	}
 }
@@ -73,7 +73,7 @@ func (attempt *Attempt) warnOfUndoneBug(f *engine.Failure) {
 	hasUndos := attempt.e.d.Undos
 	attempt.c.mu.Unlock()
 	if hasUndos {
-		attempt.c.log.Warn("a bug sends the undos of an invocation. To park it instead, declare edition 2",
+		attempt.c.log.Warn("a bug ends an invocation, and its undos run. To park it instead, declare edition 2",
 			"actor", attempt.req.Actor, "method", attempt.req.Method, "invocation", attempt.req.ID)
 	}
 }
@@ -95,7 +95,7 @@ func (attempt *Attempt) warnOfRenewedRefusal(kept []engine.ID) {
 		}
 	}
 	if slices.ContainsFunc(final, func(id engine.ID) bool { return !slices.Contains(kept, id) }) {
-		attempt.c.log.Warn("a retry repeats a refused action that an effect has followed. If that effect was its fallback, both may happen: declare edition 2",
+		attempt.c.log.Warn("a retry repeats an action that failed with a declared error, although another effect followed it. If that effect was its fallback, both may happen: declare edition 2",
 			"actor", attempt.req.Actor, "method", attempt.req.Method, "invocation", attempt.req.ID)
 	}
 }

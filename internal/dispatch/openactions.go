@@ -89,7 +89,7 @@ func (attempt *Attempt) Returned() error {
 	if !attempt.open.returned.Load() {
 		return nil
 	}
-	return attempt.errorf(engine.ErrEnded, "the method has returned: its context was kept, or one of its goroutines outlives it")
+	return attempt.errorf(engine.ErrEnded, "the method has returned: do not keep its context, or leave concurrent work running, after it returns")
 }
 
 // awaitActions ends the contexts of the open actions, and waits until their code has returned.

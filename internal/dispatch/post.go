@@ -98,7 +98,7 @@ func (attempt *Attempt) confirm() error {
 	if attempt.e.actor.box == nil || c.wait(attempt.e, 1) {
 		return nil
 	}
-	return attempt.errorf(engine.ErrEnded, "an outcome before it was refused: it is run again")
+	return attempt.errorf(engine.ErrEnded, "the engine rejected an earlier outcome, so this attempt runs again")
 }
 
 // answered takes the answer to a posted outcome. One that was refused is sent again when

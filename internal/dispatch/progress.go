@@ -85,9 +85,9 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 	case name == "":
 		return m, attempt.errorf(engine.ErrBadMethod, "the %s has no name", what)
 	case used:
-		return m, attempt.errorf(engine.ErrKeyReused, "the step has the %s %q twice: give each its own name, in a loop with the key of the item", what, name)
+		return m, attempt.errorf(engine.ErrKeyReused, "the step has the %s %q twice: give each its own name. In a loop, add the item's id to the name", what, name)
 	case len(g.named) >= engine.ProgressLimit && attempt.run == nil: // package replay counts the steps of a run
-		return m, attempt.errorf(engine.ErrTooLarge, "the step has %d actions and questions, which is the limit: continue with a tail call", len(g.named))
+		return m, attempt.errorf(engine.ErrTooLarge, "the step has %d actions and waits, which is the limit: continue with a tail call", len(g.named))
 	case m.Result != nil:
 		g.size += len(m.Result.Value)
 	}

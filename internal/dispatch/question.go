@@ -56,8 +56,8 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 		return nil, err
 	}
 	attempt.run.declare(ctx, step, Undeclared)
-	m, err := attempt.name("question", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, unique)})
-	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
+	m, err := attempt.name("wait", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, unique)})
+	if err = cmp.Or(err, engine.CheckSize("the subject of the wait", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
 		return nil, err
 	}
 	q := &Question{attempt: attempt, inRun: inRun{step: step}, ask: engine.Ask{
@@ -111,12 +111,12 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 		return nil, err
 	}
 	if q.IsDelegate() {
-		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the delegate %q, which starts only when the method ends: "+
-			"continue in another method when the answer is there, or make a call", q.ask.Name)
+		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the child %q, which starts only when the method ends: "+
+			"continue in another method when the child has ended, or make a call", q.ask.Name)
 	}
 	if held := attempt.Held(); len(held) > 0 {
-		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the answer to %q, but its tell to %v.%s is sent only when the method ends: "+
-			"continue in another method when the answer is there, or tell after the wait", q.ask.Name, held[0].Actor, held[0].Method)
+		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the event %q, but its tell to %v.%s is sent only when the method ends: "+
+			"continue in another method when the event arrives, or tell after the wait", q.ask.Name, held[0].Actor, held[0].Method)
 	}
 	p := &Wait{c: c, id: q.ask.ID, ready: make(chan struct{})}
 	c.mu.Lock()
@@ -206,7 +206,7 @@ func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
 		defer attempt.c.mu.Unlock()
 		g := attempt.progress.Load()
 		if g == nil || g.asked[t.After] == "" || t.To != attempt.req.Actor {
-			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor, for a question that this attempt has asked")
+			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor, for an event whose wait this attempt started")
 		}
 		r.After = &engine.After{Question: t.After, Name: g.asked[t.After]}
 	}

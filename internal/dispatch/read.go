@@ -98,7 +98,7 @@ func (h handler) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	}
 	answer := h.cfg.Answers[q.Name]
 	if answer == nil {
-		return nil, &engine.Error{Code: engine.ErrNoMethod, Err: fmt.Errorf("component %s has no answer to %q", h.cfg.Name, q.Name)}
+		return nil, &engine.Error{Code: engine.ErrNoMethod, Err: fmt.Errorf("the process %s cannot answer the query %q", h.cfg.Name, q.Name)}
 	}
 	return answer(ctx, h.Component, q.Body)
 }

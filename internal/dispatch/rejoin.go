@@ -92,7 +92,7 @@ func (l *life) present(ctx context.Context) (*Component, error) {
 		case <-l.over:
 			return nil, n.open()
 		case <-ctx.Done():
-			return nil, &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the component joins its engine again: %w", context.Cause(ctx))}
+			return nil, &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("this process is rejoining its engine: %w", context.Cause(ctx))}
 		}
 	}
 }
@@ -196,7 +196,7 @@ func (c *Component) rejoin(limit time.Duration) bool {
 			return c.rejoin(longer)
 		}
 		if c.life.ctx.Err() == nil {
-			log.Error("could not join again: the component has ended", "after", time.Since(began), "error", err)
+			log.Error("could not join again: this process has given up, and must be restarted", "after", time.Since(began), "error", err)
 		}
 		return false
 	}

@@ -133,28 +133,28 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 	declared := call.Declared.choice()
 	entries := []rewind.Entry{{State: rewind.Stands, Declared: declared}, {Failed: earlier.Stays}}
 	s := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Repetition}).Steps[0]
-	why := "the failure did not come from the last step of the method, or has undone an earlier step. RepeatStep or KeepStep declares whether that is right"
+	why := "the failure did not come from the last step of the method, or undid an earlier step"
 	switch {
 	case s.Fate != rewind.Stay:
 	case earlier.Input == 0:
 		why, s.Unknown = "its result was lost when its caller was ended from outside", true
 	case !earlier.hasInputOf(p.req, attempt.e.actor.typ.SameValue):
-		why, s.Unknown = "it now has another input", declared != rewind.Read && declared != rewind.Repeat
+		why, s.Unknown = "it now has a different input", declared != rewind.Read && declared != rewind.Repeat
 	case earlier.TooLarge:
 		why, s.Unknown = "its result was too large to keep", declared != rewind.Read && declared != rewind.Repeat
 	default: // if this record or the report is refused, so is the call
 		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: p.id, Name: call.Method, Note: engine.NoteRead, Outcome: engine.Outcome{Value: earlier.Value}}}})
 		return nil
 	}
-	what := fmt.Sprintf("the call %q of %s has succeeded", call.Once, nameOf(call.To, call.Method))
+	what := fmt.Sprintf("the call %q of %s succeeded", call.Once, nameOf(call.To, call.Method))
 	switch {
 	case s.Unknown && attempt.Edition().Has(edition.RepairsAsk):
 		attempt.listStandingCalls(true)
-		return attempt.parkAtCall(engine.Fail(engine.CodeUndeclared, fmt.Sprintf("%s, and would happen again since its caller has failed and is repeated: %s. "+
-			"Declare the call, with RepeatStep (repeatStep, REPEAT_STEP) only if it may happen twice. Then deploy that, and resume", what, why)))
+		return attempt.parkAtCall(engine.Fail(engine.CodeUndeclared, fmt.Sprintf("%s, and would happen again because its failed caller is retried: %s. "+
+			"Declare the call with %s, or with %s only if it may happen twice. Then deploy, and resume", what, why, attempt.spelling().KeepStep, attempt.spelling().RepeatStep)))
 	case s.Unknown: // all repetitions share one report
-		_ = attempt.reportEffect(engine.ID{Hi: p.id.Hi}, fmt.Sprintf("%s, and happens again since its caller has failed and is repeated: %s. "+
-			"Take the first effect back by hand if it is not wanted, and then skip this report", what, why))
+		_ = attempt.reportEffect(engine.ID{Hi: p.id.Hi}, fmt.Sprintf("%s, and happens again because its failed caller is retried: %s. "+
+			"Undo the first effect by hand if you do not want it, and then skip this report", what, why))
 	}
 	return nil
 }

@@ -35,11 +35,11 @@ func (o *Offer) misused(text string) error {
 func checkOptions(o *Offer) error {
 	switch {
 	case o.StartsNext && !o.Starts:
-		return o.misused("an offer can only start the next run if it has the input of a start")
+		return o.misused("an event can start the next run only if you also pass the input for that run")
 	case o.StartsNext && o.UnlessEnded:
-		return o.misused("an ended run cannot both refuse an offer and be followed by the next run: leave one option out")
+		return o.misused("an ended run cannot both reject an event and be followed by the next run: remove one of the two options")
 	case o.Kind == engine.OfferRequest && o.UnlessEnded:
-		return o.misused("an ended run refuses each request: leave that option out")
+		return o.misused("an ended run always rejects a request: remove that option")
 	}
 	return nil
 }
@@ -52,16 +52,16 @@ func (c *Component) checkEvent(o *Offer) error {
 	case o.Kind == engine.OfferStart:
 		return c.needsNewRuns(o.Actor)
 	case o.StartsNext:
-		return c.needsLives("an offer that starts the next run")
+		return c.needsLives("an event that starts the next run")
 	case o.Kind == engine.OfferEvent:
 		return nil
 	}
 	for _, t := range c.session.Members().Hosting(o.Actor.Type) {
 		if t.Closed() && t.Method(engine.WorkflowMethod) == nil {
-			return o.misused(o.Actor.Type + " is no workflow, and only a workflow can reply to an offer, or have a cancel wait for it")
+			return o.misused(o.Actor.Type + " is no workflow, and only a workflow can reply to an event, or be awaited by a cancellation")
 		}
 	}
-	return c.needsLives("a request, a reply or a cancel that waits")
+	return c.needsLives("a request, a reply or a cancellation that waits")
 }
 
 // Request makes an offer from outside of methods, and waits for its reply: see engine.OfferRequest.
@@ -170,7 +170,7 @@ func unknownReply(o *Offer, cause error) error {
 // Reply replies, once, to the events that a question of a run has received. It is a step of the run, like an offer.
 func (q *Question) Reply(value []byte) error {
 	attempt, c := q.attempt, q.attempt.c
-	r, err := attempt.RunFor("reply to an offer", "return the result of a call")
+	r, err := attempt.RunFor("reply to an event", "return the result of a call")
 	o := Offer{Offer: engine.Offer{Actor: attempt.req.Actor, Name: q.Name(), Value: value, Kind: engine.OfferReply, Question: q.ID()}}
 	var e engine.Effects
 	if err == nil {
@@ -185,9 +185,9 @@ func (q *Question) Reply(value []byte) error {
 	c.mu.Unlock()
 	switch {
 	case !received:
-		return attempt.errorf(engine.ErrBadMethod, "the workflow replies to %q, from which it has received no event: wait for the question first", q.Name())
+		return attempt.errorf(engine.ErrBadMethod, "the workflow replies to %q, but has not received that event: wait for the event first", q.Name())
 	case again:
-		return attempt.errorf(engine.ErrBadMethod, "the workflow has replied to this event %q already", q.Name())
+		return attempt.errorf(engine.ErrBadMethod, "the workflow already replied to this event %q", q.Name())
 	}
 	declared := Undeclared
 	if attempt.Edition().Has(edition.RepairsAsk) { // the sender has the first reply, so that one stays for as long as its event does

@@ -71,7 +71,7 @@ func (c *Component) tellRetry(attempt *Attempt, err error, s engine.Setback) {
 	if attempt.n&(attempt.n-1) != 0 {
 		level = slog.LevelDebug // attempts 1, 2, 4, 8 and so on are enough in a log
 	}
-	c.log.Log(context.Background(), level, "an attempt has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method,
+	c.log.Log(context.Background(), level, "an attempt failed, and will be retried", "actor", attempt.req.Actor, "method", attempt.req.Method,
 		"invocation", attempt.req.ID, "attempts", attempt.n, "next_attempt", s.Next, "last_error", s.Cause.Text())
 	attempt.Session().Retry(attempt.ref(), s)
 }
@@ -79,7 +79,7 @@ func (c *Component) tellRetry(attempt *Attempt, err error, s engine.Setback) {
 func (c *Component) postpone(attempt *Attempt) {
 	_, err := attempt.Session().Postpone(attempt.ref())
 	if err != nil {
-		c.log.Warn("cannot let others pass", "invocation", attempt.req.ID, "error", err)
+		c.log.Warn("cannot let later requests run ahead of a retry", "invocation", attempt.req.ID, "error", err)
 	}
 	c.mu.Lock()
 	defer c.mu.Unlock()

@@ -51,7 +51,7 @@ func (a *Action) noteSaved(turn int, value []byte) error {
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()
 	if a.closed || turn != a.Turn() {
-		return a.attempt.errorf(engine.ErrEnded, "the try of the action %q has ended, and cannot save progress: wait for all of its work", a.name)
+		return a.attempt.errorf(engine.ErrEnded, "the attempt of the action %q has ended, and cannot save progress: wait for all of its work before the action returns", a.name)
 	}
 	if m := a.attempt.e.history.find(a.id); m != nil && m.ID == a.id {
 		a.progressed = a.progressed || !bytes.Equal(m.Saved, value)

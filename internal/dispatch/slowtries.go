@@ -1,13 +1,12 @@
 package dispatch
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/fate"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // A try of an action that has run for 60 to 90 s without saving progress is slow. The engine then lists its invocation among the problems.
@@ -48,24 +47,16 @@ func (attempt *Attempt) showSlowTry() {
 	}
 }
 
-// obeyTimeout says how the code of each language learns of its time-out.
-var obeyTimeout = map[fate.Language]string{
-	fate.Go:         "pass the action's ctx to the call",
-	fate.TypeScript: "pass signal() to the call",
-	fate.Python:     "await an async client, or give a blocking client a time-out of its own",
-	fate.Java:       "use a client that obeys an interrupt, or give the client a time-out of its own",
-}
-
 // whySlow describes a slow try, with its remedy.
 func (a *Action) whySlow() string {
-	text := fmt.Sprintf("a try of the action %q has run for a minute without progress", a.name)
-	remedy := cmp.Or(obeyTimeout[a.Language], "give the call a time-out of its own")
+	text := fmt.Sprintf("an attempt of the action %q has run for a minute without progress", a.name)
+	remedy := wording.SpellingOf(a.Language).ObeyTimeout
 	limits := slices.DeleteFunc([]time.Duration{a.Backoff.Timeout, a.Backoff.ProgressTimeout}, func(d time.Duration) bool { return d <= 0 })
 	switch {
 	case len(limits) == 0:
-		return fmt.Sprintf("%s. If its call hangs, give the action a time-out, and %s. If it is long work, let it save its progress", text, remedy)
+		return fmt.Sprintf("%s. If its call hangs, give the action a timeout, and %s. If it is long work, let it save its progress", text, remedy)
 	case slices.Min(limits) > time.Minute:
-		return fmt.Sprintf("%s. Its time-out of %v ends a hanging call only if you %s. If it is long work, let it save its progress", text, slices.Min(limits), remedy)
+		return fmt.Sprintf("%s. Its timeout of %v ends a hanging call only if you %s. If it is long work, let it save its progress", text, slices.Min(limits), remedy)
 	}
-	return fmt.Sprintf("%s, and has outlived its time-out of %v. The next try has to wait for that code: %s", text, slices.Min(limits), remedy)
+	return fmt.Sprintf("%s, which exceeds its timeout of %v. The next attempt cannot start until that code returns, so %s", text, slices.Min(limits), remedy)
 }

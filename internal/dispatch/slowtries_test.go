@@ -10,10 +10,10 @@ import (
 
 func TestASlowTryNamesItsRemedy(t *testing.T) {
 	for want, b := range map[string]Backoff{
-		"give the action a time-out, and pass signal()":                                       {},
-		"has outlived its time-out of 10s. The next try has to wait for that code: pass sign": {Timeout: 10 * time.Second},
-		"has outlived its time-out of 5s":                                                     {Timeout: time.Hour, ProgressTimeout: 5 * time.Second},
-		"time-out of 1h0m0s ends a hanging call only if you pass signal()":                    {Timeout: time.Hour},
+		"give the action a timeout, and pass signal()":                                                    {},
+		"exceeds its timeout of 10s. The next attempt cannot start until that code returns, so pass sign": {Timeout: 10 * time.Second},
+		"exceeds its timeout of 5s":                                                                       {Timeout: time.Hour, ProgressTimeout: 5 * time.Second},
+		"time-out of 1h0m0s ends a hanging call only if you pass signal()":                                {Timeout: time.Hour},
 	} {
 		if got := (&Action{Backoff: b, Language: fate.TypeScript}).whySlow(); !strings.Contains(got, want) {
 			t.Errorf("%q lacks %q", got, want)

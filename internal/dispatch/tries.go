@@ -56,16 +56,20 @@ func (a *Action) parkAfter(f fate.Fate, cause *engine.Failure) error {
 }
 
 // errOfLastTry stands for the recorded error of the last try, which a later attempt does not get.
-var errOfLastTry = &engine.Failure{Message: "the history of the invocation has the error"}
+var errOfLastTry = &engine.Failure{Message: "see the history of the invocation"}
 
-// park ends the attempt, and parks the invocation with the error of the action's last try.
+// park ends the attempt, and parks the invocation with the error of the action's last try. engine.ProblemOf reads the message.
 func (a *Action) park(cause *engine.Failure) error {
-	attempt, c := a.attempt, a.attempt.c
-	f := &engine.Failure{Causes: []*engine.Failure{cause}, Message: fmt.Sprintf("the action %q has failed in try %d, and may have happened: %s. "+
-		"Remove the cause and resume, which tries again with the same key. "+
-		"If this error proves that the action had no effect, make it a refusal: a Failure, or in Go a registered error",
-		a.name, a.failed.Tries, cause.Text())}
-	c.log.Warn("an action has had its last try", "actor", attempt.req.Actor, "invocation", attempt.req.ID, LogParkingError, f.Message)
+	attempt, count := a.attempt, fmt.Sprintf("in attempt %d", a.failed.Tries)
+	if n := a.Backoff.Attempts; n > 1 && n == a.failed.Tries {
+		count = fmt.Sprintf("%d of %[1]d attempts", n)
+	}
+	f := a.hintForAction().Put(&engine.Failure{Causes: []*engine.Failure{cause}, Message: fmt.Sprintf(
+		"action %q failed %s; last error: %s. It may still have taken effect", a.name, count, cause.Text())})
+	if isMistake(cause) {
+		f = a.parkingMistake(cause)
+	}
+	attempt.c.log.Warn("an action will not be retried automatically", "actor", attempt.req.Actor, "invocation", attempt.req.ID, LogParkingError, f.Message)
 	return a.stop(f)
 }
 
@@ -89,7 +93,7 @@ func (a *Action) recordTry(f fate.Fate, cause *engine.Failure) error {
 	}
 	attempt.forgetOpen(a.id)
 	if n := a.failed.Tries; sleeps && n&(n-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
-		c.log.Warn("an action has failed, and is repeated", "actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name,
+		c.log.Warn("an action failed, and will be retried", "actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name,
 			"invocation", attempt.req.ID, "tries", n, "last_error", cause.Text())
 	}
 	r := engine.Result{
@@ -133,8 +137,8 @@ func (a *Action) tryAgain(ctx context.Context, f fate.Fate, cause *engine.Failur
 		f.Wait, f.Counts.Unexpected = 0, engine.HeldForSettle
 	}
 	if cause = cause.Shortened(briefFailure); a.Backoff.Patient && f.Counts.Streak == fate.TroubleAfter && f.Counts.Unexpected > a.failed.Unexpected {
-		c.log.Warn("an action is in trouble", "actor", a.attempt.req.Actor, "invocation", a.attempt.req.ID, LogParkingError, fmt.Sprintf(
-			"the action %q has failed %d times in a row with an error that the program has not declared: %s", a.name, f.Counts.Streak, cause.Text()))
+		c.log.Warn("an action keeps failing", "actor", a.attempt.req.Actor, "invocation", a.attempt.req.ID, LogParkingError, fmt.Sprintf(
+			"the action %q failed %d times in a row with an undeclared error, and is still being retried: %s", a.name, f.Counts.Streak, cause.Text()))
 	}
 	if err := a.recordTry(f, cause); err != nil {
 		return err

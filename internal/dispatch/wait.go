@@ -269,7 +269,7 @@ func (p *Wait) logStray() {
 	if !inMethod() {
 		return
 	}
-	p.c.log.Warn("a method waits for a call that it has made without its own context: if that has to wait for the method, neither ever ends. "+
+	p.c.log.Warn("a method waits for a call that it made without its own context: if the call needs the method's actor, they deadlock. "+
 		"Pass the ctx of the method to the call; to end this one, cancel its invocation",
 		"actor", p.actorName(), "method", p.req.Method, "invocation", p.id)
 }

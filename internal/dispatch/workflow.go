@@ -52,6 +52,7 @@ type Run struct {
 	differsAt    *string              // the step at which the replay differs, or nil
 	differing    *replay.Step         // that step, if more than its name is known
 	conflict     *replay.Conflict     // nil unless one is the reason
+	judged       rehearsal.HintFor    // nil unless a judgement without a conflict is the reason
 	plan         *engine.AcceptPlan   // see workflow_proof.go
 	asksOperator bool                 // the run is parked for a decision that no other release would make
 	defaults     []byte               // see Describe
@@ -80,7 +81,7 @@ func (attempt *Attempt) RunFor(what, instead string) (*Run, error) {
 	if attempt.run != nil {
 		return attempt.run, nil
 	}
-	return nil, attempt.errorf(engine.ErrBadMethod, "only a workflow can %s, since a method would hold its actor meanwhile: write a workflow, or %s", what, instead)
+	return nil, attempt.errorf(engine.ErrBadMethod, "only a workflow can %s, because a method would keep its actor locked meanwhile: write a workflow, or %s", what, instead)
 }
 
 // prepareRun makes an attempt that of a run, if its request is one.
@@ -227,12 +228,13 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 		r.advance()
 		return s, nil
 	case errors.Is(err, replay.ErrAmbiguous):
-		return nil, attempt.errorf(engine.ErrKeyReused, "threads that Pawl has not started have two of the %v %q open at the same time, and could not tell them "+
-			"apart when the workflow runs again: give each its own name, such as one with the id of its item, or use Pawl's branches", kind, name)
+		return nil, attempt.errorf(engine.ErrKeyReused, "two steps named %q are open at the same time, on threads that Pawl did not start, so a replay could not tell them "+
+			"apart: give each its own name, such as one with the id of its item, or use Pawl's branches", name)
 	case errors.Is(err, replay.ErrTooMany):
 		r.tooMany = true
 		return nil, attempt.errorf(engine.ErrTooLarge, "the run has %d actions, calls, tells and waits, which is the limit: continue with a tail call to the "+
-			"same workflow, and pass it the work that is left. For an open run, put that tail call under Patched, or it repeats the steps behind it", engine.ProgressLimit)
+			"same workflow, and pass it the work that is left. For an open run, put that tail call under %s, or it repeats the steps after it",
+			engine.ProgressLimit, attempt.spelling().Patched)
 	}
 	r.halt(err)
 	return nil, attempt.Check()
@@ -288,7 +290,8 @@ func (r *Run) halt(why error) {
 		r.noteDifference(why)
 		f = replay.Parking(why)
 		if c, ok := errors.AsType[*replay.CleanedUp](why); ok {
-			f, r.asksOperator = f.Asking(c.Steps), !c.MayBeAdded
+			c.Spelling = r.attempt.spelling()
+			f, r.asksOperator = replay.Parking(why).Asking(c.Steps), !c.MayBeAdded
 		}
 	}
 	r.attempt.stopToPark(f)
@@ -381,12 +384,12 @@ func (r *Run) report(conflict *replay.Conflict) error {
 	}
 	req := r.attempt.req
 	if conflict.Reason == replay.LosesMember { // its program may be right, so this is no LogMistake
-		return r.reportDoubt("member", conflict.Difference()+". The run has gone on without the member. Check its effects, and then skip this report. "+conflict.Advice(), "")
+		return r.reportDoubt("member", conflict.Difference()+". The run continued without the field. Check its effects, and then skip this report. "+conflict.Advice(r.attempt.spelling()), "")
 	}
-	r.c.log.Warn("a step of a workflow has another input than its record", "actor", req.Actor, "invocation", req.ID,
+	r.c.log.Warn("a step of a workflow has a different input than the recorded one", "actor", req.Actor, "invocation", req.ID,
 		"report", r.idOf("report", conflict.Step.Unique), LogMistake, r.c.withValuesInTests(conflict.Difference(), conflict.Values()))
-	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run has gone on with the recorded result. Check its effects, and then skip this report. "+
-		conflict.Advice(), conflict.Values())
+	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run continued with the recorded result. Check its effects, and then skip this report. "+
+		conflict.Advice(r.attempt.spelling()), conflict.Values())
 }
 
 // reportDoubt records a report of the run, unless the run has an open report about that subject. Values is as for

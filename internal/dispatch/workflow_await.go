@@ -186,15 +186,15 @@ func (j *Join) ids() []string {
 func (r *Run) checkAwait(j *Join) error {
 	attempt := r.attempt
 	if len(j.Parts) == 0 && !j.All {
-		return attempt.errorf(engine.ErrBadMethod, "the workflow waits for the first of no answers, which would never come")
+		return attempt.errorf(engine.ErrBadMethod, "the workflow waits for the first of an empty list, which would never end")
 	}
 	seen := make(map[*Question]bool, len(j.Parts))
 	for _, q := range j.Parts {
 		if q.attempt != attempt || seen[q] {
-			return attempt.errorf(engine.ErrBadMethod, "a wait can have each question, sleep and delegate of its own run once, and %q is twice in it, or of another run", q.Name())
+			return attempt.errorf(engine.ErrBadMethod, "%q is listed twice in this wait, or belongs to another run: list each event, sleep and child of this run once", q.Name())
 		}
 		if seen[q] = true; len(j.Parts) > 1 && q.unsent.Load() {
-			return attempt.errorf(engine.ErrBadMethod, "the question %q was asked for a wait of its own", q.Name())
+			return attempt.errorf(engine.ErrBadMethod, "the event %q already has a wait of its own", q.Name())
 		}
 	}
 	return attempt.Check()

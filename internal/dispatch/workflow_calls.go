@@ -23,7 +23,7 @@ func (r *Run) beginCall(call *Call) (s *replay.Step, err error) {
 	case r == nil:
 		return nil, nil
 	case call.Method == engine.WorkflowMethod:
-		return nil, r.attempt.errorf(engine.ErrBadMethod, "a workflow cannot call the workflow %v, which may wait for months: delegate to it, and wait for the delegate", call.To)
+		return nil, r.attempt.errorf(engine.ErrBadMethod, "a workflow cannot call the workflow %v, which may wait for months: delegate to it, which starts a child workflow, and wait for the child", call.To)
 	case call.Key != "" || call.Detached:
 		return nil, r.attempt.errorf(engine.ErrBadMethod, "the calls of a workflow happen once by themselves, and cannot have a key or be detached: leave that out, or use a tell")
 	}

@@ -73,7 +73,7 @@ func (r *Run) onlyCleansUp() bool {
 func (a *Action) logRefused() {
 	attempt := a.attempt
 	if !a.doubt && a.cancelHolds() && !attempt.progress.Load().refusalLogged.Swap(true) {
-		attempt.c.log.Warn("an action does not run, since its invocation is canceled: if it cleans up, put it, or the call that leads to it, into CleanUp (cleanUp, clean_up)",
+		attempt.c.log.Warn("an action does not run, since its invocation is canceled: if it cleans up, put it, or the call that leads to it, into "+attempt.spelling().CleanUp,
 			"actor", attempt.req.Actor, "method", attempt.req.Method, "action", a.name, "invocation", attempt.req.ID)
 	}
 }

@@ -33,7 +33,7 @@ func (attempt *Attempt) noteCleanUp(s cleanUpStep) {
 func (a *Action) asCleanUp() cleanUpStep {
 	return cleanUpStep{a.id, fmt.Sprintf("the action %q", a.name), a.step, func() *engine.Outcome {
 		if a.outcome == nil {
-			return &engine.Outcome{Failure: engine.Fail("", "it has had no answer").Doubted()}
+			return &engine.Outcome{Failure: engine.Fail("", "it received no answer").Doubted()}
 		}
 		return a.outcome
 	}}
@@ -49,7 +49,7 @@ func (p *Wait) asCleanUp() cleanUpStep {
 }
 
 func (q *Question) asCleanUp() cleanUpStep {
-	return cleanUpStep{q.ID(), fmt.Sprintf("the delegate %q", q.Name()), q.step, func() *engine.Outcome { return q.taken }}
+	return cleanUpStep{q.ID(), fmt.Sprintf("the child workflow %q", q.Name()), q.step, func() *engine.Outcome { return q.taken }}
 }
 
 // failedCleanUps returns the reports for the failed steps of clean-ups. A later success with the same name and input makes up for a failure.
@@ -89,7 +89,7 @@ func (attempt *Attempt) cleanUpReport(s cleanUpStep, cause *engine.Failure) *eng
 		Undo: &engine.Undo{Of: s.id, When: engine.UndoNone},
 		After: &engine.After{Failure: &engine.Failure{
 			Code: engine.CodeNotCleanedUp, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method,
-			Message: fmt.Sprintf("%s of a clean-up has failed (key %v): %s. Clean up by hand, and then skip this report", s.what, s.id, cause.Shortened(1<<10).Text()),
+			Message: fmt.Sprintf("%s of a clean-up failed (key %v): %s. Clean up by hand, and then skip this report", s.what, s.id, cause.Shortened(1<<10).Text()),
 		}},
 	}
 }
@@ -98,7 +98,7 @@ func (attempt *Attempt) cleanUpReport(s cleanUpStep, cause *engine.Failure) *eng
 func (attempt *Attempt) reportCleanUps() {
 	reports := attempt.failedCleanUps()
 	for _, r := range reports {
-		attempt.c.log.Warn("a clean-up has failed", "actor", r.Actor, "method", r.Method, "invocation", attempt.req.ID, "report", r.ID, "cause", r.After.Failure.Message)
+		attempt.c.log.Warn("a clean-up failed", "actor", r.Actor, "method", r.Method, "invocation", attempt.req.ID, "report", r.ID, "cause", r.After.Failure.Message)
 	}
 	if reports != nil {
 		_ = attempt.c.insist(func() error { // if it is refused, so is the outcome

@@ -21,7 +21,7 @@ type Canceler interface {
 func CancelOffer(run engine.Actor, reason, key string) (Offer, error) {
 	value, _ := json.Marshal(cmp.Or(reason, defaultReason)) // a string always encodes
 	o := engine.Offer{Actor: run, Name: engine.CancelName, Key: key, Value: value, Kind: engine.OfferCancel}
-	return Offer{Offer: o}, engine.CheckSize("the reason of the cancel", len(reason), engine.ReasonLimit)
+	return Offer{Offer: o}, engine.CheckSize("the reason for the cancellation", len(reason), engine.ReasonLimit)
 }
 
 // CancelActor cancels the holders of an actor, and returns them. If there are none and waits is true, the cancel waits for the run.

@@ -190,6 +190,7 @@ func (r *Run) withdrawJoins() {
 }
 
 // lostDelegate is the answer of a delegate that was canceled, since something else was first.
+// stored text: a workflow can catch this error, and may have passed its text to a step
 var lostDelegate = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "the delegate has lost a wait for any")}
 
 // resultIn is Question.outcome for a delegate in a join, which is zero until the delegate has left. Component.mu is held.
@@ -245,7 +246,7 @@ func (r *Run) unawaitedDelegate() *engine.Failure {
 	for _, q := range r.made {
 		if !q.awaited && r.attempt.e.canceled() == nil {
 			return failureOf(r.attempt.errorf(engine.ErrBadMethod,
-				"the workflow has ended without waiting for the delegate %q, which cannot outlive it: wait for it, or use a tell", q.Name()))
+				"the workflow ended without waiting for the child workflow %q, which cannot outlive it: wait for it, or use a tell", q.Name()))
 		}
 	}
 	return nil

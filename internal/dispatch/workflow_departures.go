@@ -141,7 +141,7 @@ func (r *Run) openJoin(parts []*Question, all bool) (none engine.ID, _ error) {
 	r.c.mu.Unlock()
 	defer r.c.mu.Lock() // also if package pawltest ends the goroutine in the record
 	if len(parts) > engine.DelegateLimit {
-		return none, r.attempt.errorf(engine.ErrTooLarge, "the wait has %d delegates, and the limit is %d: wait for them page by page", len(parts), engine.DelegateLimit)
+		return none, r.attempt.errorf(engine.ErrTooLarge, "the wait has %d children, and the limit is %d: wait for them page by page", len(parts), engine.DelegateLimit)
 	}
 	first := parts[0]
 	id := r.idOf("delegates", first.step.Unique)
@@ -158,7 +158,7 @@ func (r *Run) openJoin(parts []*Question, all bool) (none engine.ID, _ error) {
 		names, effects.Requests = append(names, q.step.Unique), append(effects.Requests, q.delegate)
 		opened.Delegates, size = append(opened.Delegates, q.ID()), size+len(q.delegate.Payload)
 	}
-	if err := cmp.Or(engine.CheckSize("the list of the delegates", size, r.c.cfg.OutcomeLimit), r.attempt.checkRuns(effects.Requests)); err != nil {
+	if err := cmp.Or(engine.CheckSize("the list of the children", size, r.c.cfg.OutcomeLimit), r.attempt.checkRuns(effects.Requests)); err != nil {
 		return none, err
 	}
 	list, _ := json.Marshal(names) // they are UTF-8
@@ -179,7 +179,7 @@ func (attempt *Attempt) checkRuns(requests []*engine.Request) error {
 			continue
 		}
 		if seen[r.ID] {
-			return attempt.errorf(engine.ErrKeyReused, "two delegates would start the workflow %v: give each run its own id", r.Actor)
+			return attempt.errorf(engine.ErrKeyReused, "two children would start the workflow %v: give each run its own id", r.Actor)
 		}
 		if seen == nil {
 			seen = map[engine.ID]bool{}

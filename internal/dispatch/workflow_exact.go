@@ -51,7 +51,7 @@ func (r *Run) PassesHeld() {
 // warnOfPassedWait logs an open wait, which may be nil, without which a run that is not exact continues. Component.mu is held.
 func (r *Run) warnOfPassedWait(s *replay.Step) {
 	if req := r.attempt.req; s != nil && r.replay.Strict && !r.replay.IsExact() && r.attempt.e.canceled() == nil {
-		r.c.log.Warn("a run goes on without the wait in which it was, since its code passes over that wait or has renamed it. "+
-			"A run that has begun under edition 3 would be parked", "actor", req.Actor, "invocation", req.ID, "wait", s.String())
+		r.c.log.Warn("a run continues without the wait that it was in, because its code skips that wait or has renamed it. "+
+			"A run that started under edition 3 would be parked", "actor", req.Actor, "invocation", req.ID, "wait", s.String())
 	}
 }

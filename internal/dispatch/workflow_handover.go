@@ -98,7 +98,7 @@ func (r *Run) check() error {
 	if err := r.attempt.Check(); err != nil || !r.returned {
 		return err
 	}
-	return r.attempt.errorf(engine.ErrEnded, "the workflow has returned: its context was kept, or one of its goroutines outlives it")
+	return r.attempt.errorf(engine.ErrEnded, "the workflow has returned: do not keep its context, or leave concurrent work running, after it returns")
 }
 
 // whenReturned returns a channel that Returned closes.

@@ -22,7 +22,7 @@ func (c *Component) offerOfNewRun(call *Call) (Offer, error) {
 	case call.Method != engine.WorkflowMethod:
 		return o, errNoStart
 	case call.Key == "":
-		return o, o.misused("the start of a new run needs a key, by which Pawl knows its repetitions: use the id of the order or of the webhook's event")
+		return o, o.misused("the start of a new run needs a key, so that Pawl can recognize a repeated start: use the id of the order or of the webhook's event")
 	}
 	return o, cmp.Or(c.check(call), c.needsNewRuns(call.To))
 }

@@ -92,5 +92,5 @@ func (r *Run) endsEarly(end ending) *engine.Failure {
 	if !r.replay.CatchingUp() {
 		return nil
 	}
-	return engine.Fail(engine.ErrBadState, "the code has ended on the empty result of an added step, which the cancel has passed over")
+	return engine.Fail(engine.ErrBadState, "the code ended on the empty result of an added step, which was skipped because the run is canceled")
 }

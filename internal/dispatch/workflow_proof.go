@@ -14,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // A replay proves itself before it acts. An attempt that comes to a new step before its frontier ends there, as if it rested. The run is
@@ -137,6 +138,7 @@ func (r *Run) prove() {
 	if j.Failure != nil {
 		g := r.attempt.progress.Load()
 		g.fault, r.differsAt, r.conflict = cmp.Or(g.fault, j.Failure), &j.Step, j.Conflict
+		r.judged = j.Hint
 	}
 }
 
@@ -197,9 +199,14 @@ func (r *Run) turns(patch string) bool {
 
 // tooManyProofs returns the judgement of edition 2 for a run that has used up mostProofs.
 func tooManyProofs(step string) rehearsal.Judgement {
-	return rehearsal.Judgement{Forecast: rehearsal.Forecast{Kind: rehearsal.Parks, Step: step}, Failure: engine.Fail(engine.ErrBadState, fmt.Sprintf(
-		"the replay differs from the run's record: %d trial replays have each found further new steps, the last of them %q. The code must take the same "+
-			"steps in each replay. Put added steps under Patched", mostProofs, step))}
+	return rehearsal.Judgement{
+		Forecast: rehearsal.Forecast{Kind: rehearsal.Parks, Step: step},
+		Failure: engine.Fail(engine.ErrBadState, fmt.Sprintf(
+			wording.Nondeterministic+"each of %d trial replays found more new steps, most recently %q. The code must take the same steps in each replay", mostProofs, step)),
+		Hint: func(to replay.Reader) errmark.Hint {
+			return errmark.Hint{Fixes: []string{"Put added steps under " + to.Patched + "."}}
+		},
+	}
 }
 
 // noteDifference is called with each reason to park a run. Component.mu is held.
@@ -229,9 +236,9 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	}
 	description := ""
 	if r.conflict != nil && r.conflict.Step != nil {
-		description = r.conflict.Step.String()
+		description = r.conflict.Step.Description()
 	} else if r.differing != nil {
-		description = r.differing.String()
+		description = r.differing.Description()
 	}
 	if f = f.Shortened(briefFailure/2).DifferingAt(*r.differsAt, description); r.plan != nil {
 		f = f.Planned(r.plan)
@@ -356,7 +363,7 @@ func (r *Run) reportAbandoned(end ending) {
 		_ = r.reportDoubt("resent "+s.Unique, message, s.Resent) // if it is refused, so is the attempt
 	}
 	if names != nil && staysOpen {
-		_ = r.attempt.reportEffect(r.idOf("abandoned", names[0]), fmt.Sprintf("an operator has accepted a replay that differs, and the run goes on "+
-			"without these effects, which have happened: %s. Check whether a new step has repeated one, and then skip this report", rehearsal.Counted(names))) // if it is refused, so is the attempt
+		_ = r.attempt.reportEffect(r.idOf("abandoned", names[0]), fmt.Sprintf("an operator accepted a nondeterministic replay, and the run continues "+
+			"without these steps, which already took effect: %s. Check whether a new step repeated one of them, and then skip this report", rehearsal.Counted(names))) // if it is refused, so is the attempt
 	}
 }

@@ -26,7 +26,7 @@ func NewRehearser(of Config) *rehearsal.Rehearser {
 			own := *t
 			own.Linger, own.Stateless = longestWait, true
 			cfg.Types, x.Workflows = append(cfg.Types, &own), append(x.Workflows, t.Name)
-			x.Types[t.Name] = rehearsal.Type{Edition: t.Edition, OtherPlaceholders: t.OtherPlaceholders}
+			x.Types[t.Name] = rehearsal.Type{Edition: t.Edition, Language: string(t.Language), OtherPlaceholders: t.OtherPlaceholders}
 		}
 	}
 	_ = cfg.validate() // it has a name

@@ -19,6 +19,7 @@ func (c *Component) needsWorkflows() error {
 func idTaken(r *engine.Request) error {
 	return &engine.Error{
 		Code: engine.ErrKeyReused, Invocation: r.ID.String(), Actor: r.Actor.String(), Method: r.Method,
+		// stored text: a workflow can catch this error, and may have passed its text to a step
 		Err: errors.New("the workflow has a run with this id already, and a delegate has to start its own: give it another id, or start the run and wait for its result"),
 	}
 }
@@ -40,7 +41,7 @@ func (attempt *Attempt) startRun() Result {
 	case r.Delegation != nil:
 		err = idTaken(r)
 	case r.Kind != engine.KindTell:
-		err = attempt.errorf(engine.ErrBadMethod, "a tail call cannot lead to a workflow, and neither can a call of an older release: start it, or delegate to it")
+		err = attempt.errorf(engine.ErrBadMethod, "a workflow cannot be the target of a tail call, or of a call from an older release: start it, or delegate to it")
 	default:
 		err = attempt.holdStart()
 	}

@@ -15,6 +15,7 @@ import (
 
 // ErrNoAnswer is the error for a question about a start that its maker cannot ask.
 var ErrNoAnswer error = &engine.Error{Code: engine.ErrBadMethod, Err: errors.New(
+	// stored text: a workflow can catch this error, and may have passed its text to a step
 	"it is unknown whether a run has begun: a client learns that about its start from a server newer than 0.7, and a workflow in edition 3")}
 
 // lacksStartReplies reports whether the engine of an actor is of format 46 or older.
@@ -124,8 +125,8 @@ func (s *Start) lookAtRun(ctx context.Context) (*engine.Outcome, error) {
 	default:
 		err = errors.New("a later run may have the id")
 	}
-	return nil, s.by.parkFor(ctx, fmt.Errorf("it is unknown whether %v has begun a run, since the engine has not kept the answer (%w). "+
-		"Cancel this run, or deploy code that does not ask, and resume with --accept recorded", s.step, err))
+	return nil, s.by.parkFor(ctx, fmt.Errorf("it is unknown whether %v created a run, because the engine did not keep the answer (%w). "+
+		"Cancel this run, or deploy code that does not need to know, and resume with --accept recorded", s.step, err))
 }
 
 func beganOutcome(began bool) *engine.Outcome {

@@ -165,13 +165,13 @@ func (s *Start) check(ctx context.Context) error {
 	case err != nil:
 		err = fmt.Errorf("look up the run of %v: %w", s.step, err)
 	case r.attempt.e.actor.typ.OpenRuns != nil && in.Limit != "" && slices.Contains(in.WaitsFor, r.attempt.req.ID):
-		err = fmt.Errorf("the run would wait for %v, which waits for the place of this run (limit %s). Give that run a workflow with another limit, "+
+		err = fmt.Errorf("the run would wait for %v, which waits for the concurrency slot that this run holds (limit %s). Give that run a workflow with another limit, "+
 			"or raise the limit, and resume", in.Request.Actor, in.Limit)
 	case s.hasMet(in.Request):
 		return nil
 	default:
 		err = fmt.Errorf("the result of %v is unknown, since a later run has its id. Cancel this run, or deploy code that attaches to %v "+
-			"to get the later result, and resume. The result of a delegate is never lost", s.step, in.Request.Actor)
+			"to get the later result, and resume. The result of a child workflow is never lost", s.step, in.Request.Actor)
 	}
 	return r.parkFor(ctx, err)
 }

@@ -159,13 +159,13 @@ func (r *Run) stall() string {
 	case r.c.mu.stopped, attempt.e.inv.Load() != attempt, g.held != nil, attempt.over.Load() && !g.rests:
 		return ""
 	case g.rests:
-		what = "has not ended a minute after Pawl has ended its attempt"
+		what = "is still executing a minute after Pawl ended its attempt"
 		remedy = "Its code catches the signal that suspends a run, or blocks in its clean-up: let that signal pass, and restart the process"
 	case r.replay.Count(replay.Held, replay.Ready) > 0 && (!works || r.code() == replay.Busy && !r.replay.Unordered()):
-		what = "has a step that cannot go on, since its code has not been idle for a minute"
+		what = "has a step that cannot continue, because its code has been busy for a minute"
 		remedy = "Wait with Pawl's functions, and not with a loop, a lock, a channel or a timer of the language"
 	case !works && attempt.out.Load() == 0:
-		what = "has made no step for a minute, and waits for nothing of Pawl's"
+		what = "has made no step for a minute, and is not waiting in a Pawl function"
 		remedy = "Move slow work into an action, and replace a lock or a limiter that runs share with a limit of Pawl"
 	default:
 		return ""
@@ -173,7 +173,7 @@ func (r *Run) stall() string {
 	if last := r.replay.Last(); last != nil {
 		return fmt.Sprintf("the run %s. Its last step is %v. %s", what, last, remedy)
 	}
-	return fmt.Sprintf("the run %s. It has not come to its first step. %s", what, remedy)
+	return fmt.Sprintf("the run %s. It has not reached its first step. %s", what, remedy)
 }
 
 // endSleeps makes the open sleeps due that are among the waits of TryNow. The run may be nil. Component.mu is held, as for nextSleeps.

@@ -182,7 +182,7 @@ func (r *Run) awaited() (ids []engine.ID) {
 func (r *Run) warnOfGoroutines() {
 	if t := r.attempt.e.actor.typ; !t.warnedOfGoroutines {
 		t.warnedOfGoroutines = true
-		r.c.log.Warn("the runs of a workflow wait in memory, since they use goroutines that Pawl has not started: start them with pawl.Branches", "workflow", t.Name)
+		r.c.log.Warn("the runs of a workflow wait in memory, since they use goroutines that Pawl did not start: start them with pawl.Branches", "workflow", t.Name)
 	}
 }
 

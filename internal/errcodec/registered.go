@@ -38,16 +38,16 @@ func Register(r *Registered) {
 		panic(fmt.Sprintf("pawl: register error %q: a code has 1 to %d bytes", r.Code, engine.NameLimit))
 	}
 	if knownErrors.byCode[r.Code] != nil {
-		panic(fmt.Sprintf("pawl: register error %q: the code is taken", r.Code))
+		panic(fmt.Sprintf("pawl: register error %q: the code is taken by another registered error", r.Code))
 	}
 	if r.Sentinel != nil {
 		if knownErrors.sentinels[r.Sentinel] != nil {
-			panic(fmt.Sprintf("pawl: register error %q: the error %q is registered", r.Code, r.Sentinel))
+			panic(fmt.Sprintf("pawl: register error %q: the error %q is registered already", r.Code, r.Sentinel))
 		}
 		knownErrors.sentinels[r.Sentinel] = r
 	} else {
 		if knownErrors.types[r.Type] != nil {
-			panic(fmt.Sprintf("pawl: register error type %q: %v is registered", r.Code, r.Type))
+			panic(fmt.Sprintf("pawl: register error type %q: %v is registered already", r.Code, r.Type))
 		}
 		knownErrors.types[r.Type] = r
 	}

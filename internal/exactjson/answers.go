@@ -39,7 +39,7 @@ func TryAnswer(body []byte) (err error) {
 	}
 	t, known := decoders.Load(string(p.Shape))
 	if !known {
-		return &engine.Error{Code: engine.ErrNotFound, Err: errors.New("this component has no type of that shape")}
+		return &engine.Error{Code: engine.ErrNotFound, Err: errors.New("this worker has no type of that shape")}
 	}
 	defer func() {
 		if v := recover(); v != nil {

@@ -9,7 +9,7 @@ import (
 )
 
 // ErrElementsChanged is the error of [Keep] for an array whose elements it cannot tell apart.
-var ErrElementsChanged = errors.New("several neighbouring elements of a list have changed, so it is unknown which element the member belongs to")
+var ErrElementsChanged = errors.New("several neighboring elements of a list have changed, so it is unknown which element the field belongs to")
 
 // Keep returns next with the members of recorded that a type lacks. known is recorded after it was
 // decoded into that type and encoded again, and next is a later value of the type. All are valid JSON.

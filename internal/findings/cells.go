@@ -81,7 +81,7 @@ func (c cells) value() (_ []byte, err error) {
 	case len(members) == 0:
 		return c.json("value")
 	case c.byColumn["value"] != "":
-		return nil, errors.New("the row has both a value and members of a value")
+		return nil, errors.New("the row has both a value and fields of a value")
 	}
 	return json.Marshal(members)
 }

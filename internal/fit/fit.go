@@ -57,7 +57,7 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 		}
 	}
 	if len(unhosted) > 0 {
-		misfits = append(misfits, fmt.Sprintf("nobody hosts these recorded types now: %s. If you have renamed one, declare its old name", strings.Join(unhosted, ", ")))
+		misfits = append(misfits, fmt.Sprintf("no worker hosts these recorded types now: %s. If you have renamed one, declare its old name", strings.Join(unhosted, ", ")))
 	}
 	return misfits, nil
 }
@@ -78,7 +78,7 @@ func (b *Build) recommendVersion(ctx context.Context, op engine.Operator) {
 	}
 	all, err := engine.Inquire[report.Releases](ctx, op, engine.Inquiry{Subject: engine.SubjectReleases})
 	if err == nil && slices.ContainsFunc(all.Items, func(r report.Release) bool { return r.Version == "" && r.Runs > 0 }) {
-		b.Logger.Warn("set PAWL_APP_VERSION for each build, so that Pawl recognizes a roll-back and gives each run to code that fits it")
+		b.Logger.Warn("set PAWL_APP_VERSION for each build, so that Pawl recognizes a rollback, and gives each run to code that is compatible with it")
 	}
 }
 
@@ -134,7 +134,7 @@ func Conflict(typ string, u *report.Use, former string) string {
 	if u.Kind == report.UseMap {
 		hidden = "Only the entries of " + former + " are read"
 	}
-	return fmt.Sprintf("a conflict of was: %s.%s was %s, but a release without was has recorded it under the new name, in %s. %s; pawl state shows and changes both",
+	return fmt.Sprintf("a conflict of was: %s.%s was %s, but a release without that declaration recorded it under the new name, in %s. %s; pawl state shows and changes both",
 		typ, u.Name, former, u.Where, hidden)
 }
 

@@ -45,6 +45,13 @@ type Release struct {
 	Unbuilt []string
 }
 
+func (r *Release) newTally() (t tally) {
+	for _, name := range r.Code.Workflows {
+		t.language = r.Code.Types[name].Language
+	}
+	return t
+}
+
 // RehearseFile replays a saved run. The code may take any time, as it does in a debugger.
 func (r *Release) RehearseFile(ctx context.Context, file []byte) (*Rehearsal, error) {
 	saved, err := engine.ParseSavedRun(file)
@@ -55,14 +62,14 @@ func (r *Release) RehearseFile(ctx context.Context, file []byte) (*Rehearsal, er
 	if err != nil {
 		return nil, err
 	}
-	var t tally
+	t := r.newTally()
 	t.add(saved, forecast)
 	return t.rehearsal(r.Ignore), nil
 }
 
 // Rehearse replays the open and parked runs of an engine, which it only reads.
 func (r *Release) Rehearse(ctx context.Context, op engine.Operator) (*Rehearsal, error) {
-	var t tally
+	t := r.newTally()
 	for _, workflow := range r.Code.Workflows {
 		if slices.Contains(r.Ignore, workflow) {
 			continue

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/rehearsal"
-	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // Rehearsal is the result of a rehearsal. pawl.Rehearsal describes the fields.
@@ -44,6 +44,7 @@ type tally struct {
 	raisedTo engine.Edition // the edition of their new code
 	// explainsParked is true if a parked run is patient. The summary of older editions keeps its released form.
 	explainsParked bool
+	language       string // of the code
 }
 
 // mostNamed bounds the verdicts of a workflow in a summary, and the misfits.
@@ -85,7 +86,7 @@ func (t *tally) rehearsal(ignore []string) *Rehearsal {
 		}
 		r.Verdicts, clauses[v.Workflow] = append(r.Verdicts, v.withValues()), append(clauses[v.Workflow], clause)
 		if len(v.toIgnore) > 0 {
-			r.Misfits = append(r.Misfits, v.misfit(v.toIgnore))
+			r.Misfits = append(r.Misfits, v.misfit(v.toIgnore, wording.SpellingOf(t.language)))
 		}
 	}
 	var lines []string
@@ -93,7 +94,7 @@ func (t *tally) rehearsal(ignore []string) *Rehearsal {
 		lines = append(lines, workflow+": "+strings.Join(shortened(clauses[workflow]), "; "))
 	}
 	if t.explainsParked {
-		lines = append(lines, "the deployment itself resumes the parked runs that wait for a correction; pawl problems names the others")
+		lines = append(lines, "the deployment itself resumes the parked runs that wait for a fix; pawl problems names the others")
 	}
 	if t.omitted > 0 {
 		lines = append(lines, "runs that are not rehearsed: "+human.Count(t.omitted))
@@ -129,7 +130,7 @@ func (v *Verdict) unnamed(ignore []string) []string {
 
 // verbs has the kinds of forecasts with which a run does not simply continue.
 var verbs = map[rehearsal.ForecastKind]string{
-	rehearsal.Differs: "would go on with a difference",
+	rehearsal.Differs: "would continue with a difference",
 	rehearsal.Parks:   "would park",
 	rehearsal.Fails:   "would fail",
 	rehearsal.Stalls:  "would stall",
@@ -152,7 +153,7 @@ func (v *Verdict) clause() string {
 	text := strings.Join(parts, " and ")
 	switch {
 	case v.Parked:
-		text = "parked " + cmp.Or(text, "would go on") + " after a resume"
+		text = "parked " + cmp.Or(text, "would continue") + " after a resume"
 	case text == "" && v.Count == 1:
 		text = "goes on"
 	case text == "":
@@ -172,21 +173,21 @@ func (v *Verdict) exampleWithDetail() string {
 	return human.Visible(example, "")
 }
 
-func (v *Verdict) misfit(names []string) string {
+func (v *Verdict) misfit(names []string, s *wording.Spelling) string {
 	ignore := "pass " + quoted(names) + " to the check as a name to ignore"
 	advice := "If you mean that, " + ignore
 	if rehearsal.ForecastKind(v.Forecast) == rehearsal.Parks {
-		advice = "Keep the old code for these runs under a patch. To deploy and let them park, " + ignore
+		advice = "Keep the old code for these runs under " + s.Patched + ". To deploy and let them park, " + ignore
 		if v.Reason == rehearsal.ReasonError {
-			advice = "Correct the error. If the new code cannot handle these runs, keep their old code under a patch: Patched in Go, patched elsewhere. " +
+			advice = "Fix the error. If the new code cannot handle these runs, keep their old code under " + s.Patched + ". " +
 				"To deploy and let them park, " + ignore
 		}
 	}
 	if v.Reason == rehearsal.ReasonError && v.Step != "" {
-		advice = "The error may lie in the code behind that step. " + advice
+		advice = "The error may be in the code after that step. " + advice
 	}
 	if rehearsal.MayBeRenamed(v.Reason) {
-		advice = "If the step is only renamed, declare its former name: " + replay.FormerNameOptions + ". " + advice
+		advice = "Renamed the step? " + s.FormerStep("", "") + ". " + advice
 	}
 	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), v.exampleWithDetail(), advice)
 }

@@ -102,7 +102,7 @@ func (f *Findings) judge(typ string, t *Type, uses []*report.Use) (misfits []str
 				_, s.Marks = args.CutMarks(s.Value)
 				f.Samples = append(f.Samples, s)
 			} else if len(s.Value) > 0 {
-				misfits = append(misfits, fmt.Sprintf("%s.%s does not fit %s: it is not JSON", typ, u.Name, v.Where))
+				misfits = append(misfits, fmt.Sprintf("%s.%s cannot be decoded in %s: it is not JSON", typ, u.Name, v.Where))
 				break
 			}
 		}

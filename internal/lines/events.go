@@ -68,7 +68,7 @@ func (r *run) onQuestion(m *Message) error {
 	r.mu.Unlock()
 	switch {
 	case q == nil:
-		return errorf(engine.ErrBadMethod, "a workflow can only close a question of this attempt, or reply to it, and %.80q is not one", m.Inv)
+		return errorf(engine.ErrBadMethod, "a workflow can only close, or reply to, a wait for an event of this attempt, and %.80q is no such wait", m.Inv)
 	case m.Op == "reply":
 		return q.Reply(m.Value)
 	}

@@ -99,7 +99,7 @@ func (r *run) step(ctx context.Context, m *Message) *Message {
 	q := r.mu.questions[m.Inv]
 	r.mu.Unlock()
 	if q == nil {
-		return done(m.N, nil, errorf(engine.ErrNotFound, "this attempt has not asked the question %s", m.Inv))
+		return done(m.N, nil, errorf(engine.ErrNotFound, "this attempt did not start the wait %s", m.Inv))
 	}
 	o, err := q.Wait(ctx)
 	return done(m.N, o, err)

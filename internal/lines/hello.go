@@ -156,7 +156,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration(), ParkOnPanic: d.ParkOnPanic}
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
 	t.Checked, t.Linger, t.OtherPlaceholders = d.Checked, d.SuspendAfter.deadline(), l.can(abilityDryPass)
-	t.FormerSteps = d.FormerSteps
+	t.FormerSteps, t.Language = d.FormerSteps, l.language
 	t.Patient = d.Patient
 	if t.Edition, err = l.editionOf(d); err != nil {
 		return nil, err

@@ -64,7 +64,7 @@ func (r *run) join(m *Message) (*dispatch.Join, error) {
 			q = r.mu.questions[id]
 		}
 		if q == nil {
-			return nil, errorf(engine.ErrTailMisuse, "a wait can only have the questions, sleeps and delegates of this attempt, and %.80s is not one", part)
+			return nil, errorf(engine.ErrTailMisuse, "a wait can only have the events, sleeps and children of this attempt, and %.80s is none of them", part)
 		}
 		j.Parts = append(j.Parts, q)
 	}

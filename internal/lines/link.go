@@ -135,7 +135,7 @@ func (l *link) watch() {
 		}
 		l.send(&Message{Op: "ping"})
 	}
-	l.cfg.Logger.Warn("an application is silent, and has failed; is its event loop blocked?", "silent_for", l.cfg.Silence)
+	l.cfg.Logger.Warn("an application is silent, so Pawl treats it as failed; is its event loop blocked?", "silent_for", l.cfg.Silence)
 }
 
 func (l *link) read() error {
@@ -225,7 +225,7 @@ func (l *link) close(died bool) {
 			end = c.Fail
 		}
 		if err := end(ctx); err != nil {
-			l.cfg.Logger.Warn("cannot end the component of an application", "error", err)
+			l.cfg.Logger.Warn("cannot remove the worker of an application", "error", err)
 		}
 	}
 }

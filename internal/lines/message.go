@@ -217,7 +217,7 @@ func encode(v any) json.RawMessage {
 // ErrBadPayload for the value of another codec.
 func inline(what string, value []byte) (json.RawMessage, error) {
 	if len(value) > 0 && (!utf8.Valid(value) || !json.Valid(value)) {
-		return nil, errorf(engine.ErrBadPayload, "%s is not JSON in UTF-8: all components must use the JSON codec", what)
+		return nil, errorf(engine.ErrBadPayload, "%s is not JSON in UTF-8: all workers must use the JSON codec", what)
 	}
 	if !bytes.ContainsAny(value, "\r\n") {
 		return value, nil

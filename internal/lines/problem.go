@@ -39,6 +39,7 @@ type Problem struct {
 const asThrown = "the exception as it was thrown"
 
 // lastThrown is the message of the cause whose detail is Problem.LastThrown. It is a cause of the last try's error.
+// stored text: it identifies that cause in recorded errors
 const lastThrown = "the exception of the last try as it was thrown"
 
 func errorf(code engine.Code, format string, args ...any) error {

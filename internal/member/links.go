@@ -103,7 +103,7 @@ func (ls *links) accept(ctx context.Context, conn io.ReadWriteCloser, distant bo
 		cfg.Silence = silence
 	}
 	if err := ls.serve(ctx, lines.NewConn(conn), cfg); err != nil {
-		cfg.Logger.Warn("an application was refused", "error", err)
+		cfg.Logger.Warn("an application could not join", "error", err)
 	}
 }
 

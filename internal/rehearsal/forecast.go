@@ -115,7 +115,7 @@ func (p *Pass) readsEngine() {
 	if !p.beforeFrontier() {
 		p.arrives()
 	}
-	p.decide(Forecast{Kind: Unknown, Step: p.trail.Last().CommonName(), Reason: "the code reads data that are not in the run's record"})
+	p.decide(Forecast{Kind: Unknown, Step: p.trail.Last().CommonName(), Reason: "the code reads data that is not in the run's record"})
 }
 
 func (p *Pass) stall(after time.Duration) {
@@ -169,7 +169,7 @@ func (p *Pass) endWithoutCode(f Forecast) {
 func (p *Pass) result() Forecast {
 	p.host.Lock()
 	defer p.host.Unlock()
-	p.decide(Forecast{Kind: Stalls, Reason: "the code has not begun"})
+	p.decide(Forecast{Kind: Stalls, Reason: "the code has not started"})
 	f := p.forecast
 	if p.beyond && p.fits && f.Kind != Differs {
 		f = Forecast{Kind: NewStep}

@@ -9,7 +9,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // A rehearsal that meets new steps before the frontier judges them by up to three of these dry passes. The check before a deployment and a
@@ -73,6 +75,7 @@ type Judgement struct {
 	Forecast
 	Failure    *engine.Failure  // with which the run is parked; nil unless the replay differs
 	Conflict   *replay.Conflict // the reason of that failure, if it is a conflict
+	Hint       HintFor          // for any other reason
 	Admitted   []Step
 	AdmitsAll  bool              // the run is canceled, and continues here
 	Doubt      string            // for a report
@@ -81,6 +84,9 @@ type Judgement struct {
 	EarlySteps replay.EarlySteps // of an exact run
 	Bypassed   *replay.Step      // see replay.Run.Bypass; nil for none
 }
+
+// HintFor returns the advice for a run that a judgement parks.
+type HintFor func(replay.Reader) errmark.Hint
 
 func (m *misfit) judgement() Judgement {
 	return Judgement{Forecast: m.Forecast, Failure: m.failure, Conflict: m.conflict}
@@ -179,15 +185,15 @@ func (x *Rehearser) judgeRound(first *Pass, pass func(passKind) (*Pass, error)) 
 // notShownToFit returns the judgement for a new step behind which no dry pass has come to all that has happened.
 func notShownToFit(p *Pass) Judgement {
 	step := p.met[0].Name
-	detail := fmt.Sprintf("the code has the new step %q before the run's present place, and without the result of that step it does not come to all that has happened", step)
+	detail := fmt.Sprintf("the code has the new step %q before the run's recorded steps end, and does not reach them all without its result", step)
 	if m := p.misfit; m != nil && m.conflict == nil {
 		firstLine, _, _ := strings.Cut(m.Detail, "\n")
-		detail = fmt.Sprintf("the code has the new step %q before the run's present place, and with an empty result of that step it fails: %s", step, firstLine)
+		detail = fmt.Sprintf("the code has the new step %q before the run's recorded steps end, and with an empty result it fails: %s", step, firstLine)
 	}
 	return Judgement{
 		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code needs the result of this new step, or no longer reaches a recorded step", Detail: detail},
-		Failure: engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay differs from the run's record: %s. Put an added step whose result the code needs under Patched, "+
-			"or declare the former name of a renamed step, and deploy that correction", detail)),
+		Failure:  engine.Fail(engine.ErrBadState, wording.Nondeterministic+detail),
+		Hint:     func(to replay.Reader) errmark.Hint { return errmark.Hint{Fixes: to.NewStepFixes("", step)} },
 	}
 }
 
@@ -212,11 +218,16 @@ func removedPatch(first, second *Pass) *replay.UnaskedPatch {
 
 // lacksPatch returns the judgement for a new step that may be the very one that a patch has replaced or removed.
 func lacksPatch(p *replay.UnaskedPatch, step string) Judgement {
-	detail := fmt.Sprintf("the release %s has recorded the patch %q, for which this code does not ask", cmp.Or(p.Release, "without a version"), p.Name)
+	detail := fmt.Sprintf("the release %s recorded the patch %q, which this code does not check", cmp.Or(p.Release, "without a version"), p.Name)
 	return Judgement{
 		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code lacks a patch that the run has recorded", Detail: detail},
-		Failure: engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay differs from the run's record: %s, so the new step %q does not run. "+
-			"Deploy a release with that patch, or resume the run with --accept new to run the step", detail, step)),
+		Failure:  engine.Fail(engine.ErrBadState, fmt.Sprintf(wording.Nondeterministic+"%s, so the new step %q does not run", detail, step)),
+		Hint: func(to replay.Reader) errmark.Hint {
+			return errmark.Hint{
+				Fixes:    []string{"Deploy a release that has the patch."},
+				Remedies: []string{to.Resume("To run the new step, although the patch may have replaced it with work that is already done", "--accept new")},
+			}
+		},
 	}
 }
 
@@ -233,9 +244,9 @@ func (x *Rehearser) added(p *Pass) Judgement {
 	if i := slices.IndexFunc(p.patches, func(patch replay.UnaskedPatch) bool {
 		return patch.Release == "" || x.Version == "" && p.saved.Releases == nil
 	}); i >= 0 {
-		j.Doubt = fmt.Sprintf("the run has recorded the patch %q, for which the code does not ask, and the new step %q runs at a place that the run has passed. "+
+		j.Doubt = fmt.Sprintf("the run recorded the patch %q, which the code does not check, and the new step %q runs at a point that the run already passed. "+
 			"If the code is older than the patch, that step should not run", p.patches[i].Name, p.met[0].Name)
-		j.Kind, j.Step, j.Reason, j.Detail = Differs, p.met[0].Name, "the code does not ask for a recorded patch, and no version says which is newer", j.Doubt
+		j.Kind, j.Step, j.Reason, j.Detail = Differs, p.met[0].Name, "the code does not check a recorded patch, and no version says which is newer", j.Doubt
 		j.Values = ""
 		j.Doubt += ": check its effect, and then skip this report. With PAWL_APP_VERSION such a run waits for the newer release"
 	}

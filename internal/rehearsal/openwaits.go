@@ -79,10 +79,10 @@ func (p *Pass) namingPassedWait(f Forecast) Forecast {
 	if f.Kind == GoesOn {
 		f.Kind = Differs
 	}
-	f.Step, f.Reason = s.CommonName(), "the code may pass over an open wait"
-	f.Detail = fmt.Sprintf("the run waits in %v, and a trial replay does not come to that wait", s)
+	f.Step, f.Reason = s.CommonName(), "the code may skip an open wait"
+	f.Detail = fmt.Sprintf("the run waits in %v, and a trial replay does not reach that wait", s)
 	if p.forecast.Kind == GoesOn {
-		f.PassedWait, f.Reason = s, "the code passes over an open wait, or has renamed it"
+		f.PassedWait, f.Reason = s, "the code skips an open wait, or has renamed it"
 	}
 	return f
 }

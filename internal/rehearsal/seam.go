@@ -28,7 +28,8 @@ type Rehearser struct {
 // Type has the settings of a workflow's code.
 type Type struct {
 	Edition           engine.Edition
-	OtherPlaceholders bool // the language's binding can make an OtherPlaceholder
+	Language          string // as in fate.Language
+	OtherPlaceholders bool   // the language's binding can make an OtherPlaceholder
 }
 
 // Host is the component of one pass.

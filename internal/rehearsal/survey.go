@@ -136,8 +136,8 @@ func (d *Differences) AddedTo(message string, named []string) string {
 	}{
 		{"New steps that would run", d.Runs},
 		{"Changed steps", d.Changed},
-		{"Steps that have happened, and are no longer reached", d.Abandons},
-		{"Steps that have happened, and may no longer be reached", d.Unproven},
+		{"Steps that already ran, and are no longer reached", d.Abandons},
+		{"Steps that already ran, and may no longer be reached", d.Unproven},
 	} {
 		if len(list.names) > 0 {
 			message += ". " + list.title + ": " + Counted(list.names)

@@ -47,7 +47,7 @@ func (p *Plan) acceptRecorded() error {
 	unreached := slices.Concat(differences.Abandons, differences.Unproven)
 	switch {
 	case differences.InDoubt != nil && p.Record.HasPatientHost:
-		return fmt.Errorf("the actions %q have no recorded result, and one idempotency key has one input: ask the provider, and settle them", differences.InDoubt)
+		return fmt.Errorf("the actions %q have no recorded result, and an idempotency key is valid for only one input: ask the provider what happened, and settle them", differences.InDoubt)
 	case differences.Runs == nil || len(unreached) == 0:
 	case len(p.Record.Trail().KeptAhead()) > 0: // the decision also turns the patches off that may lead to the new steps
 		differences.Runs = nil

@@ -46,7 +46,7 @@ func (x *redo) decideOnAnswers(doubted Step) {
 		}
 		p.Shown.Steps = append(p.Shown.Steps, shown)
 	}
-	p.Shown.Why = cmp.Or(replay.ValuesIn(x.Why.Detail), fmt.Sprintf("a step has returned a new result after %v was asked", doubted.Step))
+	p.Shown.Why = cmp.Or(replay.ValuesIn(x.Why.Detail), fmt.Sprintf("a step returned a new result after %v started", doubted.Step))
 	x.renewRefusals(true)
 }
 
@@ -60,6 +60,6 @@ func (r *Record) checkOldAnswer(a engine.Acceptance) error {
 		return nil
 	}
 	return &engine.Error{Code: engine.ErrBadMethod, Invocation: r.Request.ID.String(), Err: fmt.Errorf(
-		"no acceptance decides on the answer to %v, which was asked before a step returned a new result: resume the run with --repeat %[2]s to ask again, "+
-			"or with --keep %[2]s to let the answer count", question.Step, shell.Word(question.Unique))}
+		"--accept does not apply to %v, which started before a step returned a new result: resume the run with --repeat %[2]s to wait for a new event, "+
+			"or with --keep %[2]s to keep the old one", question.Step, shell.Word(question.Unique))}
 }

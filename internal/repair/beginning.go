@@ -32,7 +32,7 @@ func (x *redo) beginAtName(from string) (missing error) {
 			continue
 		}
 		if missing = nil; i < x.first && x.childOf(s).Ended {
-			x.first, x.plan.Shown.Why = i, "the step belongs to this child, which has failed"
+			x.first, x.plan.Shown.Why = i, "the step belongs to this child, which failed"
 		}
 	}
 	return missing
@@ -73,7 +73,7 @@ func (x *redo) beginEarlier(from string) {
 		x.moveTo("the failure of the run has undone this step", x.isLostAtEnd)
 	}
 	if x.goesOverCleanUp() {
-		x.moveTo("this delegate runs again before a clean-up", func(s Step) bool {
+		x.moveTo("this child runs again before a clean-up", func(s Step) bool {
 			return s.Kind == replay.Delegate && cmp.Or(x.choiceFor(s), s.Entry().Declared) == rewind.Repeat
 		})
 		x.moveTo("this step is undone before it runs again", x.needsUndoFirst)
@@ -152,8 +152,8 @@ func (x *redo) find(name string) (int, error) {
 func (x *redo) lastStep() string {
 	for _, s := range slices.Backward(x.steps) {
 		if s.HasName() {
-			return fmt.Sprintf(". Its last step is %v. Name one of its steps, or none to let it go on where it is", s.Step)
+			return fmt.Sprintf(". Its last step is %v. Name one of its steps, or none to let it continue where it is", s.Step)
 		}
 	}
-	return ". It has no steps: name none to let it go on where it is"
+	return ". It has no steps: name none to let it continue where it is"
 }

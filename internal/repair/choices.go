@@ -77,7 +77,7 @@ func firstOpenChoice(plan *engine.RedoPlan) (name string) {
 // impossibleChoice returns the error for a step that the redo would still have to guess at.
 func impossibleChoice(s Step, choice rewind.Choice) error {
 	if choice == rewind.Repeat {
-		return fmt.Errorf("%v is still open, so it cannot begin anew: let it go on with --keep %s", s.Step, shell.Word(s.CommonName()))
+		return fmt.Errorf("%v is still open, so it cannot start again: let it continue with --keep %s", s.Step, shell.Word(s.CommonName()))
 	}
 	return fmt.Errorf("%v cannot keep its result, since it has not succeeded, or since other work could take its record: pass --repeat %s, or redo from a later step",
 		s.Step, shell.Word(s.CommonName()))

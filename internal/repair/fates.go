@@ -42,7 +42,7 @@ func (x *redo) fates() ([]engine.RedoStep, error) {
 			return nil, err
 		}
 		if hasRetaken = hasRetaken || v.isRepeatedInPlace(); hasRetaken && x.keepsAskedCleanUp(v) {
-			return nil, fmt.Errorf("%v cleans up behind a step that runs again, which would otherwise stay: pass --repeat %s", v.Step, shell.Word(v.NameInQuestion()))
+			return nil, fmt.Errorf("%v cleans up after a step that runs again, so it must run again too: pass --repeat %s", v.Step, shell.Word(v.NameInQuestion()))
 		}
 		fates[i] = engine.RedoStep{Name: v.Unique, Kind: v.Kind.String(), Fate: v.fate(), Missing: !v.isEarlier && x.isMissing(v.Step)}
 		if err := x.askIfUnknown(v, &fates[i], hasAsked); err != nil {

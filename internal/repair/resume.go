@@ -102,9 +102,9 @@ func (r *Record) Advise(why *engine.Failure) *engine.Failure {
 	if why = r.askAboutStalls(why); !r.stopsAgain(why) {
 		return why
 	}
-	warned := *why
+	warned := *errmark.Hint{}.Put(why) // its fix was a plain resume
 	first, rest, _ := strings.Cut(why.Message, "\n")
-	warned.Message = strings.TrimSpace(first + ". A resume has not helped, so the next resume also repeats refused steps: read its plan first\n" + rest)
+	warned.Message = strings.TrimSpace(first + ". A resume did not help, so the next resume also repeats the steps that failed with declared errors: read its plan first\n" + rest)
 	return &warned
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -76,13 +77,13 @@ func (r *Record) askAboutStalls(why *engine.Failure) *engine.Failure {
 	}
 	stalls, isFollowed := r.stalledAt(why)
 	for _, s := range stalls {
-		obstacle := "Later steps may have acted on the error of %v, so the run has to go back to it"
+		obstacle := "Later steps may have acted on the error of %v, so the run has to rewind to it"
 		if s.hasPlainLink() {
-			obstacle = "A call without Once leads from %v to the parked callee, which therefore has to be skipped and made anew, with new keys"
+			obstacle = "A call without Once leads from %v to the parked callee, which therefore has to be skipped and called again, with new keys"
 		} else if !isFollowed {
 			continue
 		}
-		why = why.Asking([]string{s.CommonName()})
+		why = errmark.Hint{}.Put(why).Asking([]string{s.CommonName()}) // a plain resume would not help
 		why.Message = strings.ReplaceAll(why.Message, actsOnCallee, "")
 		why.Message += fmt.Sprintf(". "+obstacle+". Resume the run with --repeat for %q, or cancel it", s.Step, s.CommonName())
 		break

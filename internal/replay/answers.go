@@ -169,7 +169,7 @@ func (r *Run) RepeatQuestion(question *Step) { r.annotate(annotationAsksAgain, "
 func (s *Step) IsToBeAskedAgain() bool { return s.asksAgain }
 
 // ErrAsksAgain says that an operator's acceptance replaces a question. The driver calls AskAgain.
-var ErrAsksAgain = errors.New("a question is asked again")
+var ErrAsksAgain = errors.New("a wait for an event starts again")
 
 // AskAgain lets the next replay ask a new question instead of a recorded one. An acceptance admits that question as a new step, so the
 // record gets a digest that no input has. Without an acceptance the question runs again in its place.

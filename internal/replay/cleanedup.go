@@ -1,8 +1,11 @@
 package replay
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
+
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // CleanedUp says that a run would continue without something that its clean-up may have taken back.
@@ -18,26 +21,27 @@ type CleanedUp struct {
 	MayBeAdded bool
 	// isDeclarable is true if the run would go back by itself once its code declares all steps, so that the message can offer that.
 	isDeclarable bool
+	Spelling     *wording.Spelling // nil if the language is unknown; the driver sets it
 }
 
 func (c *CleanedUp) Error() string {
 	if !c.Parks {
-		return fmt.Sprintf("the run has cleaned up with %v, and has then gone on with %s. The clean-up may have taken back an earlier step, "+
+		return fmt.Sprintf("the run has cleaned up with %v, and then continued with %s. The clean-up may have undone an earlier step, "+
 			"such as a lock, and does not run again. Check the effects of the run, and then skip this report", c.CleanUp, c.next)
 	}
 	if name := c.CleanUp.NameInQuestion(); c.strict && c.CleanUp.Kind == Delegate && slices.Equal(c.Steps, []string{name}) {
-		return fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for %q, "+
+		return fmt.Sprintf("the run has cleaned up with %v, and would continue with %s as if it had not. Resume the run with --repeat for %q, "+
 			"so that it takes its locks again, and cleans up once more", c.CleanUp, c.next, name)
 	}
-	text := fmt.Sprintf("the run has cleaned up with %v, and would go on with %s as if it had not. Resume the run with --repeat for each step that "+
-		"the clean-up takes back, such as a lock, and with --keep for the others: %q", c.CleanUp, c.next, c.Steps)
-	if c.isDeclarable {
-		text += ". Or declare those steps with RepeatStep (repeatStep, REPEAT_STEP) or KeepStep, and resume the run"
+	text := fmt.Sprintf("the run has cleaned up with %v, and would continue with %s as if it had not. Resume the run with --repeat for each step that "+
+		"the clean-up undoes, such as a lock, and with --keep for the others: %q", c.CleanUp, c.next, c.Steps)
+	if words := cmp.Or(c.Spelling, wording.SpellingOf("")); c.isDeclarable {
+		text += ". Or declare those steps with " + words.RepeatStep + " or " + words.KeepStep + ", and resume the run"
 	} else if c.MayBeAdded {
-		text += ". If a release has added the step, put it under Patched instead"
+		text += ". If you added the step, put it under " + words.Patched + " instead"
 	}
 	if !c.strict {
-		text += ". Any other resume lets the run go on without them"
+		text += ". Any other resume lets the run continue without them"
 	}
 	return text
 }

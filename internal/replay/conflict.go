@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // Conflict is a difference between the code and the trail, for which a run is parked or reported.
@@ -53,41 +54,42 @@ func (c *Conflict) Difference() string {
 	}
 	switch c.Reason {
 	case InputDiffers:
-		return fmt.Sprintf("%v has another input than its record%s", c.Step, inBrackets(c.place.named))
+		return fmt.Sprintf("%v has a different input than the recorded one%s", c.Step, inBrackets(c.place.named))
 	case UndoDiffers:
-		return fmt.Sprintf("the undo of %v has another argument than its record", c.Step)
+		return fmt.Sprintf("the undo of %v has a different argument than the recorded one", c.Step)
 	case SubjectDiffers:
-		return fmt.Sprintf("%v has another subject than its record%s", c.Step, inBrackets(c.place.named))
+		return fmt.Sprintf("%v has a different subject than the recorded one%s", c.Step, inBrackets(c.place.named))
 	case OwnerCameLate:
-		return fmt.Sprintf("%v is recorded with the present input, but a step with another input has used its result", c.Step)
+		return fmt.Sprintf("%v was recorded with this input, but a step with a different input already used its result", c.Step)
 	case OwnerUnknown:
-		return fmt.Sprintf("%v is recorded without an input, and the code has a further action with that name before the run's present place. "+
-			"If Pawl takes the last of them for the new one, one may run twice and another never", c.Step)
+		return fmt.Sprintf("%v was recorded without an input, and the code now has one more action with that name. "+
+			"Pawl cannot tell which of them is new", c.Step)
 	case PromptDiffers:
-		return "the run of an agent has no record with its agent and prompt, and another run could own the record that it would take"
+		return "no record has the agent and the prompt of this agent run, and the closest record may belong to another agent run"
 	case GivenUp:
-		return fmt.Sprintf("the code has stopped waiting for %v, whose end it got in an earlier attempt", c.Step)
-	case Renamed:
-		return fmt.Sprintf("%v has happened, and the code has the new step %q in its place", c.Step, c.other)
-	case MayBeReplaced:
-		happened := "has happened"
-		if !c.Step.keepsEffect {
-			happened = "may have happened"
+		return fmt.Sprintf("the code no longer waits for %v, whose outcome it received in an earlier attempt", c.Step)
+	case Renamed, Overtaken:
+		if c.Step.Kind <= ActionWithInput {
+			return fmt.Sprintf("expected step %q, got %q", c.Step.Unique, c.other)
 		}
-		return fmt.Sprintf("%v %s before a redo, and the new step %q may do the same work, since a trial replay does not come to the kept step", c.Step, happened, c.other)
+		return fmt.Sprintf("expected %s, got the new step %q", c.record(), c.other)
+	case MayBeReplaced:
+		happened := "ran"
+		if !c.Step.keepsEffect {
+			happened = "may have run"
+		}
+		return fmt.Sprintf("%v %s before a redo, which kept it. The new step %q may do the same work, since a trial replay does not reach the kept step", c.Step, happened, c.other)
 	case AskedEarlier:
-		return fmt.Sprintf("%v was asked before the added step %q returned a new result, so its answer may be about something else", c.Step, c.other)
-	case Overtaken:
-		return fmt.Sprintf("the code comes to the new step %q before %s, which the run has already reached", c.other, c.record())
+		return fmt.Sprintf("%v started before the added step %q returned a new result, so the event may be about something else", c.Step, c.other)
 	}
 	if c.isWait || !kinds[c.Step.Kind].effect {
-		return fmt.Sprintf("the run has come to %s, but the code no longer reaches it", c.record())
+		return fmt.Sprintf("the run already reached %s, but the code no longer reaches it", c.record())
 	}
-	return fmt.Sprintf("%v has happened, but the code no longer reaches it", c.Step)
+	return fmt.Sprintf("%v already ran, but the code no longer reaches it", c.Step)
 }
 
 func (c *Conflict) record() string {
-	if c.isWait {
+	if c.isWait && c.Step.Kind != Question { // whose name says so
 		return fmt.Sprint("the wait for ", c.Step)
 	}
 	return c.Step.String()
@@ -111,94 +113,38 @@ func (c *Conflict) Summary() string {
 	case Renamed:
 		return "the code has a step with another name in its place"
 	case AskedEarlier:
-		return "an added step has returned a new result since it was asked"
+		return "an added step returned a new result after the wait started"
 	case Overtaken:
 		return "the code has a new step before it, or in its place"
 	case MayBeReplaced:
 		return "a new step may replace it"
 	case LosesMember:
-		return "a recorded value has a member that its type lacks"
+		return "a recorded value has a field that its type lacks"
 	}
 	return "the input differs"
 }
 
-// Error says what differs, and what to do.
+// Error says what differs. Hint says what to do.
 func (c *Conflict) Error() string {
-	remedy := "or resume the run with --accept recorded to go on as the code is"
-	switch c.Reason {
-	case InputDiffers:
-		remedy = "or resume the run with --accept recorded to use the recorded result, or with --accept new to run the step again " +
-			"without undoing it" + redoOfStep
-		if c.InDoubt {
-			remedy = "or ask the provider, and settle the action. It may have happened with the recorded input, and one idempotency key has one input"
-		}
-		if c.mayBeOfLaterRound {
-			remedy = "or compare the two inputs, since the record has followed a clean-up that the run has yet to repeat. If the record is of a later round, " +
-				"resume the run with --accept new, which leaves the record to that round. Only if both are the same work, " + strings.TrimPrefix(remedy, "or ")
-		}
-	case PromptDiffers:
-		remedy = "or resume the run with --accept recorded to pair the runs with the records in their order, or with --accept new to run the agents again"
-	case UndoDiffers:
-		remedy = "or resume the run with --accept recorded to keep the result, and to take the undo of the present code"
-	case SubjectDiffers:
-		remedy = redoOfQuestion + "or resume the run with --accept recorded to let the answer count for the new subject"
-	case MayBeReplaced:
-		remedy = "or resume the run with --accept new to run the new step as well. If a patch leads to the new step, --accept recorded takes the way without that patch"
-	case LosesMember:
-		remedy = "or resume the run with --accept recorded to go on without the member. If the field is only renamed, let it keep its name in JSON"
-	case OwnerUnknown:
-		remedy = "or resume the run with --accept new to run the last of them. " + c.Advice()
-	case Renamed:
-		remedy = c.renamedRemedy()
-	case AskedEarlier:
-		again := fmt.Sprintf("--repeat for %q", c.Step.Unique)
-		if !c.FollowsAcceptance() {
-			again += " or --accept new"
-		}
-		return fmt.Sprintf("the replay differs from the run's record: %s. Resume the run with %s to ask again, "+
-			"or with --keep for %q to let the answer count. The plan of that resume shows the result", c.Difference(), again, c.Step.Unique)
-	case Overtaken:
-		remedy = "with each added or removed step under a patch. If a step is only renamed, declare its former name: " + FormerNameOptions +
-			". A resume with --accept recorded runs an added step now; --accept new also repeats each renamed or changed step"
+	text := wording.Nondeterministic + c.Difference()
+	if c.Reason != AskedEarlier {
+		return text + c.likelyCause()
 	}
-	cause, advice := c.nondeterminism()
-	return fmt.Sprintf("the replay differs from the run's record: %s%s. Deploy code that fits, %s%s", c.Difference(), cause, remedy, advice)
+	again := fmt.Sprintf("--repeat for %q", c.Step.Unique)
+	if !c.FollowsAcceptance() {
+		again += " or --accept new"
+	}
+	return fmt.Sprintf("%s. Resume the run with %s to wait for a new event, or with --keep for %q to keep the old one", text, again, c.Step.Unique)
 }
 
-// The remedies that are a redo. The SDK for Java has the third, for a result that it cannot decode.
-const (
-	redoOfStep     = ". If the recorded input was wrong, redo the run from this step"
-	redoOfQuestion = "or redo the run from this question to ask again, "
-	redoOfAction   = ", or redo the run from this action"
-)
-
-// WithoutRedo takes those remedies out of the message of a canceled run, which cannot be redone.
+// WithoutRedo takes the remedies that are a redo out of the message of a canceled run, which cannot be redone. Workers of release 0.9 and
+// earlier write the first two into a message. The SDK for Java has the third, for a result that it cannot decode.
 func WithoutRedo(message string) string {
-	return strings.NewReplacer(redoOfStep, "", redoOfQuestion, "", redoOfAction, "").Replace(message)
-}
-
-// renamedRemedy names the safe remedies first, since the third repeats an effect.
-func (c *Conflict) renamedRemedy() string {
-	text := "in one of two ways. If the step is only renamed, declare its former name: " + FormerNameOptions + ". " +
-		"If the step is added, and the code needs its result, put it under a patch. "
-	if k := c.Step.Kind; k == Call || k == Delegate || k == Tell {
-		text += "The id of a callee is a part of this step's name, and must be the same in each replay. "
-	}
-	return text + "A resume with --accept new runs the new step, and so repeats the effect of a renamed step"
-}
-
-// FormerNameOptions says how a workflow declares the former name of a step.
-const FormerNameOptions = "FormerStep in Go and Java, or the option `was` in TypeScript and Python"
-
-// Advice says how code avoids a conflict with which a run has continued.
-func (c *Conflict) Advice() string {
-	if c.Reason == OwnerUnknown {
-		return "Put such an added action under Patched, or give it another name. For future runs, give the actions their inputs, as with ActOn and TransactOn"
-	}
-	if c.Reason == LosesMember {
-		return "Let a renamed field keep its name in JSON"
-	}
-	return "An input must be the same in each replay: take times and random values from Pawl, and sort the keys of a map"
+	return strings.NewReplacer(
+		". If the recorded input was wrong, redo the run from this step", "",
+		"or redo the run from this question to ask again, ", "", // stored text: older workers write it
+		", or redo the run from this action", "",
+	).Replace(message)
 }
 
 // NewStep returns the name of the new step that the conflict is about, or "".
@@ -214,14 +160,16 @@ func (c *Conflict) Missing() bool {
 	return c.Reason == NotReached || c.Reason == Renamed || c.Reason == MayBeReplaced
 }
 
+// FailedInReplay begins the message of FailedBefore.
+const FailedInReplay = "the replay failed before "
+
 // FailedBefore returns the reason to park a run whose code has failed before a recorded step, which is nil in a run of format 42.
 func FailedBefore(s *Step, cause *engine.Failure) *engine.Failure {
 	step := "its last recorded step"
 	if s != nil {
 		step = s.String()
 	}
-	f := engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay has failed before %s, which an earlier attempt has reached: %s. "+
-		"Deploy code that fits, and resume the run only if it stays parked. Or skip the run to send its undos", step, cause.Text()))
+	f := engine.Fail(engine.ErrBadState, fmt.Sprintf(FailedInReplay+"%s, which an earlier attempt reached: %s", step, cause.Text()))
 	f.Causes, f.Source = []*engine.Failure{cause}, cause.Source
 	return f
 }

@@ -64,10 +64,10 @@ func TestDecodedInputsFindTheirRecords(t *testing.T) {
 	}{
 		{1, []string{"1 2", "2 1 3", "3 2 1"}, "pay#3 pay#2 pay "},
 		{1, []string{`{"a":1}`, `{"b":0,"a":1}`, `{"a":1}`, `{"b":0,"a":1}`}, "pay "},
-		{1, []string{`{"a":1}`, `{"a":2}`}, "(the member a differs)"},
+		{1, []string{`{"a":1}`, `{"a":2}`}, "(the field a differs)"},
 		{0, []string{"old 1 2", "1 2 1", "old 1 2 1 1", "1 1 1 2"}, "pay pay#3 pay#4 pay#2 "},
 		{0, []string{"1 2", "old 2 1"}, "pay#2 pay "},
-		{0, []string{"old 1", "2"}, "has another input"},
+		{0, []string{"old 1", "2"}, "has a different input"},
 	} {
 		if got := attempts(&reversing{stride: c.stride}, c.scripts...); !strings.Contains(got, c.want) {
 			t.Errorf("%q gives %q, want %q", c.scripts, got, c.want)

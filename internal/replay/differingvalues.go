@@ -25,7 +25,7 @@ const shownResultBytes = 1000
 // application's codec may hide the values.
 func (c *Conflict) Values() string {
 	if c.result != nil {
-		return fmt.Sprintf("the step %q has returned %s after %v was asked", c.other, excerptOf(c.result, shownResultBytes), c.Step)
+		return fmt.Sprintf("the step %q returned %s after %v started", c.other, excerptOf(c.result, shownResultBytes), c.Step)
 	}
 	if c.Step == nil || c.hasEncodedValues() {
 		return ""

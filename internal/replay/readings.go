@@ -96,12 +96,12 @@ func (l *loader) readReading(first *reading, body string) {
 // lostMember is Conflict.Difference for LosesMember.
 func (c *Conflict) lostMember() string {
 	if c.isUnread {
-		return fmt.Sprintf("the run's input has the member %q, which its type lacks, and which other code has written, so a field may be new or renamed. "+
+		return fmt.Sprintf("the run's input has the field %q, which its type lacks. Other code wrote that input, so a field may be new or renamed. "+
 			"If the input is that of a schedule, set the schedule again for its later firings", c.member)
 	}
 	value := "the run's input"
 	if c.Step != nil {
-		value = fmt.Sprintf("the answer to %v", c.Step)
+		value = fmt.Sprintf("the value of %v", c.Step)
 	}
-	return fmt.Sprintf("%s has the member %q, which the code has read before, and which its type lacks now", value, c.member)
+	return fmt.Sprintf("%s has the field %q, which the code read before, and which its type now lacks", value, c.member)
 }

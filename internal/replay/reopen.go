@@ -36,11 +36,11 @@ func (r *Run) Reopen(states map[*Step]rewind.State, ofRun edition.Number) error 
 				r.mark(s, spent)
 			}
 		case stands && canceled:
-			return fmt.Errorf("it has reacted to a cancel with %v", s)
+			return fmt.Errorf("it reacted to a cancellation with %v", s)
 		case s.Kind == DropUndos && len(redone) > 0: // the repeated steps have new undos, so the drop is repeated too
 			r.write(tagRedoes, uint64(s.number), uint64(dropped|replaced))
 		case stands && redone[s.name]: // a repeated step might take its record
-			return fmt.Errorf("%v stands, and an earlier step with its name is undone", s)
+			return fmt.Errorf("%v is still in effect, and an earlier step with its name is undone", s)
 		case undone:
 			redone[s.name] = true
 			r.mark(s, spent)

@@ -119,8 +119,19 @@ func (s *Step) NameInQuestion() string {
 	return s.CommonName()
 }
 
+// nouns has the words for the kinds whose stored words are not the usual ones.
+var nouns = map[Kind]string{Question: "wait for the event", Offer: "sending of the event", Delegate: "child workflow", Cancel: "cancellation"}
+
 // String names the step in a message.
 func (s *Step) String() string {
+	if noun := nouns[s.Kind]; noun != "" {
+		return fmt.Sprintf("the %s %q", noun, s.Unique)
+	}
+	return s.Description()
+}
+
+// Description tells the step from the others with its name. A digest of it is stored: see engine.Failure.DifferingAt.
+func (s *Step) Description() string {
 	if s.Kind == All || s.Kind == AllDelegates || s.Kind == Any {
 		return fmt.Sprintf("a wait for %v", s.Kind)
 	}

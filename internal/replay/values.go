@@ -37,7 +37,7 @@ func (d *difference) place() place {
 	if d.path == "" {
 		return place{}
 	}
-	named := "the member " + strings.TrimPrefix(d.namedPath, ".")
+	named := "the field " + strings.TrimPrefix(d.namedPath, ".")
 	switch {
 	case d.recorded == nil:
 		named += " is new"

@@ -68,9 +68,9 @@ func TestAnotherActorOrUndoDiffers(t *testing.T) {
 		return []Input{in}
 	}
 	for want, got := range map[string]string{
-		"the id of its actor differs":        replayOf(t, in(`{}`, "1", ""), in(`{"a":0}`, "2", "")),
-		`the id of its actor is "2"`:         replayOf(t, in(`1`, "1", "5"), in(`1`, "2", "5")),
-		`the undo of the delegate "pay" has`: replayOf(t, in(`1`, "1", "5"), in(`1`, "1", "6")),
+		"the id of its actor differs":              replayOf(t, in(`{}`, "1", ""), in(`{"a":0}`, "2", "")),
+		`the id of its actor is "2"`:               replayOf(t, in(`1`, "1", "5"), in(`1`, "2", "5")),
+		`the undo of the child workflow "pay" has`: replayOf(t, in(`1`, "1", "5"), in(`1`, "1", "6")),
 	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("got %q, want %q", got, want)

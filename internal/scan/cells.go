@@ -74,8 +74,8 @@ func (r *Cells) scanStruct(t reflect.Type, prefix, path string, offset uintptr) 
 			r.scanStruct(f.Type, below, fieldPath, at)
 		default:
 			if cell := r.cellWithin(f.Type, map[reflect.Type]bool{}); cell != nil {
-				r.Mistake("field %s: a cell (%v) in a slice, array or map, or behind a pointer, is not supported: "+
-					"use a field, or a pawl.Map", fieldPath, cell)
+				r.Mistake("field %s: a durable field (%v) in a slice, array or map, or behind a pointer, is not supported: "+
+					"put it directly into a struct, or use a pawl.Map", fieldPath, cell)
 			}
 		}
 	}

@@ -146,7 +146,7 @@ func TestNoAcceptanceRepeatsAPost(t *testing.T) {
 				})
 			}
 			run, _ := replace(w, posting("post", "hi"), posting(name, "hello"))
-			wantParked(w, run, "differs")
+			wantParked(w, run, "nondeterministic replay")
 			if err := w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew); err == nil || !strings.Contains(err.Error(), "at most once") {
 				w.Errorf("the resume gives %v", err)
 			}

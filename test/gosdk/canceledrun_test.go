@@ -142,7 +142,7 @@ func TestAFailedStepOfACleanUpIsReported(t *testing.T) {
 		w.Advance(day)
 		wantNoError(w, run.Cancel(w.Context(), "enough"))
 		wantCanceled(w, run, 1)
-		wantReports(w, `the action "ship" of a clean-up has failed`, "the call of tally/t.Add", `the delegate "child1"`)
+		wantReports(w, `the action "ship" of a clean-up failed`, "the call of tally/t.Add", `the child workflow "child1"`)
 	})
 }
 

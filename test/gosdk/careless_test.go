@@ -52,7 +52,7 @@ func TestAnApprovalDoesNotGoToAFurtherRound(t *testing.T) {
 			if offerTo(w, "a", "approval"); verdict.Forecast != "parks" {
 				w.Errorf("the rehearsal has said %+v", verdict)
 			}
-			wantParked(w, run, `the question "approval"`)
+			wantParked(w, run, `the wait for the event "approval"`)
 			deploy(w, "v1", v1)
 			wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
 			o.want(w, "model", "120")
@@ -66,7 +66,7 @@ func TestAnAcceptedRoundDoesNotGetTheOldApproval(t *testing.T) {
 		o := &outside{}
 		run, _ := replace(w, supportLoop(edition, o, "refund", "120", "model", "model", "model"), supportLoop(edition, o, "pay_back", "1200", "model", "model", "model"))
 		offerTo(w, "a", "approval")
-		wantParked(w, run, `the question "approval"`)
+		wantParked(w, run, `the wait for the event "approval"`)
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
 		w.Advance(day)
 		o.want(w, "model", "model")
@@ -79,7 +79,7 @@ func TestAnApprovalDoesNotGoToTheLastRound(t *testing.T) {
 		o := &outside{}
 		run, _ := replace(w, supportLoop(2, o, "refund", "120", "model", "model"), supportLoop(2, o, "pay_back", "1200", "model", "model"))
 		offerTo(w, "a", "approval")
-		wantParked(w, run, "--accept new to ask again")
+		wantParked(w, run, "--accept new to wait for a new event")
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
 		w.Advance(day)
 		o.want(w, "model", "model")
@@ -90,9 +90,9 @@ func TestAnApprovalDoesNotGoToTheLastRound(t *testing.T) {
 
 func TestEdition2NamesAnOpenWaitThatIsPassedOver(t *testing.T) {
 	for _, c := range []struct{ old, next, named string }{
-		{"?go bill:x", "bill:x", `the question "go"`},
-		{"status:open ?go status:billed", "status:open status:billed", `the question "go"`},
-		{"?go bill:x", "", `the question "go"`},
+		{"?go bill:x", "bill:x", `the wait for the event "go"`},
+		{"status:open ?go status:billed", "status:open status:billed", `the wait for the event "go"`},
+		{"?go bill:x", "", `the wait for the event "go"`},
 		{"sleep:a ?go", "sleep:b ?go", `the sleep "a"`},
 		{"race:past sleep:a ?go", "race:past ?go", `the sleep "a"`},
 		{"a:x ?go", "a:x b:y ?go", ""},
@@ -119,11 +119,11 @@ func TestTheAdviceForCodeThatIsNotDeterministic(t *testing.T) {
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		offerTo(w, "a", "go")
-		wantParked(w, run, "the code is not deterministic, or has changed under one version")
+		wantParked(w, run, "the code is not deterministic, or changed without a new version")
 		wantParked(w, run, "and then resume the run with --accept recorded")
 		v1.Drain()
 		deploy(w, "v2", inEdition(edition, o, "a:now ?go sleep:a"))
-		wantParked(w, run, "If the recorded input has the machine's time")
+		wantParked(w, run, "If the recorded input contains the machine's time")
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 2, "done")
 		o.want(w, "1")
@@ -136,7 +136,7 @@ func TestAReplayThatDiffersKeepsTheUndos(t *testing.T) {
 		o := &outside{}
 		run, _ := replace(w, inEdition(edition, o, "a:x/-x ?go:1"), inEdition(edition, o, "a:x/-y ask:other ?go:2"))
 		offerTo(w, "a", "go")
-		wantParked(w, run, "differs")
+		wantParked(w, run, "nondeterministic replay")
 		wantNoError(w, w.Admin().Skip(w.Context(), run.ID()))
 		w.Advance(time.Hour)
 		o.want(w, "x", "-x")
@@ -164,7 +164,7 @@ func TestAReplayThatDiffersKeepsTheInputs(t *testing.T) {
 			})
 		}
 		run, _ := replace(w, charging("a:x", "120"), charging("", "1200"))
-		wantParked(w, run, "differs")
+		wantParked(w, run, "nondeterministic replay")
 		deploy(w, "v1", charging("a:x", "120"))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "120")
 	})

@@ -254,8 +254,8 @@ func TestADelegateKeepsItsError(t *testing.T) {
 		after    time.Duration
 		want     []string
 	}{
-		"that an effect has followed": {true, day, []string{"charge", "fallback"}},
-		"when its record has lapsed":  {false, 8 * day, []string{"charge"}},
+		"although another effect followed it": {true, day, []string{"charge", "fallback"}},
+		"when its record has lapsed":          {false, 8 * day, []string{"charge"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			exploreFamily(t, func(w *pawltest.World, f *family) {

@@ -153,7 +153,7 @@ func TestAChangedInputDiffersUnderAnyCodec(t *testing.T) {
 		w.Advance(time.Minute)
 		release(sleepingOrder(o, "urgent"))
 		w.Advance(day)
-		wantParked(w, run, "the member Note differs")
+		wantParked(w, run, "the field Note differs")
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
 		w.Advance(2 * day)
 		if in, _ := run.Status(w.Context()); in.Status != pawl.StatusDone {
@@ -248,7 +248,7 @@ func TestTheRecordOfARunHasOnlyWhatItsCodecWrites(t *testing.T) {
 			}
 			app.Close()
 		}
-		if files := filesWith(dir, []byte(secret)); files != "" || filesWith(dir, []byte(`the action "charge" has another input than its record (the member Note differs)`)) == "" {
+		if files := filesWith(dir, []byte(secret)); files != "" || filesWith(dir, []byte(`the action "charge" has a different input than the recorded one (the field Note differs)`)) == "" {
 			t.Errorf("the note is in %q, or the error is nowhere", files)
 		}
 	})

@@ -52,9 +52,9 @@ func TestEdition2StopsWhatIsNotShownToFit(t *testing.T) {
 	for name, c := range map[string]struct{ old, next, before, parked, world string }{
 		"a step is added":               {old: "a:x ?go", next: "b:y a:x ?go", world: "x y"},
 		"its result is read at the end": {old: "a:x ?go", next: "a:x screen ?go", world: "x screen"},
-		"its result is read":            {old: "a:x ?go", next: "screen a:x ?go", parked: "under Patched", world: "x"},
+		"its result is read":            {old: "a:x ?go", next: "screen a:x ?go", parked: "under pawl.Patched", world: "x"},
 		"under a patch":                 {old: "a:x ?go", next: "+screen a:x ?go", world: "x"},
-		"a step is renamed":             {old: "a:x ?go", next: "b:x ?go", parked: `the new step "b"`, world: "x"},
+		"a step is renamed":             {old: "a:x ?go", next: "b:x ?go", parked: `expected step "a", got "b"`, world: "x"},
 		"and another is removed":        {old: "m:y a:x ?go", next: "b:x ?go", parked: `no longer reached: "m", "a"`, world: "y x"},
 		"a question is added":           {old: "a:x ?go", next: "?ok a:x ?go", parked: `"ok"`, world: "x"},
 		"an answered one is renamed":    {old: "?ok ?go a:x", next: "?fine ?go a:x", before: "ok", parked: `"fine"`, world: "x"},
@@ -96,7 +96,7 @@ func TestARevertUnderANewVersionDiffers(t *testing.T) {
 		v2.Drain()
 		deploy(w, "v3", inEdition(2, o, "fee:x ?go"))
 		offerTo(w, "a", "go")
-		wantParked(w, run, `the release v2 has recorded the patch "patch"`)
+		wantParked(w, run, `the release v2 recorded the patch "patch"`)
 		o.want(w)
 	})
 }
@@ -137,7 +137,7 @@ func TestARollBackOverAFormerName(t *testing.T) {
 		v2.Drain()
 		deploy(w, "v1", inEdition(edition, o, "charge:x ?go"))
 		offerTo(w, "a", "go")
-		wantParked(w, run, `the action "collect" has happened, and the code has the new step "charge"`)
+		wantParked(w, run, `expected step "collect", got "charge"`)
 		o.want(w, "y", "x")
 	})
 }
@@ -151,7 +151,7 @@ func TestAcceptHasAPlan(t *testing.T) {
 		v1.Drain()
 		v2 := deploy(w, "v2", inEdition(edition, o, "aml:a take:1 take:2 m:z ?go ?end"))
 		offerTo(w, "a", "go")
-		wantParked(w, run, `New steps that would run: "aml", "take" (2 times). Changed steps: "m". Steps that have happened, and are no longer reached: "collect" (2 times)`)
+		wantParked(w, run, `New steps that would run: "aml", "take" (2 times). Changed steps: "m". Steps that already ran, and are no longer reached: "collect" (2 times)`)
 		var in struct{ Accept map[string][]string }
 		if askConsole(w, v2, "/v1/invocations/"+run.ID(), &in); fmt.Sprint(in.Accept) != "map[abandons:[collect] changed:[m] runs:[aml take]]" {
 			w.Errorf("the plan is %v", in.Accept)
@@ -210,7 +210,7 @@ func TestAnAddedActionWithTheNameOfAnother(t *testing.T) {
 		v1.Drain()
 		deploy(w, "v2", release("fee", "rent"))
 		offerTo(w, "a", "go")
-		wantParked(w, run, "is recorded without an input")
+		wantParked(w, run, "was recorded without an input")
 		o.want(w, "rent")
 	})
 }

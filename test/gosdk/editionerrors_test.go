@@ -219,7 +219,7 @@ func TestARecordedValueKeepsItsMembers(t *testing.T) {
 		"a field is added":      {next: paysEvent[widerPayout, widerPayout]},
 		"an event's is renamed": {next: paysEvent[payout, renamedPayout], parked: [3]string{1: `"claim" has the member "Cents"`, 2: `"Cents"`}},
 		"in a batch":            {batch: true, next: paysEvent[payout, renamedPayout], parked: [3]string{1: `"Cents"`, 2: `"Cents"`}},
-		"an input's is renamed": {next: paysEvent[renamedPayout, payout], parked: [3]string{1: `input has the member "Cents"`, 2: `"Cents"`}},
+		"an input's is renamed": {next: paysEvent[renamedPayout, payout], parked: [3]string{1: `input has the field "Cents"`, 2: `"Cents"`}},
 		"a field is removed":    {next: paysEvent[payout, struct{}], parked: [3]string{2: `"Cents"`}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -231,7 +231,7 @@ func TestARecordedValueKeepsItsMembers(t *testing.T) {
 				w.Advance(time.Hour)
 				v1.Drain()
 				err := w.Check(c.next(edition, o, c.batch))
-				if c.parked[edition] != "" && (err == nil || !strings.Contains(err.Error(), "a recorded value has a member that its type lacks")) {
+				if c.parked[edition] != "" && (err == nil || !strings.Contains(err.Error(), "a recorded value has a field that its type lacks")) {
 					w.Errorf("the check gives %v", err)
 				}
 				deploy(w, "v2", c.next(edition, o, c.batch))

@@ -40,16 +40,16 @@ func TestAnExactReplayDiffers(t *testing.T) {
 		"steps swap":                     {"a:x b:y ?go", "b:y a:x ?go", "", "x y", "x y"},
 		"a step is added ahead":          {"a:x ?go", "a:x ?go b:y", "", "x y", "x y"},
 		"under a patch":                  {"a:x ?go", "+b:y a:x ?go", "", "x", "x"},
-		"at the top":                     {"a:x ?go", "b:y a:x ?go", `the new step "b" before the action "a"`, "x", "x y"},
-		"before the open wait":           {"a:x ?go", "a:x b:y ?go", `the new step "b" before the question "go"`, "x", "x y"},
-		"between question and wait":      {"ask:go a:x wait", "ask:go a:x b:y wait", `before the wait for the question "go"`, "x", "x y"},
+		"at the top":                     {"a:x ?go", "b:y a:x ?go", `expected step "a", got "b"`, "x", "x y"},
+		"before the open wait":           {"a:x ?go", "a:x b:y ?go", `expected the wait for the event "go", got the new step "b"`, "x", "x y"},
+		"between question and wait":      {"ask:go a:x wait", "ask:go a:x b:y wait", `expected the wait for the event "go", got`, "x", "x y"},
 		"there under a patch":            {"ask:go a:x wait", "ask:go a:x +b:y wait", "", "x", "x"},
-		"an approval is passed over":     {"?go a:x", "b:y", `before the question "go"`, "x", "y"},
-		"only its wait is":               {"ask:go wait a:x", "ask:go b:y", `before the wait for the question "go"`, "x", "y"},
-		"the code returns early":         {"?go a:x", "", `the question "go"`, "x", ""},
-		"a past sleep is renamed":        {"nap:a ?go", "nap:b ?go", `"b" before the sleep "a"`, "", ""},
+		"an approval is passed over":     {"?go a:x", "b:y", `expected the wait for the event "go", got`, "x", "y"},
+		"only its wait is":               {"ask:go wait a:x", "ask:go b:y", `expected the wait for the event "go", got`, "x", "y"},
+		"the code returns early":         {"?go a:x", "", `the wait for the event "go"`, "x", ""},
+		"a past sleep is renamed":        {"nap:a ?go", "nap:b ?go", `expected the sleep "a", got the new step "b"`, "", ""},
 		"a past sleep is removed":        {"nap:a a:x ?go", "a:x ?go", `the sleep "a"`, "x", "x"},
-		"the open sleep is renamed":      {"sleep:a ?go a:x", "sleep:b ?go a:x", `"b" before the sleep "a"`, "x", "x"},
+		"the open sleep is renamed":      {"sleep:a ?go a:x", "sleep:b ?go a:x", `expected the sleep "a", got the new step "b"`, "x", "x"},
 		"the loser of a race is removed": {"race:past,trial ?go", "race:past ?go", `the sleep "trial"`, "subscription", "subscription"},
 	} {
 		for _, remedy := range []string{"roll back", "accept"} {
@@ -125,7 +125,7 @@ func TestACorrectedBranchGoesOnBesideTheOthers(t *testing.T) {
 }
 
 func TestAnExactReplayOnPlainGoroutines(t *testing.T) {
-	for next, parked := range map[string]string{"a:x ?go": "", "b:y a:x ?go": `the new step "b"`, "a:x": `the question "go"`} {
+	for next, parked := range map[string]string{"a:x ?go": "", "b:y a:x ?go": `the new step "b"`, "a:x": `the wait for the event "go"`} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
 			threaded := func(first string) func(*pawl.App) {

@@ -169,7 +169,7 @@ func TestRunAsksUnlessItsLockIsDeclared(t *testing.T) {
 			run := o.start(w, "*lock -unlock bug work")
 			o.change(func() { o.bug = false })
 			wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
-			wantParkedFor(w, run, `has cleaned up with the action "unlock", and would go on with the action "work"`)
+			wantParkedFor(w, run, `has cleaned up with the action "unlock", and would continue with the action "work"`)
 			o.want(w, "lock unlock", 1)
 			o.change(func() { o.declares = declares })
 			wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
@@ -208,7 +208,7 @@ func TestARedoWithinACleanUpLeavesTheEarlierCleanUpsUnwound(t *testing.T) {
 		run := o.start(w, "retry lock -sweep -unlock work")
 		plan, err := w.Admin().PlanRedo(w.Context(), run.ID(), "sweep")
 		wantNoError(w, errors.Join(err, w.Admin().Redo(w.Context(), run.ID(), "sweep", plan)))
-		wantParkedFor(w, run, `has cleaned up with the action "unlock", and would go on with the action "work"`)
+		wantParkedFor(w, run, `has cleaned up with the action "unlock", and would continue with the action "work"`)
 	})
 }
 

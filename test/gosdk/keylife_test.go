@@ -83,7 +83,7 @@ func TestTheLifeOfAKeyOutlastsItsRelease(t *testing.T) {
 					t.Fatalf("the key was sent %d more times, want %d", c.bank.lateTries.Load(), c.tries)
 				}
 				if c.tries == 0 {
-					wantParked(w, aFlow.Attach(w.Context(), "a"), "idempotency key was")
+					wantParked(w, aFlow.Attach(w.Context(), "a"), "is not retried: its idempotency key is")
 				}
 			})
 		})

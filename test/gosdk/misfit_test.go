@@ -84,7 +84,7 @@ func TestMisfitsAreLogged(t *testing.T) {
 	running, stop := context.WithCancel(ctx)
 	ended := make(chan error)
 	go func() { ended <- app.Run(running) }()
-	expect("Till.total does not fit", "nobody hosts these recorded types now: Item")
+	expect("Till.total does not fit", "no worker hosts these recorded types now: Item")
 	take := func(want int) {
 		t.Helper()
 		if got, err := pawl.Call(ctx, pawl.Actor[*tillV3]("a"), (*tillV3).Take, pawl.None{}); got != want || err != nil {

@@ -45,7 +45,7 @@ func TestUnsafeDefaultsWarn(t *testing.T) {
 	const flow pawl.Workflow[pawl.None, pawl.None] = "flow"
 	type code = func(context.Context, pawl.None) (pawl.None, error)
 	type method = func(*oldHabits, context.Context, pawl.None) (pawl.None, error)
-	const repeats, refunds = "a retry repeats a refused action", "a bug sends the undos"
+	const repeats, refunds = "a retry repeats an action that failed with a declared error", "a bug ends an invocation, and its undos run"
 	for name, c := range map[string]struct {
 		workflow code
 		method   method

@@ -85,9 +85,9 @@ func TestRehearsal(t *testing.T) {
 		"an error":                {old: "a nap", next: "a fail", want: `would park at "pay": the code ends with an error`},
 		"a panic":                 {old: "a nap", next: "panic", want: "would park before the first step: the code ends with an error"},
 		"code that hangs":         {old: "a nap", next: "a hang", want: `would stall at "pay": the code has made no step for 30s`},
-		"a read without a record": {old: "a nap", next: "a list nap", want: `cannot be followed at "pay": the code reads data that are not in the run's record`},
-		"unchecked, an input":     {old: "1 nap", next: "2 nap", unchecked: true, want: `would go on with a difference at "tally.Add": the input differs`},
-		"unchecked, a removal":    {old: "a nap", next: "nap", unchecked: true, want: `would go on with a difference at "pay": the code no longer reaches it`},
+		"a read without a record": {old: "a nap", next: "a list nap", want: `cannot be followed at "pay": the code reads data that is not in the run's record`},
+		"unchecked, an input":     {old: "1 nap", next: "2 nap", unchecked: true, want: `would continue with a difference at "tally.Add": the input differs`},
+		"unchecked, a removal":    {old: "a nap", next: "nap", unchecked: true, want: `would continue with a difference at "pay": the code no longer reaches it`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -122,8 +122,8 @@ func TestCheckRehearses(t *testing.T) {
 		w.Advance(time.Hour)
 		next := nextRelease(rehearsedFlow(&outside{}, "audit b nap"))
 		const want = `of the runs of flow, 50 would park at "pay": the input differs ` +
-			`(flow/0: the action "pay" has another input than its record). ` +
-			`Keep the old code for these runs under a patch. To deploy and let them park, pass "flow.pay" to the check as a name to ignore`
+			`(flow/0: the action "pay" has a different input than the recorded one). ` +
+			`Keep the old code for these runs under pawl.Patched. To deploy and let them park, pass "flow.pay" to the check as a name to ignore`
 		if err, _ := errors.AsType[*pawl.MisfitError](w.Check(next, "flow.audit")); err == nil || strings.Join(err.Misfits, "\n") != want {
 			w.Errorf("the check gives %v", err)
 		}
@@ -138,7 +138,7 @@ func TestRehearsalOfACorrection(t *testing.T) {
 	for name, c := range map[string]struct{ bad, corrected, again string }{
 		"a panic":   {"a panic", "a b", `would park at "pay" after a resume: the code ends with an error`},
 		"an error":  {"a fail", "a b", `would fail at "pay" after a resume: the code ends with an error`},
-		"a refusal": {"a 13", "a 12", "would go on after a resume"}, // a resume repeats the call
+		"a refusal": {"a 13", "a 12", "would continue after a resume"}, // a resume repeats the call
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -146,7 +146,7 @@ func TestRehearsalOfACorrection(t *testing.T) {
 				o := &outside{}
 				run := startFlow(w, rehearsedFlow(o, c.bad), pawl.Checked())
 				wantParked(w, run, "")
-				for script, want := range map[string]string{c.bad: c.again, c.corrected: "would go on after a resume"} {
+				for script, want := range map[string]string{c.bad: c.again, c.corrected: "would continue after a resume"} {
 					got := w.Rehearse(nextRelease(rehearsedFlow(o, script), pawl.Checked()), pawl.RehearseOptions{})
 					if got.Summary != "flow: 1 parked "+want || len(got.Misfits) > 0 {
 						w.Errorf("%q gives %+v, want %s", script, got, want)

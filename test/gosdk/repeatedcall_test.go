@@ -84,7 +84,7 @@ func TestARenewedChildGetsTheResultOfItsResumedCall(t *testing.T) {
 		}
 		wantDebited(w, 1)
 		if resumeRun(w, run); edition == 2 { // the first resume renews no refusal
-			wantParkedFor(w, run, "the next resume also repeats refused steps")
+			wantParkedFor(w, run, "the next resume also repeats the steps that failed with declared errors")
 			resumeRun(w, run)
 		}
 		wantScriptDone(w)

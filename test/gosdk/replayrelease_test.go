@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/errcodec"
+	"github.com/pawl-go/pawl/internal/wording"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -18,9 +20,20 @@ import (
 func wantParked(w *pawltest.World, run *pawl.Future[string], why string) {
 	w.Helper()
 	w.Advance(10 * day)
-	if in, err := run.Status(w.Context()); err != nil || in.Status != pawl.StatusParked || !strings.Contains(in.Why, why) {
-		w.Errorf("the run is %s: %q, %v; want it parked: %q", in.Status, in.Why, err, why)
+	if in, err := run.Status(w.Context()); err != nil || in.Status != pawl.StatusParked || !strings.Contains(in.Why+remediesIn(in.Err), why) {
+		w.Errorf("the run is %s: %q, %v; want it parked: %q", in.Status, in.Why+remediesIn(in.Err), err, why)
 	}
+}
+
+// remediesIn returns the advice that pawl runs show prints beside the error of a parked run.
+func remediesIn(err error) (text string) {
+	if e, ok := err.(*pawl.Error); ok && (e.Code == wording.CodeHint || e.Code == wording.CodeRemedy) { //nolint:errorlint // one level at a time
+		return "\n" + e.Err.Error()
+	}
+	for _, cause := range errcodec.Unwrap(err) {
+		text += remediesIn(cause)
+	}
+	return text
 }
 
 func resumeRun(w *pawltest.World, run *pawl.Future[string]) {

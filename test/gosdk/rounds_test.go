@@ -101,7 +101,7 @@ func TestARecordOfALaterRoundOutlastsAnAcceptance(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			l := &tableLoop{outsideLog: outsideLog{edition: 3}, asks: true}
 			run := l.repair(w, from)
-			wantParkedFor(w, run, "If the record is of a later round, resume the run with --accept new")
+			wantParkedFor(w, run, "If the record belongs to a later round of a loop, leave it to that round:\npawl runs resume flow/a --accept new")
 			wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
 			w.Advance(time.Hour)
 			wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "checked", "yes"))

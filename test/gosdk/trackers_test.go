@@ -46,7 +46,7 @@ func TestStructuredLogsNameTheRunAndTheStep(t *testing.T) {
 		})
 	})
 	run := ingest.Start(ctx, "doc-17", 0)
-	for _, message := range []string{"an action has failed, and is repeated", "a workflow has panicked"} {
+	for _, message := range []string{"an action failed, and will be retried", "a workflow has panicked"} {
 		r := log.next(message)
 		if r["actor"] != "ingest/doc-17" || r["action"] != "parse" || r["invocation"] != run.ID() {
 			t.Errorf("the record is %v", r)

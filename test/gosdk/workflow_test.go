@@ -385,7 +385,7 @@ func TestReleaseUnderASleepingRun(t *testing.T) {
 		"reorders":           {steps: "c nap b a", done: "a b c"},
 		"renames the sleep":  {steps: "a b nap2 c", done: "a b c"},
 		"removes the sleep":  {steps: "a b c", done: "a b c"},
-		"changes the result": {steps: "number", done: "a b", report: "cannot be kept"},
+		"changes the result": {steps: "number", done: "a b", report: "cannot be recorded"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {

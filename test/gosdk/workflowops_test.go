@@ -71,12 +71,12 @@ func TestOperatorsAndARunInMemory(t *testing.T) {
 //nolint:forbidigo // the sleeps are the mistake under test, and time is virtual
 func TestStalledRuns(t *testing.T) {
 	for why, hang := range map[string]func(context.Context){
-		`waits for nothing of Pawl's. Its last step is the call "tally/t.Add"`: func(context.Context) { time.Sleep(5 * time.Minute) },
+		`is not waiting in a Pawl function. Its last step is the call "tally/t.Add"`: func(context.Context) { time.Sleep(5 * time.Minute) },
 		`has ended its attempt. Its last step is the sleep "nap"`: func(ctx context.Context) {
 			defer time.Sleep(5 * time.Minute)
 			_ = pawl.Sleep(ctx, "nap", time.Hour)
 		},
-		"has not been idle": func(ctx context.Context) {
+		"has been busy": func(ctx context.Context) {
 			pawl.Branches[int](ctx, 0).Go(func(context.Context) (int, error) { return 0, nil })
 			time.Sleep(5 * time.Minute)
 		},

@@ -14,7 +14,7 @@ import (
 // engine's answer to its acted, which allows another try or has an error.
 
 // refused is the error of a try that explore refuses.
-var refused = lines.Problem{Code: dispatch.ExploredRefusal, Message: "explore refuses the try after a lost answer"}
+var refused = lines.Problem{Code: dispatch.ExploredRefusal, Message: "explore rejects the attempt after a lost answer"}
 
 // answers is the state of the lost answers of a run.
 type answers struct {
@@ -55,7 +55,7 @@ func (w *world) loseAtPoint(m *lines.Message) *lines.Message {
 	}
 	w.story.lost(m, a.atMostOnce[key])
 	lost := *m
-	lost.Value, lost.Unused, lost.Error = nil, "", &lines.Problem{Message: "the try has timed out: explore has lost its answer"}
+	lost.Value, lost.Unused, lost.Error = nil, "", &lines.Problem{Message: "the attempt timed out: explore dropped its answer"}
 	lost.Ending = &lines.Ending{Kind: fate.Retry, TimedOut: true}
 	return &lost
 }
@@ -75,7 +75,7 @@ func (w *world) refuseTry(m *lines.Message) *lines.Message {
 	case a.doomed[m.Key]:
 		delete(a.doomed, m.Key)
 		a.refused[m.N] = true
-		w.story.event(fmt.Sprintf("the next try of the action %q is refused", request.Name))
+		w.story.event(fmt.Sprintf("the next attempt of the action %q fails with a declared error", request.Name))
 		acted := &lines.Message{Op: "acted", N: m.N, Run: request.Run, Key: m.Key}
 		acted.Name, acted.Error = request.Name, new(refused)
 		w.life.give(acted)

@@ -41,7 +41,7 @@ func (w *world) pointInDelay(m *lines.Message) error {
 	w.story.add(run, "waits in its action for "+span(m.Within.Duration()), m.Where)
 	died, err := w.point(w.cancellable(run), "during that wait")
 	if died {
-		w.story.hint(m.Where + ": the process has died during a request, which may still land. Pass the action's key to the service. " +
+		w.story.hint(m.Where + ": the process died during a request, which may still take effect. Pass the action's key to the service. " +
 			"If it takes no key, declare the action as at most once.")
 	}
 	return err

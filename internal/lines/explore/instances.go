@@ -54,7 +54,7 @@ func (in *instances) begin(m *lines.Message) {
 		delete(in.early, m.Obj)
 	}
 	if method := in.failed[m.Obj]; method != "" {
-		in.hint(method + " has failed without a write, so its actor stays in memory, with any change of a private field." + undoesOnlyState)
+		in.hint(method + " failed without a write, so its actor stays in memory, with any change of a private field." + undoesOnlyState)
 	}
 	in.reused = in.reused || in.used[m.Obj]
 	in.used[m.Obj], in.open[m.Obj] = true, append(in.open[m.Obj], m.Run)
@@ -72,7 +72,7 @@ func (in *instances) sent(m, run *lines.Message) {
 	case m.Error == nil:
 		in.calledBack = slices.DeleteFunc(in.calledBack, func(c callBack) bool { return c.waiting == run })
 	case len(in.open[run.Obj]) > 1:
-		in.hint(fmt.Sprintf("the call back %s has failed, and the method that waits goes on with any change of a private field.%s", name(&run.Target), undoesOnlyState))
+		in.hint(fmt.Sprintf("the callback %s failed, and the waiting method continues with any change of a private field.%s", name(&run.Target), undoesOnlyState))
 	default:
 		in.failed[run.Obj] = name(&run.Target)
 	}
@@ -90,7 +90,7 @@ func (in *instances) hint(text string) {
 // allHints returns the hints for a run that has failed.
 func (in *instances) allHints() (hints []string) {
 	for _, c := range in.calledBack {
-		hints = append(hints, fmt.Sprintf("%s was called back while %s waited, so Pawl has recorded the changes of that method so far. They stay if the method fails, "+
+		hints = append(hints, fmt.Sprintf("%s was called back while %s waited, so Pawl recorded the changes of that method so far. They stay if the method fails, "+
 			"and count twice if it runs again. If the call back only reads, declare it as read-only; otherwise change the fields after the call.", c.method, name(&c.waiting.Target)))
 	}
 	if hints = append(slices.Compact(hints), in.hints...); in.dropped {

@@ -74,7 +74,7 @@ func (s *story) lost(m *lines.Message, atMostOnce bool) {
 	if atMostOnce {
 		return
 	}
-	s.hint(fmt.Sprintf("%s: the action %q has happened, but its answer was lost. Pass its key to the service, so that it recognises the next try; "+
+	s.hint(fmt.Sprintf("%s: the action %q took effect, but its answer was lost. Pass its key to the service, so that the service recognizes the retry; "+
 		"if it takes no key, declare the action as at most once. "+
 		"If the outcome of an error is unknown, the action may have happened: give it an undo, and try nothing else in its place.", m.Where, m.Name))
 }
@@ -132,7 +132,7 @@ func (s *story) actedTwice(m *lines.Message, use string) {
 		return
 	}
 	s.twice(m, fmt.Sprintf("runs the action %q", m.Name), use,
-		"Pass the action's key to the service, so that it recognises the repetition. If it takes no key, declare the action as at most once.")
+		"Pass the action's key to the service, so that the service recognizes the retry. If it takes no key, declare the action as at most once.")
 }
 
 // twice adds a hint if an earlier attempt of the step has done the same. In a workflow, use tells the rounds of a loop apart.
@@ -204,7 +204,7 @@ func describe(m *lines.Message) string {
 		}
 		return text
 	case "began":
-		return "asks whether its start has begun a run"
+		return "checks whether its start created a run"
 	case "publish":
 		return fmt.Sprintf("publishes %s to %s", brief(m.Input), m.Topic)
 	case "put":
@@ -212,7 +212,7 @@ func describe(m *lines.Message) string {
 	case "append":
 		return fmt.Sprintf("appends %s to %s", brief(m.Value), m.Map)
 	case "act":
-		return fmt.Sprintf("comes to the action %q", m.Name)
+		return fmt.Sprintf("reaches the action %q", m.Name)
 	case "acted":
 		if isNotDone(m) {
 			return fmt.Sprintf("has not done the action %q: %s", m.Name, result(m))
@@ -232,7 +232,7 @@ func describe(m *lines.Message) string {
 		return fmt.Sprintf("requests %q from %s/%s: %s", m.Name, m.To[0], m.To[1], brief(m.Value))
 	case "offer":
 		if m.Cancels {
-			return fmt.Sprintf("leaves a cancel for %s/%s", m.To[0], m.To[1])
+			return fmt.Sprintf("sends a cancellation to %s/%s", m.To[0], m.To[1])
 		}
 		return fmt.Sprintf("offers the event %q to %s/%s: %s", m.Name, m.To[0], m.To[1], brief(m.Value))
 	case "answer":
@@ -255,7 +255,7 @@ func ending(m *lines.Message) string {
 	case m.Tail != nil && m.Inv != "":
 		parts[0] = "leaves the answer to " + name(m.Tail)
 	case m.Tail != nil:
-		parts[0] = "goes on as " + call(m.Tail)
+		parts[0] = "continues as " + call(m.Tail)
 	}
 	for _, field := range slices.Sorted(maps.Keys(m.Set)) {
 		parts = append(parts, field+" = "+brief(m.Set[field]))

@@ -160,7 +160,7 @@ class FailedMethodsTest {
 
   @Test
   void exploreFindsAFieldThatARefusalWithoutAWriteHasChanged() {
-    fails("1011.*hint: Wallet/ann.decline has failed without a write, so its actor stays in memory", 0, () -> {
+    fails("1011.*hint: Wallet/ann.decline failed without a write, so its actor stays in memory", 0, () -> {
       ANN.call(Wallet::use, 10);
       assertThrows(OverLimit.class, () -> ANN.call(Wallet::decline, "field"));
       assertEquals(11, ANN.call(Wallet::use, 1));

@@ -101,7 +101,7 @@ class RehearseTest {
     assertEquals(List.of(), check(List.of(Present.class)));
     assertEquals("order: 2 go on; 1 would run the new step \"audit\"; 1 would park at \"charge\": the input differs",
         rehearse(Actor.Factory.PLAIN, List.of(Changed.class), 0).summary());
-    assertLinesMatch(List.of(".*order/3: .* has another input than its record.*"), check(List.of(Changed.class), "order.audit"));
+    assertLinesMatch(List.of(".*order/3: .* has a different input than the recorded one.*"), check(List.of(Changed.class), "order.audit"));
     assertEquals(1, rehearse(Actor.Factory.PLAIN, List.of(Present.class), 3).omitted());
   }
 
@@ -114,7 +114,7 @@ class RehearseTest {
   void aWorkflowWithServicesIsRehearsedOnlyWithAFactory() {
     assertLinesMatch(List.of("the check cannot build the workflow order, which has 4 open runs.*"), check(List.of(Injected.class)));
     assertEquals(List.of(), check(List.of(Injected.class), "order"));
-    assertLinesMatch(List.of(".*4 would go on with a difference at \"charge\".*"), check(type -> new Injected(() -> {}), List.of(Injected.class)));
+    assertLinesMatch(List.of(".*4 would continue with a difference at \"charge\".*"), check(type -> new Injected(() -> {}), List.of(Injected.class)));
   }
 
   @Test

@@ -270,7 +270,7 @@ class WorkflowTest {
     Map<String, Block<?>> mistakes = Map.of(
         "move the call out, after the action returns", () -> act("slow", key -> sleep("nap", ofDays(1))),
         "delegate to it", () -> ref(Child.class, "c").call(Child::run, 1),
-        "first of no answers", () -> any(List.<Question<?>>of()),
+        "first of an empty list", () -> any(List.<Question<?>>of()),
         "write a class that extends Workflow", () -> TALLY.call(Tally::nap));
     play(0, () -> {
       mistakes.forEach((advice, mistake) -> {

@@ -65,7 +65,7 @@ class CancelTest(unittest.TestCase):
         def scenario():
             turn = pawl.start(chat.send, "ask")
             advance(60)
-            self.assertEqual(turn.status()[:4], ("waiting", 'waits for the answer to "ok"', "Chat/c", "heard"))
+            self.assertEqual(turn.status()[:4], ("waiting", 'waits for the event "ok"', "Chat/c", "heard"))
             pawl.cancel(chat, "stopped")
             with self.assertRaisesRegex(pawl.PawlError, "stopped"):
                 turn.result()

@@ -167,7 +167,7 @@ class FailedMethods(Program):
 
         self.assertRegex(
             self.failure_of(scenario),
-            "(?s)1011.*hint: Wallet/ann.decline has failed without a write, so its actor stays in memory",
+            "(?s)1011.*hint: Wallet/ann.decline failed without a write, so its actor stays in memory",
         )
 
     def test_explore_finds_a_field_that_a_failed_call_back_has_changed(self):

@@ -85,7 +85,7 @@ class Rehearse(unittest.TestCase):
         summary = 'order: 2 go on; 1 would run the new step "audit"; 1 would park at "charge": the input differs'
         self.assertEqual(pawl.rehearse(release(changed)).summary, summary)
         (misfit,) = pawl.check(Prices, release(changed), ignore=["order.audit"])
-        self.assertRegex(misfit, 'order/3: the action "charge" has another input than its record')
+        self.assertRegex(misfit, 'order/3: the action "charge" has a different input than the recorded one')
         (verdict,) = (v for v in pawl.rehearse(release(changed)).verdicts if v.forecast == "parks")
         self.assertIn("has the input 250, and is recorded with the input 300", verdict.detail)
         self.assertEqual(pawl.rehearse(release(present), sample=3).omitted, 1)

@@ -57,7 +57,7 @@ class Tools(unittest.TestCase):
 
     def test_a_retry_and_a_replay_that_differs_reach_logging(self):
         retry, differs = self.result(self.start("logging", "2"))
-        self.assertRegex(retry, "^WARNING an action has failed, and is repeated: actor=ingest/doc-17 .*action=fetch ")
+        self.assertRegex(retry, "^WARNING an action failed, and will be retried: actor=ingest/doc-17 .*action=fetch ")
         self.assertRegex(differs, "actor=ingest/doc-17 .*fetch")
         self.assertEqual(self.stderr, "")
 

@@ -18,9 +18,9 @@ async function reportUnder(declarations) {
 }
 
 test('edition 3 is patient, with or without a default policy', async () => {
-  assert.match(await reportUnder('edition(3)'), /is in trouble/)
-  assert.match(await reportUnder("edition(3, backoff({ timeout: '10s' })); edition(3, backoff({ patient: true, timeout: '10s' }))"), /is in trouble/)
-  assert.match(await reportUnder('edition(2)'), /has had its last try/)
+  assert.match(await reportUnder('edition(3)'), /keeps failing/)
+  assert.match(await reportUnder("edition(3, backoff({ timeout: '10s' })); edition(3, backoff({ patient: true, timeout: '10s' }))"), /keeps failing/)
+  assert.match(await reportUnder('edition(2)'), /will not be retried automatically/)
 })
 
 test('a declaration without a policy keeps the given one', async () => {

@@ -200,7 +200,7 @@ test('was, added one release late, finds the new values and reports a conflict',
   assert.deepEqual([await third.ref('both').add(0), await third.ref('late').add(1)], [1, 21])
   assert.doesNotMatch(await cli('state', 'ls', 'Till/late'), /total/)
   await restart()
-  while (!/nobody hosts these recorded types now: Till/.test(said())) await inside('wait', () => {})
+  while (!/no worker hosts these recorded types now: Till/.test(said())) await inside('wait', () => {})
   assert.match(said(), /the field Till.sum is gone/)
   assert.match(said(), /a conflict of was: Till.total was sum/)
 })

@@ -221,7 +221,7 @@ test('the timeline has each step once, and no hint for a loop', async () => {
     }
   }, run => run.result().then(() => assert.fail('late'))).catch(e => e)
   const round = [
-    'calls Tally/t.add(1)', 'comes to the action "remind"', 'has run the action "remind": no value', 'asks for the event "paid"', 'begins the sleep "grace" of 7 days',
+    'calls Tally/t.add(1)', 'reaches the action "remind"', 'has run the action "remind": no value', 'asks for the event "paid"', 'begins the sleep "grace" of 7 days',
     'waits for the first of "paid", "grace"', 'goes to disk', 'wakes, and runs from its top to where it was', 'the sleep "grace" is over',
   ]
   const lines = [...error.message.matchAll(/^ +flow\/a +(.*?)(  \(.*)?$/gm)].map(m => m[1])

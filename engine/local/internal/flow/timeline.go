@@ -261,7 +261,7 @@ func differingStep(steps []TimedStep, failure *engine.Failure) (first *TimedStep
 		if name == "" || s.Name != name && s.step.CommonName() != name {
 			continue
 		}
-		if failure.DiffersExactlyAt(s.step.String()) {
+		if failure.DiffersExactlyAt(s.step.Description()) {
 			return s
 		}
 		if first == nil {

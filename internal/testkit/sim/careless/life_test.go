@@ -112,7 +112,7 @@ func (l *life) passHour() (open int) {
 			continue
 		case in.Status == pawl.StatusParked && l.mayStop:
 			l.stopped[i] = true
-		case in.Status == pawl.StatusParked && strings.Contains(in.Why, "a trial replay does not come to the kept step"): // see the package comment
+		case in.Status == pawl.StatusParked && strings.Contains(in.Why, "a trial replay does not reach the kept step"): // see the package comment
 			l.repaired[i] = "asked after a redo"
 			l.must(l.Admin().ResumeAccepting(l.Context(), run.ID(), pawl.AcceptNew))
 		case in.Status == pawl.StatusParked, in.Status == pawl.StatusFailed:

@@ -131,7 +131,7 @@ func (w *world) checkStops() error {
 // may have replaced that step. mu is held.
 func (w *world) passesKeptStep(v *invocation, why string) bool {
 	mayBeReplaced := len(v.versions) > 1 || w.p.Versions == NoVersions || v.patched
-	return w.exempt(redonePastKept, v.id, v.redone && mayBeReplaced && strings.Contains(why, "a trial replay does not come to the kept step"))
+	return w.exempt(redonePastKept, v.id, v.redone && mayBeReplaced && strings.Contains(why, "a trial replay does not reach the kept step"))
 }
 
 // promisesToGoOn is false where edition 1 needs an operator: without versions, and if it runs an added step that may be the cause of

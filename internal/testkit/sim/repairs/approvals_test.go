@@ -172,7 +172,7 @@ func (c *claim) offersAt(in *engine.Info) (offers []command) {
 	if report.AdviseOn(in).Act == report.Choose {
 		offers = append(offers, askAgain, keepAnswer)
 	}
-	if offers = append(offers, withNew, withRecorded); len(c.given) == 0 && strings.Contains(f.Message, "Deploy code that fits") {
+	if offers = append(offers, withNew, withRecorded); len(c.given) == 0 && strings.Contains(withRemedies(f), " --accept ") {
 		offers = append(offers, goBack)
 	}
 	return offers
@@ -211,7 +211,7 @@ func (c *claim) give(what command, in *engine.Info) bool {
 		err = c.operator().ResumeAccepting(context.Background(), c.id, engine.AcceptNew)
 	case withRecorded:
 		err = c.operator().ResumeAccepting(context.Background(), c.id, engine.AcceptRecorded)
-		if err == nil && strings.Contains(in.Why, `"approval" has another subject`) && c.shows(string(in.Outcome.Failure.Detail)) {
+		if err == nil && strings.Contains(in.Why, `"approval" has a different subject`) && c.shows(string(in.Outcome.Failure.Detail)) {
 			c.approved[laterSum] = true
 		}
 	default:

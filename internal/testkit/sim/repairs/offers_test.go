@@ -10,6 +10,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // offer is a command that an error or an advice names.
@@ -20,10 +22,10 @@ type offer struct {
 }
 
 var offers = []offer{
-	{"accept recorded", []string{"with --accept recorded", "with its recorded results"}, (*life).acceptRecorded},
+	{"accept recorded", []string{"--accept recorded", "with its recorded results"}, (*life).acceptRecorded},
 	{"accept new", []string{"--accept new"}, (*life).acceptNew},
 	{"redo from the step", []string{"redo the run from this step", "redo the run from the failed step"}, (*life).redoFromStop},
-	{"roll back", []string{"Deploy code that fits", "Deploy code that is compatible", "Deploy a fix that is compatible"}, (*life).rollBack},
+	{"roll back", []string{replay.FailedInReplay, "Deploy code that is compatible", "Deploy a fix that is compatible"}, (*life).rollBack},
 	{"repeat the charges", []string{"--repeat for each step"}, (*life).repeatCharges},
 	{"declare", []string{"declare those steps"}, (*life).declareAndResume},
 	{"settle instead", []string{"settle the action instead"}, (*life).settle},
@@ -62,9 +64,20 @@ func (l *life) takesDetour(detour string) bool {
 	return true
 }
 
+// withRemedies returns the message of an error, and the advice that pawl runs show prints with it.
+func withRemedies(f *engine.Failure) string {
+	text := f.Message
+	for _, c := range f.Causes {
+		if c.Is(wording.CodeHint) || c.Is(wording.CodeRemedy) {
+			text += " " + c.Message
+		}
+	}
+	return text
+}
+
 // chooseOffer returns the offer that this life follows at a stop, or nil for the advised act.
 func (l *life) chooseOffer(in *engine.Info, advice *report.Advice) *offer {
-	text := in.Outcome.Failure.Message + advice.Text
+	text := withRemedies(in.Outcome.Failure) + advice.Text
 	for i, o := range offers {
 		isOffered := slices.ContainsFunc(o.phrases, func(phrase string) bool { return strings.Contains(text, phrase) })
 		if isOffered && l.takesDetour(fmt.Sprintf("%s for %v at %v", o.name, in.Request.Actor, slices.Sorted(slices.Values(in.At)))) {

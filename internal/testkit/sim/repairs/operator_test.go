@@ -96,7 +96,7 @@ func (l *life) follow(in *engine.Info) {
 	case report.Choose, report.Redo:
 		l.redo(id, "", advice.Steps)
 	case report.Deploy:
-		if !strings.Contains(in.Why, "with --accept recorded") {
+		if !strings.Contains(withRemedies(in.Outcome.Failure), "--accept recorded") {
 			l.acceptNew(in)
 		} else {
 			l.acceptRecorded(in)

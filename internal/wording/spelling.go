@@ -1,0 +1,63 @@
+package wording
+
+import (
+	"cmp"
+	"fmt"
+)
+
+// Spelling has the names and the advice that differ between the programming languages, so that a message mentions only its reader's.
+type Spelling struct {
+	Patched, RepeatStep, KeepStep, CleanUp, Offer, UnlessEnded string
+	// Declare completes "If this error should fail the run, ...".
+	Declare string
+	// ObeyTimeout says how the code of an action learns of its timeout.
+	ObeyTimeout string
+
+	formerStep string // a format for the old name and the present one
+}
+
+// spellings has the languages by the names that their SDKs state, as in fate.Language.
+var spellings = map[string]*Spelling{
+	"go": {
+		Patched: "pawl.Patched", RepeatStep: "pawl.RepeatStep", KeepStep: "pawl.KeepStep", CleanUp: "pawl.CleanUp", Offer: "Offer", UnlessEnded: "UnlessEnded",
+		Declare:     "register it with pawl.RegisterError",
+		ObeyTimeout: "pass the action's ctx to the call",
+		formerStep:  "Register the workflow with pawl.FormerStep(%[1]q, %[2]q)",
+	},
+	"node": {
+		Patched: "patched()", RepeatStep: "repeatStep", KeepStep: "keepStep", CleanUp: "cleanUp()", Offer: "offer()", UnlessEnded: "unlessEnded",
+		Declare:     "throw a Failure instead",
+		ObeyTimeout: "pass signal() to the call",
+		formerStep:  "Give the workflow the option was: { %[2]q: %[1]q }",
+	},
+	"python": {
+		Patched: "pawl.patched()", RepeatStep: "pawl.REPEAT_STEP", KeepStep: "pawl.KEEP_STEP", CleanUp: "pawl.clean_up", Offer: "offer()", UnlessEnded: "unless_ended",
+		Declare:     "raise a pawl.Failure instead",
+		ObeyTimeout: "await an async client, or give a blocking client a timeout of its own",
+		formerStep:  "Declare it with @pawl.workflow(was={%[2]q: %[1]q})",
+	},
+	"java": {
+		Patched: "Pawl.patched()", RepeatStep: "REPEAT_STEP", KeepStep: "KEEP_STEP", CleanUp: "Pawl.cleanUp()", Offer: "offer()", UnlessEnded: "offerUnlessEnded",
+		Declare:     "throw a Failure instead",
+		ObeyTimeout: "use a client that obeys an interrupt, or give the client a timeout of its own",
+		formerStep:  "Annotate the workflow with @FormerStep(was = %[1]q, is = %[2]q)",
+	},
+}
+
+// neutral is for a client that states no language, or one that this release does not know.
+var neutral = &Spelling{
+	Patched: "a patch", RepeatStep: "a repeat declaration", KeepStep: "a keep declaration", CleanUp: "a clean-up block", Offer: "offer", UnlessEnded: "unless_ended",
+	Declare:     "make it a declared error",
+	ObeyTimeout: "give the call a timeout of its own",
+	formerStep:  "Declare %[1]q as the former name of %[2]q",
+}
+
+// SpellingOf never returns nil.
+func SpellingOf[Language ~string](language Language) *Spelling {
+	return cmp.Or(spellings[string(language)], neutral)
+}
+
+// FormerStep returns a sentence, without its period, that says how to declare a renamed step. An empty name is one that Pawl does not know.
+func (s *Spelling) FormerStep(old, present string) string {
+	return fmt.Sprintf(s.formerStep, cmp.Or(old, "OLD"), cmp.Or(present, "NEW"))
+}
