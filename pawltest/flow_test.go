@@ -119,7 +119,7 @@ func TestMistakesInFlows(t *testing.T) {
 			_ = pawl.Tell(ctx, script, (*Script).Note, "")
 			return pawl.Ask[string](ctx, "q", nil).Wait(ctx)
 		},
-		`32 open questions`: func(ctx context.Context, _ *Script) (_ string, err error) {
+		`32 open waits for events`: func(ctx context.Context, _ *Script) (_ string, err error) {
 			for name := "q"; err == nil; name += "q" {
 				err = pawl.Ask[int](ctx, name, nil).Err()
 			}

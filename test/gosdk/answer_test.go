@@ -63,7 +63,7 @@ func TestAnswerByLink(t *testing.T) {
 		{"POST", link, `{"ok":true,"cents":12.50}`, 400, "cents: want an integer or null, not 12.50"},
 		{"POST", link, "answer=" + url.QueryEscape(`{"ok":true,"by":"ann"}`), 200, "is recorded"},
 		{"POST", link, `{ "ok": true, "by": "ann" }`, 204, ""},
-		{"POST", link, "", 409, "another answer"},
+		{"POST", link, "", 409, "already received a different event"},
 	} {
 		w := httptest.NewRecorder()
 		app.AnswerHandler().ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), c.method, c.link, strings.NewReader(c.body)))
