@@ -12,7 +12,7 @@ func TestActOfTheConsoleIsInTheTrail(t *testing.T) {
 	p.Click(".cause button", "Pause")
 	p.Shows(".cause", "paused")
 	p.Click("nav a", "Audit trail")
-	p.Shows(".say", "2 acts are listed")
+	p.Shows(".say", "2 commands are listed")
 	for _, text := range []string{"alice", "set-limit", "name carriers"} {
 		p.Shows("tbody tr:first-child", text)
 	}

@@ -16,7 +16,7 @@ func TestABadReleaseIsFoundAndRepaired(t *testing.T) {
 	p := s.open("")
 	p.Shows(".say", "3 runs are parked. 3 runs have failed.")
 	p.Shows(".cause", "order runs have failed at ship")
-	p.Shows(".cause", "begun by v42")
+	p.Shows(".cause", "started by v42")
 	p.Click("td a", "order")
 	p.Shows(".places", "reserve action")
 	p.Click(".places td a", "3")

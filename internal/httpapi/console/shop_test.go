@@ -239,11 +239,11 @@ func (s *shop) badDay() []screen {
 		{"find", "find", "a value in Cart.orders.", "Actors"},
 		{"history", "history", "Each stays for 7 d.", "errors"},
 		{"actor-map", "actors/Wallet/jun", "jun is idle.", "transfer-"},
-		{"questions", "questions", "1 question waits for an answer.", "the bag was torn"},
+		{"questions", "questions", "1 event is awaited.", "the bag was torn"},
 		{"limits", "limits", "No call waits for a limit.", "4 at once, 2 for each country"},
 		{"schedules", "schedules", "1 reminder and 1 delayed tell wait", "stocktaking"},
 		{"events", "events?type=Mailbox", "4 of the last", bounce},
-		{"audit", "audit", "acts are listed, the newest first.", "set-schedule"},
+		{"audit", "audit", "commands are listed, the newest first.", "set-schedule"},
 		{"components", "components", "No worker hosts Invoice.", "shop-1 joined"},
 	}
 }

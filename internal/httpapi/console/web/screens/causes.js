@@ -51,7 +51,7 @@ function Cause({ of: c, named }) {
         <${Trouble} text=${c.error.replace(/^action ".*?": /, '')} />
         <p class="second">
           ${c.count > 1 && 'The latest is '}<a class="linked" href=${runLink(c.example)}>${c.example.type}/${c.example.actor}</a>
-          ${c.releases.length > 0 && html` · begun by ${commas(c.releases.slice(0, 4).map(release => html`<a class="linked" href=${all + '&' + new URLSearchParams({ release })}>${release}</a>`))}`}
+          ${c.releases.length > 0 && html` · started by ${commas(c.releases.slice(0, 4).map(release => html`<a class="linked" href=${all + '&' + new URLSearchParams({ release })}>${release}</a>`))}`}
         </p>
       </div>
       <${Repairs} on=${{ filter }} count=${c.count} status=${c.status} at=${c.after ? undefined : c.at} advice=${c.advice} />
