@@ -2,9 +2,8 @@
 
 from unittest import mock
 
-from editions import Program
-
 import pawl
+from editions import Program
 from pawl._running.waivers import Waivers
 
 
