@@ -13,7 +13,7 @@ import (
 // queriesFor has, for a page or a section in docs, the queries that must find it among their first three results.
 var queriesFor = map[string][]string{
 	"guides/upgrades.html#rolling-back":               {"rollback", "roll-back", "rollb"},
-	"operate/many-hosts.html#when-the-keeper-changes": {"failover", "leader election", "high availability"},
+	"operate/many-hosts.html#when-the-leader-changes": {"failover", "leader election", "high availability"},
 	"guides/upgrades.html":                            {"versioning", "worker versioning"},
 	"guides/cancel.html":                              {"cancellation", "cancelation", "deadline", "terminate", "how to cancel a workflow"},
 	"guides/workflows.html#when-a-replay-differs":     {"nondeterminism", "non-determinism error"},
