@@ -107,7 +107,10 @@ func explainParked(r *Request, cause *Failure) string {
 	if i < 0 || r.Nested() || r.Delegation != nil {
 		return ""
 	}
-	message := strings.TrimPrefix(strings.TrimPrefix(cause.Text(), string(ErrParked)+": "), string(ErrBadState)+": ")
+	message := strings.TrimPrefix(cause.Text(), string(ErrParked)+": ")
+	if _, differs := cause.DiffersAt(); differs { // its words say more than its code
+		message = strings.TrimPrefix(message, string(ErrBadState)+": ")
+	}
 	summary, fixes := wording.Explain(cause.Causes[i].Message, message)
 	rest := "Details: " + shell.Command("pawl invocations show", "", r.ID.String())
 	if r.IsRun() {

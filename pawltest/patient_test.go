@@ -36,7 +36,7 @@ func TestExploreNamesASkippedHandler(t *testing.T) {
 }
 
 func TestExploreFailsOnAnActionInTrouble(t *testing.T) {
-	if text, failed := pawltest.Summary(t, patientOrder(errors.New("a bug"))); !failed || !strings.Contains(text, "has failed 10 times in a row") || strings.Contains(text, "23h") {
+	if text, failed := pawltest.Summary(t, patientOrder(errors.New("a bug"))); !failed || !strings.Contains(text, "failed 10 times in a row") || strings.Contains(text, "23h") {
 		t.Error(text)
 	}
 }

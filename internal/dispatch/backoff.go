@@ -76,7 +76,7 @@ func (attempt *Attempt) CheckWaits(b *Backoff) error {
 		return attempt.errorf(engine.ErrBadMethod, "the retry policy of an action contradicts itself: %s", why)
 	}
 	if b.KeyLife < 0 || (b.Patient || b.KeyLife > 0) && !attempt.Edition().Has(edition.Policies) && !attempt.read {
-		return attempt.errorf(engine.ErrBadMethod, "the retry policy options Patient and KeyLife need edition 2 or later, and KeyLife must be positive")
+		return attempt.errorf(engine.ErrBadMethod, "the option `patient` and the key life of a retry policy need edition 2 or later, and the key life must be positive")
 	}
 	return nil
 }
@@ -87,7 +87,7 @@ func CheckBackoff(b *Backoff) error {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only an action saves progress, so the backoff of a method cannot have a ProgressTimeout")}
 	}
 	if b.Patient || b.KeyLife != 0 {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only the retry policy of an action can set Patient or KeyLife: remove them from the method's policy")}
+		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only the retry policy of an action can have the option `patient` or a key life: remove them from the method's policy")}
 	}
 	if min(b.First, b.Max, b.Timeout) < 0 || b.Attempts < 0 {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf(

@@ -187,7 +187,7 @@ func (v *Verdict) misfit(names []string, s *wording.Spelling) string {
 		advice = "The error may be in the code after that step. " + advice
 	}
 	if rehearsal.MayBeRenamed(v.Reason) {
-		advice = "Renamed the step? " + s.FormerStep("", "") + ". " + advice
+		advice = "Renamed the step? " + s.FormerStep(v.Step, "") + ". Otherwise: " + advice
 	}
 	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), v.exampleWithDetail(), advice)
 }

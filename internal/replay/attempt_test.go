@@ -276,7 +276,7 @@ func remedyIn(question string) string {
 	switch {
 	case strings.Contains(question, "Or declare"):
 		return " or a declaration"
-	case strings.Contains(question, "under Patched"):
+	case strings.Contains(question, "under a patch"):
 		return " or a patch"
 	}
 	return ""

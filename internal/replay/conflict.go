@@ -65,7 +65,7 @@ func (c *Conflict) Difference() string {
 		return fmt.Sprintf("%v was recorded without an input, and the code now has one more action with that name. "+
 			"Pawl cannot tell which of them is new", c.Step)
 	case PromptDiffers:
-		return "no record has the agent and the prompt of this agent run, and the closest record may belong to another agent run"
+		return "no record has the agent and the prompt of this agent run, and another run could own the record that it would take"
 	case GivenUp:
 		return fmt.Sprintf("the code no longer waits for %v, whose outcome it received in an earlier attempt", c.Step)
 	case Renamed, Overtaken:

@@ -53,6 +53,9 @@ func (c *Conflict) fixes(to Reader) []string {
 	if c.isOfSameVersion() && c.Step.release != "" {
 		return []string{"Take times and random values from Pawl, and read other data inside actions."}
 	}
+	if c.Reason == InputDiffers && c.Step.isOfEarlierResults { // the code may be right
+		return nil
+	}
 	switch c.Reason {
 	case Renamed, Overtaken:
 		fixes := to.NewStepFixes(c.Step.Name, c.other)

@@ -101,7 +101,10 @@ func (c *Conflict) lostMember() string {
 	}
 	value := "the run's input"
 	if c.Step != nil {
-		value = fmt.Sprintf("the value of %v", c.Step)
+		value = fmt.Sprintf("the result of %v", c.Step)
+		if c.Step.Kind == Question {
+			value = fmt.Sprintf("the event %q", c.Step.Unique)
+		}
 	}
 	return fmt.Sprintf("%s has the field %q, which the code read before, and which its type now lacks", value, c.member)
 }

@@ -177,7 +177,7 @@ func TestAnActionThatACancelRefusesIsLogged(t *testing.T) {
 		wantCanceled(w, run, 1)
 		f.want(w)
 	}, pawltest.Config(pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}))
-	for _, want := range []string{"into CleanUp", "action=detach", "action=delete"} {
+	for _, want := range []string{"into pawl.CleanUp", "action=detach", "action=delete"} {
 		if !strings.Contains(log.String(), want) {
 			t.Errorf("the log lacks %q:\n%s", want, &log)
 		}

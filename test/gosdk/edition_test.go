@@ -119,7 +119,7 @@ func TestTheEditionOfARunOnlyRises(t *testing.T) {
 		v2.Drain()
 		w.Crash()
 		v3 := deploy(w, "v3", unchecked("b:x ?go")) // for a run of edition 1 it would pay again
-		wantParked(w, run, `"a" has happened`)
+		wantParked(w, run, `expected step "a", got "b"`)
 		v3.Drain()
 		deploy(w, "v1", unchecked("a:x ?go"))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
@@ -185,7 +185,7 @@ func TestAcceptCoversOnlyItsPlan(t *testing.T) {
 		offerTo(w, "a", "go")
 		wantParked(w, run, `"screen"`)
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
-		wantParked(w, run, `the new step "take"`)
+		wantParked(w, run, `expected step "collect", got "take"`)
 		o.want(w, "x", "screen")
 	})
 }

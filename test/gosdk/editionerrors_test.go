@@ -74,11 +74,11 @@ func TestOnlyADeclaredErrorIsARefusal(t *testing.T) {
 	}{
 		"a registered error":    {answer: failsUntil(1, fmt.Errorf("bank: %w", errCardRefused)), result: "b"},
 		"a short outage":        {answer: failsUntil(9, errPlain503), result: "a"},
-		"a long outage":         {answer: failsUntil(12, errPlain503), parked: "try 10, and may have happened: 503", result: "a"},
-		"behind a lost network": {answer: func(try int) error { return map[int]error{0: io.EOF, 1: errPlain503, 2: errPlain503}[try/7] }, parked: "try 16,", result: "a"},
-		"a policy":              {answer: failsUntil(3, errPlain503), policy: pawl.Backoff{Attempts: 2}, parked: "try 2", result: "a"},
+		"a long outage":         {answer: failsUntil(12, errPlain503), parked: "failed in attempt 10; last error: 503", result: "a"},
+		"behind a lost network": {answer: func(try int) error { return map[int]error{0: io.EOF, 1: errPlain503, 2: errPlain503}[try/7] }, parked: "failed in attempt 16;", result: "a"},
+		"a policy":              {answer: failsUntil(3, errPlain503), policy: pawl.Backoff{Attempts: 2}, parked: "failed 2 of 2 attempts", result: "a"},
 		"an error of Pawl":      {answer: failsUntil(10, pawl.ErrNoReply), parked: "no_reply", result: "a"},
-		"a misuse parks first":  {answer: failsUntil(1, pawl.ErrReadOnly), parked: "try 1,", result: "a"},
+		"a misuse parks first":  {answer: failsUntil(1, pawl.ErrReadOnly), parked: "cannot continue: read_only", result: "a"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
@@ -217,7 +217,7 @@ func TestARecordedValueKeepsItsMembers(t *testing.T) {
 	}{
 		"unchanged":             {next: paysEvent[payout, payout]},
 		"a field is added":      {next: paysEvent[widerPayout, widerPayout]},
-		"an event's is renamed": {next: paysEvent[payout, renamedPayout], parked: [3]string{1: `"claim" has the member "Cents"`, 2: `"Cents"`}},
+		"an event's is renamed": {next: paysEvent[payout, renamedPayout], parked: [3]string{1: `"claim" has the field "Cents"`, 2: `"Cents"`}},
 		"in a batch":            {batch: true, next: paysEvent[payout, renamedPayout], parked: [3]string{1: `"Cents"`, 2: `"Cents"`}},
 		"an input's is renamed": {next: paysEvent[renamedPayout, payout], parked: [3]string{1: `input has the field "Cents"`, 2: `"Cents"`}},
 		"a field is removed":    {next: paysEvent[payout, struct{}], parked: [3]string{2: `"Cents"`}},

@@ -31,7 +31,7 @@ func TestARedoRepeatsNoRenamedActionInDoubt(t *testing.T) {
 		v2 := deploy(w, "v2", release("collect", nil))
 		wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "charge", nil))
 		w.Advance(time.Hour)
-		wantParked(w, run, `"charge" may have happened before a redo`)
+		wantParked(w, run, `"charge" may have run before a redo`)
 		v2.Drain()
 		deploy(w, "v3", release("charge", nil))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")

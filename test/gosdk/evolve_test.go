@@ -143,7 +143,7 @@ func TestStateOutlivesCode(t *testing.T) {
 	if !errors.Is(err, pawl.ErrParked) || !errors.Is(err, pawl.ErrBadState) || !strings.Contains(err.Error(), "itemV3.price") {
 		t.Fatalf("state that does not decode: %v", err)
 	}
-	if !strings.HasPrefix(err.Error(), "pawl: parked: bad_state: decode ") {
+	if !strings.HasPrefix(err.Error(), "pawl: Item/x.Read is parked: bad_state: decode ") {
 		t.Errorf("the error does not begin with its cause: %v", err)
 	}
 	for _, part := range []string{"pawl: ", "bad_state", "itemV3.price", "/x"} {

@@ -94,7 +94,7 @@ func TestARunIsExactFromItsBeginningOrItsTailCall(t *testing.T) {
 		wantNoError(w, w.Admin().Bar(w.Context(), "v2"))
 		deploy(w, "v3", loop(2, "c:z b:y a:x ?go"))
 		offerTo(w, "a", "go")
-		wantParked(w, run, `the new step "c"`)
+		wantParked(w, run, `expected step "b", got "c"`)
 	})
 }
 
@@ -125,7 +125,7 @@ func TestACorrectedBranchGoesOnBesideTheOthers(t *testing.T) {
 }
 
 func TestAnExactReplayOnPlainGoroutines(t *testing.T) {
-	for next, parked := range map[string]string{"a:x ?go": "", "b:y a:x ?go": `the new step "b"`, "a:x": `the wait for the event "go"`} {
+	for next, parked := range map[string]string{"a:x ?go": "", "b:y a:x ?go": `expected step "a", got "b"`, "a:x": `the wait for the event "go"`} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
 			threaded := func(first string) func(*pawl.App) {

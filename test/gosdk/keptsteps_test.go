@@ -71,7 +71,7 @@ func TestARedoneRunAsksBeforeAStepThatMayReplaceAKeptStep(t *testing.T) {
 	} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o, run := redoUnderPatches(w, "quote screen,pay|screen,newpay ship")
-			wantParkedFor(w, run, `the action "pay" has happened before a redo, and the new step "newpay" may do the same work`)
+			wantParkedFor(w, run, `the action "pay" ran before a redo, which kept it. The new step "newpay" may do the same work`)
 			o.want(w, "quote screen pay quote screen", 1)
 			wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), accept))
 			wantScriptDone(w)

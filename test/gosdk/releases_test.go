@@ -260,7 +260,7 @@ func TestAPatchedRunWaitsForItsRelease(t *testing.T) {
 				w.Crash() // the order of the releases outlasts the engine
 				deploy(w, "v1", releaseOf(o, c.old))
 				offerTo(w, "a", "go")
-				wantParked(w, run, `the release v2 has recorded the patch "patch"`)
+				wantParked(w, run, `the release v2 recorded the patch "patch"`)
 				deploy(w, "v2", releaseOf(o, c.next))
 				wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
 				o.want(w, strings.Fields(c.world)...)

@@ -72,7 +72,7 @@ func TestOperatorsAndARunInMemory(t *testing.T) {
 func TestStalledRuns(t *testing.T) {
 	for why, hang := range map[string]func(context.Context){
 		`is not waiting in a Pawl function. Its last step is the call "tally/t.Add"`: func(context.Context) { time.Sleep(5 * time.Minute) },
-		`has ended its attempt. Its last step is the sleep "nap"`: func(ctx context.Context) {
+		`Pawl ended its attempt. Its last step is the sleep "nap"`: func(ctx context.Context) {
 			defer time.Sleep(5 * time.Minute)
 			_ = pawl.Sleep(ctx, "nap", time.Hour)
 		},
@@ -107,7 +107,10 @@ func TestResumeAccepting(t *testing.T) {
 			w.Advance(time.Hour)
 			amount = 2
 			w.Advance(day)
-			wantWhy(w, run, pawl.StatusParked, "--accept")
+			wantWhy(w, run, pawl.StatusParked, "has a different input")
+			if in, _ := run.Status(w.Context()); !strings.Contains(remediesIn(in.Err), "--accept") {
+				w.Errorf("the remedies are %q", remediesIn(in.Err))
+			}
 			if err := w.Admin().ResumeAccepting(w.Context(), run.ID(), "all"); !errors.Is(err, pawl.ErrBadPayload) {
 				w.Errorf("an unknown decision: %v", err)
 			}

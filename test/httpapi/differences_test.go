@@ -78,15 +78,15 @@ var differences = map[string]struct {
 	names string // is in the error
 	shows string // the secrets that a reader of the run sees
 }{
-	"scalar": {func(ctx context.Context, s string) error { return post(ctx, s) }, "another input", "ann bob"},
+	"scalar": {func(ctx context.Context, s string) error { return post(ctx, s) }, "a different input", "ann bob"},
 	"member": {func(ctx context.Context, s string) error { return post(ctx, letterTo(s, "")) }, "To.Address", "ann bob"},
-	"key":    {func(ctx context.Context, s string) error { return post(ctx, map[string]int{s: 1}) }, "the member *", "ann bob"},
+	"key":    {func(ctx context.Context, s string) error { return post(ctx, map[string]int{s: 1}) }, "the field *", "ann bob"},
 	"large": {func(ctx context.Context, s string) error {
 		return post(ctx, letterTo(s, strings.Repeat(marker, 1000)))
 	}, "To.Address", "ann bob"},
 	"undo": {func(ctx context.Context, s string) error {
 		return post(ctx, s, pawl.Undo(pawl.Actor[*postbox]("1"), (*postbox).Drop, letterTo(s, "")))
-	}, "another input", "ann bob"},
+	}, "a different input", "ann bob"},
 	"call": {func(ctx context.Context, s string) error {
 		_, err := pawl.Call(ctx, pawl.Actor[*postbox]("1"), (*postbox).Drop, letterTo(s, ""))
 		return err

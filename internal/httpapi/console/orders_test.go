@@ -66,7 +66,7 @@ func badDayOfOrders(t *testing.T, traffic time.Duration) (*shop, *partners) {
 		place(1000+i, 30)
 		work(20 + i*37%160)
 	}
-	s.until("invocations/"+place(17, 5000), `waits for the answer`)
+	s.until("invocations/"+place(17, 5000), `waits for the event`)
 	outside.down.Store(true)
 	for order := 20; order < 32; order++ {
 		place(order, 30)

@@ -169,7 +169,7 @@ class FailedMethodsTest {
 
   @Test
   void exploreFindsAFieldThatAFailedCallBackHasChanged() {
-    fails("1011.*hint: the call back Wallet/ann.decline has failed", 0, () -> {
+    fails("1011.*hint: the callback Wallet/ann.decline failed", 0, () -> {
       ANN.call(Wallet::use, 10);
       assertEquals(11, ANN.call(Wallet::buy, "decline"));
     });

@@ -172,7 +172,7 @@ class FailedMethods(Program):
 
     def test_explore_finds_a_field_that_a_failed_call_back_has_changed(self):
         text = self.failure_of(lambda: self.assertEqual((self.ann.use(10), self.ann.buy("decline")), (10, 11)))
-        self.assertRegex(text, "(?s)1011.*hint: the call back Wallet/ann.decline has failed")
+        self.assertRegex(text, "(?s)1011.*hint: the callback Wallet/ann.decline failed")
 
     def test_explore_also_drops_each_actor_after_each_method(self):
         text = self.failure_of(

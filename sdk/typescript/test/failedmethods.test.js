@@ -117,12 +117,12 @@ test('explore finds a private field that a refusal without a write has changed',
   await ann.use(10)
   await declined(ann.decline('field'))
   assert.equal(await ann.use(1), 11)
-}), /1011[^]*hint: Wallet\/ann.decline has failed without a write, so its actor stays in memory/))
+}), /1011[^]*hint: Wallet\/ann.decline failed without a write, so its actor stays in memory/))
 
 test('explore finds a private field that a failed call back has changed', () => assert.rejects(play(async () => {
   await ann.use(10)
   assert.equal(await ann.buy('decline'), 11)
-}), /1011[^]*hint: the call back Wallet\/ann.decline has failed/))
+}), /1011[^]*hint: the callback Wallet\/ann.decline failed/))
 
 test('explore also drops each actor after each method', () => assert.rejects(play(async () => {
   await ann.show()

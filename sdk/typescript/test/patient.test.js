@@ -24,7 +24,7 @@ test('edition 3 is patient, with or without a default policy', async () => {
 })
 
 test('a declaration without a policy keeps the given one', async () => {
-  assert.match(await reportUnder('edition(3); edition(3, backoff({ attempts: 2 })); edition(3)'), /try 2\b/)
+  assert.match(await reportUnder('edition(3); edition(3, backoff({ attempts: 2 })); edition(3)'), /failed 2 of 2 attempts/)
 })
 
 test('the default policy cannot decline patience', () => assert.rejects(reportUnder('edition(3, backoff({ patient: false }))'), /edition 3 always retries until it has an answer/))

@@ -62,6 +62,9 @@ const fates = {
   causes: 'Does not match the code, and is accepted only with the recorded results',
 }
 
+/** Reports whether an error, which may be undefined, or one of its remedies names a resume with --accept. */
+const offersAccept = error => [error, ...error?.causes ?? []].some(part => part?.detail?.includes('--accept'))
+
 /** Shows the plans of some runs whose replay differs, and asks for the decision. */
 const Accept = ({ plans }) => html`
   <ul>${Object.entries(fates).map(([fate, words]) => {
@@ -128,7 +131,7 @@ function Confirm({ verb, words, selected, counted = selected.length, filter, owe
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
       ${['retry', 'resume'].includes(verb) && noun === 'run' && html`<${ClearProgress} id=${found[0].id} />`}
-      ${verb === 'resume' && found.some(x => x.invocation.differs || x.invocation.error?.detail?.includes('--accept')) && html`<${Accept} plans=${found.map(x => x.invocation.accept)} />`}
+      ${verb === 'resume' && found.some(x => x.invocation.differs || offersAccept(x.invocation.error)) && html`<${Accept} plans=${found.map(x => x.invocation.accept)} />`}
     <//>`
 }
 

@@ -38,6 +38,13 @@ function Side({ title, text, member, part }) {
 export const Advice = ({ of }) => of && html`<p class="advice">${plain(of.cause)} <b>${of.text}</b>
   ${of.undos?.map(id => html` <a class="mono linked" href=${invocationLink(id)}>${id}</a>`)}</p>`
 
+/** Shows the fixes that the worker added to the error of a parked run. The Advice and its buttons take the place of those with a command. */
+export function Fixes({ of }) {
+  const textsOf = ({ code, detail }) => ({ hint: detail?.split('\n').slice(1), remedy: [detail] })[code] ?? []
+  const fixes = (of?.causes ?? []).filter(cause => cause.kind !== 'application').flatMap(textsOf)
+  return fixes.filter(fix => !/pawl (runs|invocations) |--accept/.test(fix)).map(fix => html`<p>${fix}</p>`)
+}
+
 /** Leaves out the sentences of an error that name flags of the command line. The Advice takes their place. */
 const withoutFlags = text => text.replace(/\. (?:Correct the code and resume|Deploy code that fits,|Deploy a release with that patch|Resume the run with --).*?(?=\. (?:New steps|Changed steps|Steps that|The run is canceled)|$)/s, '')
 

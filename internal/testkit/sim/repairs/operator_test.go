@@ -209,7 +209,7 @@ func retriedCards(plan *engine.RedoPlan) (names []string) {
 // wouldHappenTwice reports whether a redo insists on repeating a step that has happened (rare-cases.md): a delegate that has succeeded after the
 // failure of its run, or a closure that shares its name with a refused one.
 func wouldHappenTwice(name string, refusal error) bool {
-	return verb(name) == migrate || strings.Contains(refusal.Error(), "the delegate") && !mayRepeat(name)
+	return verb(name) == migrate || strings.Contains(refusal.Error(), "the child workflow") && !mayRepeat(name)
 }
 
 // announce tells the partner what a plan foresees.

@@ -83,6 +83,11 @@ func (s *scene) settle(o *engine.Outcome) {
 	if in.Status != engine.StatusParked || report.Advise(in.Request, in.Status, in.Outcome.Failure).Act != report.Settle || strings.Contains(in.Why, "--accept") {
 		s.Fatalf("the run is %s: %s", in.Status, in.Why)
 	}
+	for _, remedy := range in.Outcome.Failure.Causes {
+		if strings.Contains(remedy.Message, "--accept") {
+			s.Fatalf("the run has the remedy %q", remedy.Message)
+		}
+	}
 	must(s, operatorOf(s.host).Settle(context.Background(), in.Request.ID, engine.Settlement{Step: "wire", Seen: in.Doubts[0].Seen, Outcome: o}))
 }
 

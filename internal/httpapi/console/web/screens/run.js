@@ -2,7 +2,7 @@
 import { Acts } from '../acts.js'
 import { actorPath, invocationLink, link, query, segment } from '../address.js'
 import { mayAct, now, root, useLive } from '../api.js'
-import { Advice, Trouble } from '../difference.js'
+import { Advice, Fixes, Trouble } from '../difference.js'
 import { clock, duration, many, nextTry, time, whenNext } from '../format.js'
 import { codeName, isOver, plain, runLink, workflowLink } from '../names.js'
 import { commas, Facts, html, Json, Screen, Status } from '../parts.js'
@@ -110,7 +110,8 @@ export function Run({ run }) {
   return html`
     <${Screen} title=${run.actor} above=${above} say=${say} tools=${html`<${Buttons} run=${run} step=${step} />`}>
       <${Reports} run=${run} />
-      ${trouble && html`<div class="run-trouble"><${Advice} of=${run.advice} /><${Trouble} text=${trouble} stack=${run.error?.stack} data=${run.error?.data} /></div>`}
+      ${trouble && html`<div class="run-trouble"><${Advice} of=${run.advice} /><${Trouble} text=${trouble} stack=${run.error?.stack} data=${run.error?.data} />
+        ${run.status === 'parked' && html`<${Fixes} of=${run.error} />`}</div>`}
       <div class="split">
         <div>${timeline.steps && html`<${Timeline} run=${run} of=${timeline} mayRedo=${mayRedo(run)} />`}</div>
         <${About} run=${run} />

@@ -122,6 +122,6 @@ class TransactionsTest {
   @Test
   void aTransactionOnH2IsNotRetried() {
     var error = assertThrows(PawlError.class, () -> ref(Payment.class, "a").call(Payment::run, Payment.Bill.builder().number("1").build()));
-    assertTrue(error.getMessage().matches("(?s).*in try 1,.*needs PostgreSQL, and its DataSource is of H2.*"), error::getMessage);
+    assertTrue(error.getMessage().matches("(?s).*cannot continue: .*needs PostgreSQL, and its DataSource is of H2.*"), error::getMessage);
   }
 }
