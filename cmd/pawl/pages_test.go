@@ -96,6 +96,9 @@ func commandsIn(text string, isPage bool) (lines []string) {
 func checkCommand(cmd *cobra.Command, line string) error {
 	hasArguments := false
 	for words := strings.Fields(line); len(words) > 0; words = words[1:] {
+		if words[0] == "[flags]" || words[0] == "[command]" { // the placeholders of a help screen
+			return nil
+		}
 		word := strings.Trim(words[0], "[]")
 		if name, isFlag := strings.CutPrefix(word, "-"); isFlag && commandWord.MatchString(flagName(name)) {
 			takesValue, err := checkFlag(cmd, word)

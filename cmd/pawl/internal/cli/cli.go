@@ -104,7 +104,7 @@ func Noun(use, short string, below ...*cobra.Command) *cobra.Command {
 		for _, sub := range cmd.Commands() {
 			names = append(names, sub.Name())
 		}
-		return Usagef("%s needs one of: %s", cmd.CommandPath(), strings.Join(names, ", "))
+		return Usagef("a subcommand is missing; %q needs one of: %s", cmd.CommandPath(), strings.Join(names, ", "))
 	}
 	cmd.AddCommand(below...)
 	return cmd
