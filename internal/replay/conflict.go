@@ -63,7 +63,7 @@ func (c *Conflict) Difference() string {
 		return fmt.Sprintf("%v was recorded with this input, but a step with a different input already used its result", c.Step)
 	case OwnerUnknown:
 		return fmt.Sprintf("%v was recorded without an input, and the code now has one more action with that name. "+
-			"Pawl cannot tell which of them is new", c.Step)
+			"Pawl does not know which of them is new", c.Step)
 	case PromptDiffers:
 		return "no record has the agent and the prompt of this agent run, and another run could own the record that it would take"
 	case GivenUp:

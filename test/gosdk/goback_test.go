@@ -135,7 +135,9 @@ func wantScriptDone(w *pawltest.World) {
 func wantParkedFor(w *pawltest.World, run *pawl.Future[string], why string) {
 	w.Helper()
 	w.Advance(time.Minute)
-	if !slices.ContainsFunc(parkedNow(w), func(in pawl.Invocation) bool { return in.ID == run.ID() && strings.Contains(in.Why+remediesIn(in.Err), why) }) {
+	if !slices.ContainsFunc(parkedNow(w), func(in pawl.Invocation) bool {
+		return in.ID == run.ID() && strings.Contains(in.Why+remediesIn(in.Err), why)
+	}) {
 		w.Errorf("parked: %+v; want the run, with %q", parkedNow(w), why)
 	}
 }
