@@ -5,12 +5,11 @@
 //
 // # How it works
 //
-// A queue is a directory of cycle files, 0000000001.cycle and up. An appender
-// locks one mutex, gives the entry its place and its Index, copies it into the
-// mapping and stores its first word last, so that a reader in any process sees the
-// whole entry or nothing. A helper goroutine loads the pages in front of the
-// appender and prepares the next cycle before it is needed; another one seals
-// finished cycles. Flushes are shared: see WaitDurable.
+// A queue is a directory of files called cycles, named 0000000001.cycle and up. To append an entry, the appender locks one mutex,
+// assigns the entry's offset and Index, and copies the entry into the mapped file. It stores the entry's first word last, so that a
+// reader (a tailer) in any process sees the whole entry or nothing. A helper goroutine loads the pages ahead of the appender, and
+// prepares the next cycle before it is needed. Another goroutine seals finished cycles. Concurrent appends share their flushes: see
+// WaitDurable.
 //
 //	cycle file   0 ┬ header page      magic, version, number, size, salt, created, CRC32C,
 //	               │                  and the file's identity, which a copy lacks
@@ -37,63 +36,57 @@
 // both checks depend on it and on the offset, so an old or misplaced entry never
 // passes for a new one.
 //
-// Beside the cycles lie the lock of the appender, a NAME.tailer file and a lock for
-// each named position, and torn-* files with the bytes that were set aside.
+// The directory also has the appender's lock, a NAME.tailer file and a lock for each named position, and torn-* files with the bytes
+// that were set aside after a crash.
 //
-// # Files of the package
+// # The files
 //
-//	append, slots, flushing   append.go slot.go note.go flush.go
-//	cycles: made, sealed      helper.go room.go segment.go sparse.go format.go
-//	rolling, retention        tend.go retain.go files.go
-//	reading                   tailer.go cursor.go readahead.go read.go back.go search.go cycles.go
-//	named tailers             named.go position.go positions.go positionfile.go
-//	waiting                   tailer.go wait.go wait_linux.go replaced.go
-//	opening after a crash     recover.go scan.go; of a copy of the files: duplicate.go
-//	damage                    verify.go survey.go repair.go; entries set aside: aside.go
-//	copies on other hosts     bar.go block.go copy.go setaside.go; their readers: committed.go
-//	the file system           fs.go fskind.go gone.go, package disk; of each system: os*.go lock*.go
-//	                          mapping*.go, and publish.go for those that map no files
+//   - The queue, its options, indexes and errors: queue.go, config.go, index.go, errors.go.
+//   - Appending and flushing: append.go, slot.go, note.go, flush.go, pages.go, thaw.go.
+//   - Creating and sealing cycles: helper.go, room.go, segment.go, sparse.go, format.go.
+//   - Starting the next cycle, and deleting old ones: tend.go, retain.go, files.go.
+//   - Reading: tailer.go, cursor.go, readahead.go, read.go, back.go, search.go, cycles.go.
+//   - Named tailers, whose positions are stored: named.go, position.go, positions.go, positionfile.go.
+//   - Waiting for new entries: wait.go, wait_linux.go, replaced.go.
+//   - Opening after a crash, or from a copy of the files: recover.go, scan.go, duplicate.go.
+//   - Finding and repairing damage, and entries that were set aside: verify.go, survey.go, repair.go, aside.go.
+//   - Copies on other hosts, and their readers: bar.go, block.go, copy.go, setaside.go, committed.go.
+//   - The file system (see also package disk): fs.go, fskind.go, gone.go, os.go, os_darwin.go, os_linux.go, os_other.go, os_unix.go,
+//     os_windows.go.
+//   - Locks: lock.go, lock_flock.go, lock_linux.go, lock_windows.go.
+//   - Mapping files, and the substitute on systems that do not map them: mapping.go, mapping_darwin.go, mapping_linux.go,
+//     mapping_none.go, publish.go.
 //
 // # Guarantees
 //
-//   - An entry whose Append has returned survives the death of the process. One
-//     whose WaitDurable has returned survives a power cut.
-//   - After a death at any moment, Open keeps every entry up to the first that is not
-//     whole. It sets the bytes behind it aside in torn-* files, with a report, and
-//     drops nothing. A batch is kept whole or not at all.
-//   - A bad entry below the highest mark of any whole entry, also of one behind it,
-//     is damage and not a torn tail: Open returns a *CorruptError with the place,
-//     and changes nothing.
-//   - A copy of the files that any program made while the queue was in use opens, with
-//     all entries that existed when the copying began.
-//   - A flush that fails is final (*FlushError). A full disk is an error of the
-//     append that needed a new file (ErrFull), and of nothing else; a later
-//     append tries again. Space is allocated before it is mapped, so no store can
-//     fail for want of it (on file systems where allocating means that: not on
-//     those that copy on write).
-//   - When the files are deleted or moved while the queue is open, appends fail with
-//     ErrGone within a second: the next process to open the queue would not find them.
-//   - A file that is cut under a reader is an error (ErrTruncated). A queue of
-//     OpenReadOnly writes nothing.
-//   - Stamps and sparse indexes are hints; losing them loses only time.
-//   - Retention deletes no entry that a position with HoldBack has yet to pass. A
-//     position is never behind the end of the queue.
-//   - No index is ever reused for another entry, not even by Repair. The exceptions
-//     are a torn tail, and SetAside, which removes entries from a copy.
+//   - Once Append returns, the entry survives a crash of the process. Once WaitDurable returns, it also survives a power cut.
+//   - A crash may leave a half-written entry at the end, called a torn tail. Open keeps every entry before it. It moves the remaining
+//     bytes to torn-* files, with a report, and deletes nothing. A batch is kept whole or not at all.
+//   - Each entry has a mark that says how far the queue was flushed when the entry was written. A bad entry below the mark of any
+//     intact entry, even a later one, was flushed, so it is damage and not a torn tail. Open then returns a *CorruptError with the
+//     location, and changes nothing.
+//   - You may copy the files with any program while the queue is in use. The copy opens, with all entries that existed when the
+//     copying started.
+//   - A failed flush is final (*FlushError).
+//   - A full disk fails only the append that needed a new file (ErrFull), and a later append tries again. Space is allocated before it
+//     is mapped, so a write to the mapping cannot run out of space, except on copy-on-write file systems.
+//   - If the files are deleted or moved while the queue is open, appends fail with ErrGone within a second, because the next process
+//     to open the queue would not find the entries.
+//   - If a file is truncated while it is being read, the reader gets ErrTruncated.
+//   - A queue that you open with OpenReadOnly writes nothing.
+//   - Stamps and sparse indexes are hints, so losing them costs only time.
+//   - Retention deletes no entry that a position with HoldBack has not passed yet. A position is never beyond the end of the queue.
+//   - An index is never reused for another entry, not even by Repair. The exceptions are a torn tail, and SetAside, which removes
+//     entries from a copy.
 //
 // # Limits
 //
-// Rolling by time comes a moment after the hour: entries of that moment are in the
-// cycle before.
-//
-// Entries flushed but followed by no other entry and by no Close carry no mark
-// yet: damage to exactly those looks like a torn tail, and is set aside as one.
-// Sealed cycles are not read when the queue is opened; damage in them shows when
-// they are read, or by Verify. A file cut under the appender kills its process.
-//
-// # Limits
-//
-// An entry is at most MaxEntry(CycleBytes), 64 MiB less 4128 bytes by default and
-// 256 MiB in any case; a cycle at most 4 GiB; a queue 2^32-1 cycles. An idle queue
-// takes the disk space of one cycle, a busy one of two more than it holds.
+//   - If cycles roll by time, the new cycle starts a moment after the hour. Entries of that moment are in the previous cycle.
+//   - The last flushed entries have no mark until another entry or a Close follows them. Damage to exactly those entries looks like a
+//     torn tail, and is set aside as one.
+//   - Open does not read sealed cycles. You notice damage in them when you read them, or with Verify.
+//   - If a file is truncated while the appender uses it, the appender's process dies.
+//   - An entry has at most MaxEntry(CycleBytes) bytes: by default 64 MiB less 4128 bytes, and never more than 256 MiB. A cycle has at
+//     most 4 GiB, and a queue at most 2^32-1 cycles.
+//   - An idle queue takes the disk space of one cycle. A busy queue takes two cycles more than its entries need.
 package queue

@@ -6,23 +6,19 @@
 //
 // # How it works
 //
-// Every message on an output queue carries its history: the source (a queue, by its
-// number) and index of the input that caused it, and of the input that caused that
-// one. The outputs of one input are one batch, which is on the queue whole or not
-// at all. So the output queue shows which inputs were handled: a start reads it
-// backwards to its last record, replays the state up to there, and continues with
-// the next input.
+// Every message on an output queue carries its history: the queue (the source, by its number) and the index of the input that caused
+// it, and likewise for the causes of that input. The outputs of one input are one batch, which is written whole or not at all. So the
+// output queue shows which inputs were handled. When a service starts, it finds the last record of its output queue, replays the
+// inputs up to that record to rebuild its state, and continues with the next input.
 //
 //	input 1 ──┐  take: up to 64 of each in turn
 //	input 2 ──┼─▶ handler ─▶ arena ─▶ wait until the inputs are acknowledged
 //	input 3 ──┘                        └─▶ append ─▶ output queue
 //
-// Inputs are merged in the order of their arrival. That order is recorded before it
-// has any effect outside: the first output of an input carries the runs of inputs
-// that were handled since the previous record. An order that was not recorded had
-// no effect outside the process, so after a crash those inputs may be merged in
-// another order. Replay reads the output queue forwards and feeds the inputs to the
-// handler in the recorded order.
+// The inputs of several queues are merged in the order of their arrival, and a replay needs the same order. So the first output of an
+// input also lists the inputs that were handled since the previous record, as runs (ranges of consecutive inputs from one queue). A
+// replay reads the output queue forwards, and gives the inputs to the handler in that order. After a crash, inputs whose order was not
+// recorded may be merged differently. That is safe, because they had no effect outside the process.
 //
 //	record on the output queue     inputs handled           content of the record
 //	Message   cause 1@3            1@1 1@2 1@3              runs: none besides its own
@@ -61,17 +57,18 @@
 //	       32  type       length, bytes; not empty
 //	       64  reason     length, bytes; not empty
 //
-// # Files
+// # The files
 //
-//	the format                       envelope.go frame.go
-//	registration, calls              handler.go context.go codec.go
-//	the loop                         service.go input.go output.go
-//	starts and replay                start.go replay.go
-//	snapshots                        snapshot.go snapshotfile.go
-//	dead letters                     dead.go
-//	progress on replicated queues    sharing.go sharing_snapshots.go
-//	the services of a file           file.go file_*.go
-//	publishing and reading           publisher.go messages.go
+//   - The configuration and the errors: config.go, errors.go.
+//   - The format of a message: envelope.go, frame.go.
+//   - Registering and calling handlers: handler.go, context.go, codec.go.
+//   - The loop that reads inputs and writes outputs: service.go, input.go, output.go.
+//   - Starting, and the replay: start.go, replay.go.
+//   - Snapshots: snapshot.go, snapshotfile.go.
+//   - Dead letters: dead.go.
+//   - Sharing progress between the hosts of replicated queues: sharing.go, sharing_snapshots.go.
+//   - Running the services that a configuration file describes: file.go, file_entries.go, file_queues.go, file_runner.go.
+//   - Publishing and reading messages: publisher.go, messages.go.
 //
 // # Invariants
 //
@@ -89,9 +86,9 @@
 //
 // # Limits
 //
-// A handler must be deterministic: the same state and message give the same state
-// and outputs. It has no clock: Context.Time is the time of the message. It runs on
-// one goroutine. An output queue, and a queue of dead letters, belong to one
-// service. The outputs of one input must fit into one cycle of the output queue
-// (see queue.MaxEntry).
+//   - A handler must be deterministic: the same state and message must give the same state and outputs. So use Context.Time, which is
+//     the time of the message, in place of the clock.
+//   - A handler runs on one goroutine.
+//   - Only one service may write to an output queue, or to a queue of dead letters.
+//   - The outputs of one input must not be larger than one cycle of the output queue allows (see queue.MaxEntry).
 package service

@@ -29,20 +29,37 @@
 //	           v                       v
 //	component: package remote ==> door: its server  door.go    how the keeper is reached
 //
-// Only the keeper and two standbys watch all the time. The scout of each process (scout.go, steer.go) gets bulletins from
-// the keeper (bulletin.go, publish.go), and lets run open the log by the rules of package duty.
+// Only the keeper (the leader) and two standbys watch the log all the time. Every process has a scout, which gets bulletins from the
+// keeper, and decides by the rules of package duty when its process must open the log.
 //
-// A process that cannot connect to a door reaches it through the servers, if those have a bus: package relay has the streams, and
-// ways.go and dial.go choose.
+// The door is the server through which components (workers and clients) reach the keeper. A process that cannot connect to the door
+// sends its messages through the log's servers instead, if they have a message bus (package relay).
 //
-// With keys, the log, the shelf and the history are encrypted (encryption.go).
+// When the keeper changes, each component resumes its session at the new keeper, as after a restart of pawl serve, and its methods
+// continue. So a keeper whose process is draining can hand over before its own last methods end.
 //
-// A component resumes its session at the next keeper, as after a restart of pawl serve: its methods run on. So a keeper whose
-// process drains hands over before its last methods have ended (depart.go).
+// With shards, a process has one [Engine] for each shard that it has reached, and package shards routes the calls of its components.
 //
-// # Shards
+// # The files
 //
-// With shards, a process has one [Engine] for each shard that it has reached (shards.go, shardsopen.go, shardcheck.go, shardurl.go), and package shards
-// routes the calls of its components. The keepers exchange parcels over lines of their own (courier.go, lines.go), and
-// spread the shards over the processes (balance.go).
+// Leading:
+//   - The engine, its URL schemes, and its open log and shelf: keeper.go, scheme.go, part.go, journal.go.
+//   - Finding the keeper or becoming it, and handing over: run.go, watch.go, turn.go, depart.go.
+//   - Scouts, and the bulletins that they get: scout.go, steer.go, bulletin.go, publish.go.
+//   - The format of the data, and lost records: format.go, loss.go.
+//
+// Reaching the keeper:
+//   - Its server and its address: door.go, home.go, locate.go.
+//   - Connecting directly or through the relay: dial.go, ways.go, network.go.
+//
+// Storage:
+//   - Encryption of the log, the shelf and the history: encryption.go.
+//   - The history, and a full shelf: vault.go, room.go.
+//   - Backups: archive.go, export.go.
+//   - The checks of pawl doctor, and conditions under which no other process could take over: examine.go, faults.go.
+//
+// Shards:
+//   - Opening and checking them: shards.go, shardsopen.go, shardcheck.go, shardurl.go, process.go.
+//   - The messages (parcels) between their keepers: courier.go, lines.go.
+//   - Spreading them over the processes: balance.go.
 package keeper

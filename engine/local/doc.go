@@ -39,10 +39,10 @@
 //	              looked at (package trace); off by default. Hosts with copies share one, in
 //	              which the keeper writes; it must have ended before the next one takes over
 //
-// # The rooms
+// # The packages below this one
 //
-// This package has the mutex, the journal, the sessions and the goroutines. The compiler keeps the rest apart: none of
-// the packages below can import this one.
+// This package has the mutex, the journal, the sessions and the goroutines. The rest is in the packages below, which cannot import
+// this one. The comment of package flow explains the code's names, such as component, question and offer.
 //
 //	internal/flow     the rules: the effect of each record, placement and deliveries; no goroutine and no I/O
 //	internal/ledger   the work that waits outside of memory: questions, offers, joins, failed tells, the backlog
@@ -54,19 +54,65 @@
 //	internal/parcels  which records the components of a shard may learn of
 //	internal/record   the format of the journal
 //
-// The files of this package are named after the one who acts:
+// # The files
 //
-//	engine_*       opening, the mutex, appending, epochs
-//	session_*      a component
-//	operator_*     an operator; erase*, an operator who erases an actor; audit.go, the audit trail
-//	inspect_*      the views, which read the flow and the store through these files; state_*, index*, the other readers
-//	clock*         the clock, which fires reminders and delayed tells
-//	sweep_*        the sweep, which matches offers, counts delegates and expires questions; readahead* fills its cache
-//	backlog_*      the pager, which moves tells and timers to the ledger and back; stored.go loads single invocations
-//	checkpoint_*   the saver and the historian, which delete old files of the journal; backup_*, export and import
-//	shard_*        another shard, and the courier that carries parcels to it
-//	store*         the opening of the store, and its damaged files
-//	standby_*      a host with a copy of the journal; shared_*, a journal in another system
+// Most files are named after the party that acts in them.
+//
+// The engine itself:
+//   - Opening, parameters, and reading the journal at the start: engine.go, engine_open.go, engine_options.go, engine_replay.go,
+//     engine_epoch.go.
+//   - The mutex, memory, the disk and readiness: engine_hold.go, engine_memory.go, engine_disk.go, engine_readiness.go.
+//   - Waiting for the sessions of the previous process, and delivering to new ones: engine_gather.go, engine_placement.go.
+//   - Formats and rolling upgrades: engine_format.go, engine_upgrade.go.
+//   - The engine's own faults: engine_bug.go, engine_faults.go, engine_gap.go.
+//   - The store and its damaged files, and loading one invocation from it: store.go, store_damage.go, stored.go.
+//   - Traces: trace.go.
+//
+// A component (a worker or a client), through its session:
+//   - Joining, resuming and leaving: session.go, session_join.go, session_resume.go, session_leave.go.
+//   - Duplicates, deadlocks, cancellations and read-only methods: session_dedup.go, session_deadlock.go, session_cancel.go,
+//     session_readonly.go.
+//   - The results of actions, and the end of an invocation: session_results.go, session_compress.go, session_unused.go,
+//     releasetries.go.
+//   - Starts of runs, events and children: session_starts.go, session_startreplies.go, session_backfill.go, session_match.go,
+//     session_renew.go.
+//   - Runs that wake, receive events, make requests or lose their id: workflow.go, workflow_events.go, request_senders.go,
+//     workflow_lapse.go.
+//   - Reading the state of actors and its indexes: state_read.go, state_walk.go, index.go, index_writer.go.
+//
+// An operator:
+//   - Commands, their conditions, and the audit trail: operator.go, operator_condition.go, operator_contained.go, audit.go.
+//   - Repairs of runs: operator_redo.go, operator_drypass.go, operator_resumed.go, operator_settle.go, parkedcalls.go.
+//   - Limits, releases, waits for events, and following the journal: operator_limits.go, operator_releases.go, operator_questions.go,
+//     operator_tail.go.
+//   - Purging and erasing an actor: operator_purge.go, erase.go, erase_files.go.
+//   - Backups: backup_export.go, backup_import.go.
+//   - The access of package views to the flow and the store: inspect.go, inspect_bug.go, inspect_follow.go, inspect_frozen.go.
+//   - Lists and reports: inspect_actors.go, inspect_backlog.go, inspect_invocations.go, inspect_reminders.go, inspect_reports.go,
+//     inspect_runs.go, inspect_trees.go.
+//
+// The sweep, a goroutine that processes the work in the ledger:
+//   - Its loop, time-outs, unreadable entries and its cache: sweep.go, sweep_due.go, sweep_postponed.go, readahead.go.
+//   - Matching events with waits: sweep_offers.go, sweep_offer_checks.go, sweep_offer_ends.go, sweep_batches.go.
+//   - Requests to runs, and replies to starts: sweep_requests.go, sweep_request_ends.go, sweep_startreplies.go.
+//   - Starting and canceling runs, and the next run of an id: sweep_runs.go, sweep_newruns.go, sweep_nextruns.go.
+//   - Waits for children: sweep_joins.go, sweep_losers.go.
+//   - Concurrency slots: sweep_places.go, sweep_lenders.go, sweep_openruns.go, sweep_overlap.go.
+//   - Undos, and the work that waits for them: sweep_undos.go, sweep_setaside.go.
+//   - Invocations that a restore moved to another shard: sweep_departures.go.
+//
+// The other goroutines:
+//   - The clock, which fires reminders and delayed tells: clock.go, clock_firing.go.
+//   - The pager, which moves tells and timers to the ledger and back: backlog.go, backlog_pager.go, backlog_timers.go.
+//   - The saver, which writes checkpoints: checkpoint.go, checkpoint_state.go, checkpoint_brake.go.
+//   - The historian, which moves old files of the journal into the history: checkpoint_historian.go, checkpoint_history.go.
+//
+// Other hosts and systems:
+//   - The messages (parcels) to and from other shards: shard_border.go, shard_in.go, shard_out.go, shard_send.go, shard_starters.go.
+//   - A host with a copy of the journal: standby.go, standby_hosts.go, standby_journal.go, standby_erase.go.
+//   - Such a host when it is cut off, or lacks records or state: standby_cutoff.go, standby_loss.go, standby_refill.go,
+//     standby_sendstate.go.
+//   - A journal in another system, such as PostgreSQL: shared.go, shared_mark.go, shared_readable.go, shared_room.go.
 //
 // # How it works
 //
@@ -81,17 +127,14 @@
 //	Load, Lookup, Scan: recorded changes laid over the store               state_read.go, state_walk.go
 //	Find: actors by the value of a cell                                    index.go
 //
-// The journal (package queue) is the only thing that is ever waited for. Under
-// one mutex a record is appended, applied and handed on, so the order of the
-// journal is the order in which it takes effect and the order of deliveries. A
-// handler is called with the mutex held: it neither blocks nor calls back. Holds of
-// the mutex are short (engine_hold.go): for that, requests to different actors may be
-// delivered in another order (internal/flow/late.go).
+// The engine only ever waits for the journal (package queue). It appends a record, applies it and delivers its messages under one
+// mutex, so records take effect and are delivered in the order of the journal. A handler is called with the mutex held, so it must
+// neither block nor call the engine. To keep each hold of the mutex short (engine_hold.go), the engine may deliver requests to
+// different actors in another order (internal/flow/late.go).
 //
-// The flow is pure: records in, deliveries out, the same code when a record has just been
-// made and when it is read back at opening. Decisions (which attempts a failure loses,
-// which calls are cancelled, when a reminder is due again) are made before the record and
-// stored in it, so that a journal means the same to any later version.
+// The flow is pure: it takes records and produces deliveries. The same code runs for a new record, and for a record that is read back
+// at the start. The engine decides before it writes a record, for example which attempts a failure loses, which calls are canceled,
+// and when a reminder is due again. It stores the decision in the record, so that a journal means the same to every later version.
 //
 //	DIR/journal/          the queue; a cycle goes when a checkpoint covers it and its retention is over
 //	DIR/journal-index/    per cycle: which invocations ended where; made again if lost or damaged
@@ -105,31 +148,29 @@
 //
 // # Ids and fence tokens
 //
-// Neither is ever given out twice, also where a copy of the directory takes its place, or a
-// power cut has taken the end of the journal. A session draws ids in a series of its own,
-// named by 64 random bits (engine.Series). Ids that come from a key or a reminder are
-// derived with the origin of the data, which is drawn at the first opening and goes with
-// every copy: a key finds its first request there, and another application's key is
-// another request.
+// The engine never gives out an id or a fence token twice, even if you replace the directory with a copy, or a power cut loses the end
+// of the journal. Each session draws ids from its own series, which is named by 64 random bits (engine.Series). An id that comes from
+// an idempotency key or a reminder also depends on the origin of the data, a random value that is drawn at the first opening and is
+// part of every copy. So a key finds its first request in a copy too, while the same key in another application is a different
+// request.
 //
-// An epoch's fence tokens count up from the seconds since 2025, above 32 bits, but always
-// from above those of the last epoch on record (engine_epoch.go). A clock that was set back costs
-// nothing where the directory is the same. Tokens of a life that is not on record, since an
-// older copy was restored or a take-over by force went past it, may be above the new ones
-// until the clock has caught up and the engine is opened again.
+// Each opening starts an epoch. Its fence tokens start at the seconds since 2025, shifted left by 32 bits, but always above the tokens
+// of the last recorded epoch (engine_epoch.go). So a clock that was set back does no harm while the directory is the same. An epoch
+// may be missing from the record, because an older copy was restored or a forced takeover skipped it. Its tokens may then be above the
+// new ones, until the clock has caught up and the engine is opened again.
 //
 // # Guarantees
 //
-// The guarantees of the semantics for all components in this process; a record counts by
-// the chosen durability; after kill -9 nothing acknowledged is lost; after a power cut that
-// holds for durability disk, while process may lose up to a second. On a full disk the
-// engine rejects new requests, and recovers when there is room. A failed flush, or a failed
-// essential write of the store, ends the engine: it logs the cause and fences every
-// session, and the next opening recovers from the files. The same happens within a second
-// when the directory is deleted or moved. Closing takes a minute at most, whatever the disk
-// does. A damaged file of the store fails only the reads that need it (store_damage.go). A panic in a query fails that query (inspect_bug.go). Any other panic ends the engine without a
-// checkpoint (engine_bug.go).
+//   - The guarantees of the semantics hold for all components in this process.
+//   - After kill -9, nothing that was acknowledged is lost. With the durability "disk" that also holds after a power cut, while
+//     "process" may lose up to a second.
+//   - On a full disk the engine rejects new requests, and recovers when there is space again.
+//   - If a flush or an essential write of the store fails, the engine logs the cause, fences every session and stops. The next opening
+//     recovers from the files. The same happens within a second if the directory is deleted or moved.
+//   - Closing takes at most a minute, whatever the disk does.
+//   - A damaged file of the store fails only the reads that need it (store_damage.go).
+//   - A panic in a query fails that query (inspect_bug.go). Any other panic stops the engine without a checkpoint (engine_bug.go).
 //
-// Memory use depends on the pending requests that are not in the backlog, and on the actors that are live or have
-// changed since the last checkpoint, not on the number of calls.
+// Memory use does not depend on the number of calls. It depends on the pending requests that are not in the backlog, and on the actors
+// that are live or changed since the last checkpoint.
 package local

@@ -13,19 +13,19 @@
 // Two defaults differ from those of package keeper: checkpoint_every is 10s, which bounds the age of the view
 // pawl.state, and lost is accept, so that the engine continues after a fail-over to a replica that was behind.
 //
-// # Files
+// # The files
 //
-//	postgres.go             the URL
-//	database.go             connections, and the errors that pass
-//	links.go                new connections, and hosts that fall silent
-//	abandoned.go            the end of sessions whose statements were given up
-//	commit.go               commits that no replica has confirmed
-//	schema.go, schema1.sql  the tables, and their versions
-//	rings.go, rings.sql     the tables that take turns, and are truncated; internal/ring plans that
-//	arguments.go            statements with payloads
-//	tape.go, listen.go      the journal: a row for each frame. tape_append.go writes, and tape_trim.go frees
-//	bus.go, bus_conn.go     the messages of the relay, as notifications
-//	turn.go                 the order in which processes without a keeper open the log
-//	shelf.go                the files of the store, and the view of the state. shelf_places.go knows their tables, and shelf_upkeep.go frees
-//	examine.go, space.go    the checks of pawl doctor, with rings_finding.go
+//   - The URL: postgres.go.
+//   - Connections, temporary errors, and hosts that stop answering: database.go, links.go.
+//   - Ending the sessions whose statements timed out: abandoned.go.
+//   - Commits that no replica confirmed: commit.go.
+//   - The tables and their versions: schema.go, schema1.sql.
+//   - Detecting data that is missing, or only partly restored: gone.go, whole.go.
+//   - The tables that are used in rotation and truncated, as internal/ring plans: rings.go, rings.sql.
+//   - Statements with payloads: arguments.go.
+//   - The journal, with a row for each frame: tape.go, tape_append.go, tape_trim.go, listen.go.
+//   - The messages of the relay, as notifications: bus.go, bus_conn.go.
+//   - The order in which processes open the log while there is no keeper (leader): turn.go.
+//   - The files of the store, and the view of the state: shelf.go, shelf_list.go, shelf_read.go, shelf_places.go, shelf_upkeep.go.
+//   - The checks of pawl doctor: examine.go, space.go, rings_finding.go.
 package postgres

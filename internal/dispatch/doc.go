@@ -1,6 +1,6 @@
-// Package dispatch is one component's dispatcher: it decides which request begins on which
-// actor, and runs it. It knows no engine but by its contract (package engine), and no
-// programming language but by the seam in binding.go.
+// Package dispatch is the dispatcher of one component (a worker or a client): it decides which request starts on which actor, and runs
+// it. It knows the engine only through the interfaces of package engine, and the application's programming language only through those
+// in binding.go.
 //
 // # The path of a call, as far as it lies here
 //
@@ -13,36 +13,75 @@
 //	deliver.go           Component.Respond: to whoever waits
 //	wait.go              Wait.Outcome: the waiting call continues
 //
-// newkeys.go saves the round trips of a read of a new key in a map.
+// # The files
 //
-// Actions are in action.go, questions in question.go, and undos in progress.go. history.go has what the attempts
-// of a step have made, announce.go how doubt gets on record, and cancel.go how a cancel ends an invocation.
+// In the code, a try is an attempt of an action, a refusal is a declared error, and a delegate is a child. A question is a wait for an
+// event, and an offer is an event that is stored until the code waits for it.
 //
-// With shards, groups.go keeps a tree of invocations in its group, and leads the records of an attempt to its shard.
+// Calls and methods:
+//   - The component, and its interface to a programming language: component.go, binding.go.
+//   - Sending a request, and waiting for its outcome: client.go, call.go, once.go, wait.go, labels.go, read.go.
+//   - From a delivery to a running method: deliver.go, entry.go, mailbox.go, run.go, attempt.go, early.go.
+//   - Goroutines, turns, and the bounds on running methods: runner.go, runqueue.go, inline.go, turn.go, crowd.go.
+//   - Recording an outcome: finish.go, effects.go, post.go, posts.go.
+//   - Retries, and the errors that park an invocation: retry.go, backoff.go, repetition.go, suspects.go, source.go, hints.go,
+//     firingbug.go.
+//   - Calls that cannot start: blocked.go, busy.go.
+//   - Cancellations and deadlines: cancel.go, cancelrequest.go.
+//   - Reminders and schedules: remind.go, redeclare.go, schedules.go, backfill.go.
+//
+// Actors and workers:
+//   - Loading and dropping an instance: actor.go, activate.go, deactivate.go, idle.go.
+//   - Avoiding a round trip when a method reads a new key of a map: newkeys.go, knownkeys.go, keyfilter.go.
+//   - Drains, and moving actors to other workers: drain.go, drainmove.go, move.go, giveback.go.
+//   - Reconnecting after a restart of the engine: listing.go, rejoin.go.
+//   - Keeping a tree of invocations in its shard: groups.go.
+//   - Traces, and support for old programs: trace.go, deprecated.go, olddefaults.go.
+//
+// Actions and undos:
+//   - Running an action, and how it ends: action.go, actionend.go, actionerror.go, refusals.go, openactions.go, finishing.go.
+//   - Its attempts and their recorded history: tries.go, trytoken.go, slowtries.go, history.go.
+//   - Waiting for the next attempt or for a limit: delay.go, waiting.go, rest.go, limit.go, actionlimit.go.
+//   - Actions in doubt, their keys, and settlements: announce.go, atmostonce.go, keys.go, fault.go, finding.go.
+//   - The saved progress and the live preview of a long action: saved.go, preview.go.
+//   - Undos: progress.go, undo.go.
+//   - Reports of partly done methods, lost fields and a workflow's clock: lasting.go, fieldreports.go, clockreports.go.
+//
+// Events:
+//   - Sending events and waiting for them: offer.go, question.go, events.go, join.go.
+//   - Events that get a reply: request.go, requestinaction.go, requestwait.go.
+//
+// Workflows:
+//   - The steps of a run, its labels and its end: workflow.go, workflow_labels.go.
+//   - Starting a run: workflow_start.go, workflow_newrun.go, workflow_startanswer.go, workflow_startreply.go, heldstart.go.
+//   - Finding a run and its result: workflow_client.go, workflow_handle.go, workflow_startresult.go, workflow_list.go.
+//   - Giving the code one result at a time: workflow_handover.go, workflow_branches.go, workflow_upcoming.go.
+//   - Tells, calls, reads, requests and agents: workflow_notes.go, workflow_calls.go, parkedcalls.go, workflow_requeststep.go,
+//     workflow_agents.go.
+//   - Sleeps and waits: workflow_await.go, workflow_awaitany.go, workflow_awaitfirst.go.
+//   - Received events: workflow_answers.go, workflow_batch.go, workflow_unread.go.
+//   - Children: workflow_delegations.go, workflow_departures.go.
+//   - Undos: workflow_undo.go, workflow_lateundos.go, workflow_adoption.go.
+//   - Cancellations and cleanups: workflow_passover.go, workflow_cleanup.go, workflow_cleanupreport.go.
+//   - Rewinding a run: workflow_goback.go, workflow_redo.go.
+//   - Checking a new step by a trial replay (package rehearsal): workflow_proof.go, workflow_rehearsed.go, workflow_exact.go.
+//   - Comparing changed code with the record: workflow_formernames.go, workflow_values.go, workflow_waivers.go, workflow_eachstep.go.
+//   - Whether a waiting run stays in memory or moves to disk: workflow_stay.go, workflow_suspend.go.
 //
 // # Workflows
 //
-// The files workflow*.go drive the run of a workflow with package replay, which has the rules. A reader of the actors can skip them:
-// Attempt.run is nil for the method of an actor, and the other files then call only those methods of Run that do nothing for nil.
+// The files workflow*.go drive the run of a workflow, by the rules of package replay. If you only want to understand actors, you can
+// skip them: Attempt.run is nil for the method of an actor, and the other files then call only methods of Run that do nothing for nil.
 //
-//	workflow.go, _start       the steps of a run, its end, and its start
-//	_handover, _branches      the code gets one result at a time
-//	_notes, _calls            tells; calls and reads
-//	_await, _delegations      sleeps and questions; delegates
-//	_proof                    a new step before the frontier waits for package rehearsal, whose seam is in _rehearsed
-//	_adoption, _formernames   a release corrects an undo, or renames a step
-//	_suspend                  when a run goes to disk
-//
-// These files are no package of their own, because a step of a run is an Action, a Wait or a Question. In one hold of Component.mu
-// such a step changes its own state, the history of the attempt and the replay.
+// These files are not a separate package, because a step of a run is an Action, a Wait or a Question. Such a step changes its own
+// state, the history of the attempt and the replay, all in one hold of Component.mu.
 //
 // # The actor lock, turns and goroutines
 //
-// The requests of an actor stand in one line (package chain). Those that hold the actor
-// form its chain: the oldest, and the calls nested in it. At most one invocation of the
-// chain has the turn, which is the right to run code on the instance; one that waits for a
-// nested call gives the turn up, and takes it back before it continues. The line keeps a
-// place through tail calls to self and through retries, and so the lock.
+// The requests of an actor wait in one line (package chain). The oldest request and the calls nested in it hold the actor's lock, and
+// are called its chain. At most one invocation of the chain has the turn, which is the right to run code on the instance. An
+// invocation gives up the turn while it waits for a nested call, and gets it again before it continues. A request keeps its position
+// in the line, and therefore the lock, through retries and through tail calls to the same actor.
 //
 // An idle actor has no goroutine, channel or timer: it is a table entry and an instance. A
 // request for an idle actor runs on the goroutine of the caller that waits for it, if there

@@ -2,27 +2,38 @@
 // languages. That process, the application, opens one connection, and each message on it is
 // one line of JSON. docs/reference/protocol.md describes the messages.
 //
-// A connection is one life of a component: [Serve] joins the engine at the application's
-// hello, and the component fails if the connection ends without a leave.
+// Each connection is one component (a worker or a client). [Serve] joins the engine when the application sends its hello. If the
+// connection ends without the message leave, the component counts as failed.
 //
-//	message.go, ops.go    the messages, and the members of each op; quick.go decodes the frequent messages
-//	conn.go               reading and writing them
-//	link.go, hello.go     one connection, and the types that it hosts
-//	outside.go            requests from outside of methods
-//	instance.go, maps.go  an actor in the application's memory, and its unrecorded writes
-//	run.go, effects.go    one attempt, and all that leaves with its outcome
-//	slots.go              the bound on the attempts that run at once
-//	turn.go               its nested calls, and calls that come back to its actor
-//	flow.go               actions and questions
-//	workflow.go           the order of the messages of a workflow; workflowsteps.go has its steps
-//	check.go, rehearse.go the check before a deployment, and its replays of open runs
-//	operate.go            the functions of operators; runlist.go has the lists of runs
-//	queries.go            the bounds within which a query fails alone
-//	unanswered.go         the records for which the application does not wait
-//	workers.go            the goroutines of requests
-//	problem.go            errors
-//	enginelog.go          the warnings and errors of the engine, for the application's logger
+// The goroutine that reads the connection never waits for a method, and a sender never waits for the connection, so neither side can
+// block the other.
 //
-// The goroutine that reads the connection never waits for a method, and a sender never waits
-// for the connection, so neither side can block the other.
+// # The files
+//
+// The connection:
+//   - The messages, the fields of each op, and a fast decoder for frequent messages: message.go, ops.go, quick.go.
+//   - Reading and writing messages, and the goroutines that handle them: conn.go, workers.go, unanswered.go.
+//   - One connection, and the types that it hosts: link.go, hello.go.
+//   - The optional parts of the protocol (abilities), and editions: abilities.go, edition.go.
+//   - Errors, and the engine's warnings for the application's logger: problem.go, enginelog.go.
+//   - The machine's clock: machineclock.go.
+//
+// Actors:
+//   - Requests from outside of methods: outside.go.
+//   - An actor in the application's memory, and its unrecorded writes: instance.go, maps.go, numbers.go, logs.go.
+//   - One attempt, the effects that are recorded with its outcome, and the bound on concurrent attempts: run.go, effects.go, slots.go.
+//   - Nested calls, and calls back to the same actor: turn.go.
+//   - Searches by index, and live readers: search.go, readers.go.
+//
+// Actions and workflows:
+//   - Actions and waits for events: flow.go.
+//   - How an attempt of an action ends, retry policies and settlements: endings.go, finishing.go, retries.go, findings.go.
+//   - Undos, cancellations and deadlines: undo.go, stop.go.
+//   - The order of a workflow's messages, and its steps: workflow.go, workflowsteps.go, ahead.go.
+//   - Starts, schedules, events and children: starts.go, schedules.go, events.go, joins.go.
+//   - Recorded values that the application decodes, and fields that its types lack: decode.go, unknownfields.go.
+//
+// Operators:
+//   - Commands, lists of runs, and the bounds within which a query fails alone: operate.go, runlist.go, queries.go.
+//   - The check before a deployment, and its replays of open runs: check.go, rehearse.go.
 package lines

@@ -1,53 +1,56 @@
-// Package replay makes each attempt of a workflow's run take the way that the earlier attempts took, or stop. It is pure:
-// it has no goroutine, clock or session. The dispatcher drives it, and package spec/workflow explores it.
+// Package replay makes each attempt of a workflow's run repeat the steps of the earlier attempts, and stops an attempt that does not.
+// It is pure: it has no goroutine, clock or session. The dispatcher drives it, and package spec/workflow explores it.
 //
-// A step is an action, call, tell, sleep, question or delegate. The end of a step is what the code learns of it. The
-// engine keeps the results. This package keeps the trail: the order in which steps began and ended, with a digest of
-// each input. The frontier is the point at which a replay has used up the trail.
+// A step is an action, a call, a tell, a sleep, a question (a wait for an event) or a delegate (a child). A step ends when the code
+// gets its result. The engine keeps the results. This package keeps the trail, which has the order in which steps started and ended,
+// and a digest of each input. The frontier is the point at which a replay has used up the trail. A dry pass is a trial replay without
+// effects.
 //
-// Rule 1: the code gets one end at a time, while it is idle, in the recorded order.
+// # The files
 //
-//	waits.go     the wait of a piece of code for an end; ends.go decides whose turn it is
-//	upcoming.go  the ends that code in another process may take without a round trip
+// Rule 1: the code gets one result at a time, while it is idle, in the recorded order.
+//   - The waits of the code, and which wait gets the next result: waits.go, ends.go.
+//   - The results that code in another process may take without a round trip: upcoming.go.
+//   - Which events the code received: receipts.go.
 //
-// Rule 2: a step finds its record by its name and its input. One function, which writes nothing, decides which record that is. To change a
-// decision, first add a scenario to testdata.
+// Rule 2: a step finds its record by its name and its input. One function, which writes nothing, decides which record that is. To
+// change a decision, first add a scenario to testdata.
+//   - That function with the order of its rules, and applying its decision: decision.go, begin.go.
+//   - A step takes or borrows a record: match.go, records.go, loans.go.
+//   - A step without a record is late, early or at the frontier, or takes a record that a redo kept: newsteps.go.
+//   - A new step before the frontier waits for a dry pass: proof.go.
+//   - An exact run reaches all due records before it starts a new step: exact.go, due.go, renewed.go.
+//   - Which of several steps with one name owns a record, also one without an input: namesakes.go, owners.go.
+//   - The code must still reach the steps that a redo kept: kept.go.
+//   - A run repeats its locks before it continues after a cleanup: goback.go, cleanups.go, cleanedup.go.
+//   - The check before a new step whose cleanup other steps followed: cleanupahead.go.
+//   - The run of an agent finds its record by its prompt, outside of that function: agentruns.go, agentsteps.go, continuations.go.
+//   - When a different input counts as equal, in JSON or in an application's codec: compare.go, values.go, decoded.go.
+//   - An equal input replaces the recorded one, unless the record would lose a field: equalinputs.go.
 //
-//	decision.go  that function, the order of its rules, and its verdicts; begin.go applies a decision
-//	match.go     a step takes or borrows a record; records.go has the indexes, and loans.go settles what was borrowed
-//	newsteps.go  a step without a record is late, early or at the frontier, or takes a record that a redo has kept
-//	proof.go     a new step before the frontier waits for a dry pass
-//	exact.go     an exact run reaches all due records before a new step; due.go says which are due, and renewed.go covers renewed steps
-//	namesakes.go the doubt about a record without an input
-//	kept.go      the code must still come to the steps that a redo has kept
-//	owners.go    a record goes to its own step, and not to earlier work with its name
-//	goback.go    a run repeats its locks before it continues after a clean-up; cleanups.go has the facts, and cleanedup.go the question
-//	cleanupahead.go a run asks before a new step whose clean-up other steps have followed
-//	agentruns.go the run of an agent finds its record by its prompt, outside of that function
-//	compare.go   when another input counts as equal; values.go compares JSON, and decoded.go the values of an application's codec
-//	equalinputs.go such an input replaces its record, unless the record would lose a member
-//
-// Rule 3: a run whose replay does not fit is parked.
-//
-//	frontier.go  what the code must have reached when the replay ends; openwaits.go finds the waits that it may pass over
-//	answers.go   an old answer does not count for the new result of a late step
-//	readings.go  the members of inputs and events that the code has read
-//	patches.go   the answers of Patched
-//	conflict.go  the messages, with nondeterminism.go; differingvalues.go keeps the values out of them
-//	acceptance.go an operator's decision on the differences
-//	rehearsal.go what a replay without effects asks
+// Rule 3: a run whose code does not match its recorded steps is parked.
+//   - The steps that the code must have reached when the replay ends, and the waits that it may skip: frontier.go, openwaits.go.
+//   - An old event does not count as the answer to the new result of a late step: answers.go.
+//   - The fields of inputs and events that the code read: readings.go.
+//   - The results of Patched: patches.go.
+//   - The messages, which must not contain the application's values: conflict.go, hints.go, differingvalues.go.
+//   - An operator's decision about the differences: acceptance.go.
+//   - The queries of a dry pass, and its forecast for a run: rehearsal.go, outlook.go.
 //
 // Rule 4: an attempt that waits stays in memory, rests or is suspended (stay.go).
 //
-// The record, and what changes it:
+// The trail, and the operations that change it:
+//   - The record of a step, and the facts that are stored with it: steps.go, kinds.go, marks.go, traits.go, ids.go, spans.go,
+//     recorded.go.
+//   - The stored form, and the entries that older releases skip: trail.go, load.go, annotations.go.
+//   - The digest of an input: input.go.
+//   - Which declared errors are final, and which steps a retry renews: refusals.go.
+//   - A step runs again at its old position: repeat.go.
+//   - The steps that a failed child repeats when its parent renews it: reopen.go.
+//   - An operator rewinds the trail to a step: redo.go.
+//   - Undos and declarations that a fix added to recorded steps: review.go.
 //
-//	steps.go     the record of a step; kinds.go, marks.go and traits.go have the facts that are stored with it
-//	trail.go     the stored form, which load.go reads; annotations.go has the entries that older releases skip
-//	input.go     the digest of an input
-//	refusals.go  which refusals are final, and what a retry renews
-//	repeat.go    a step runs again in its place
-//	reopen.go    what a failed child does again when its parent renews it
-//	redo.go      an operator takes the trail back to a step
+// # Storage
 //
 // The trail is stored in pages, each of which is a note (engine.NoteRead) in a record that the run makes anyway. So the
 // trail costs no commit, and no effect is committed without the ends that led to it. A run of format 42 has no trail. Its

@@ -1,7 +1,6 @@
-// Package replica copies queues between hosts: one of them, the source, appends, and
-// the others, the sinks, hold the same bytes at the same indexes and take over when
-// the source is gone. Package core decides everything; this package is the shell
-// around it, with the disk, the network and the clock.
+// Package replica copies queues between hosts. One host, the source, appends. The others, the sinks, hold the same bytes at the same
+// indexes, and one of them takes over when the source fails. An entry "counts" once it is committed, because enough hosts hold it.
+// Package core makes all decisions, and this package connects it to the disk, the network and the clock.
 //
 //	host, err := replica.Open(replica.Config{Self: 1, Peers: peers, Secret: secret, Queues: queues})
 //	...
@@ -23,42 +22,36 @@
 //	  │                                  │
 //	  └── read ◄── connection ◄── write ◄┘    one connection for each pair of hosts
 //
-// Each queue has a goroutine, run, that takes events and drives the core; a lone event is
-// processed by the goroutine that has it already. An update on the wire holds blocks as
-// they lie in the files of the source; a sink proves every byte of one before it applies
-// it, whole or not at all. All that waits to be written to a connection goes out in one
-// call.
+// Each queue has a goroutine, run, that passes events to the core. If only one event is waiting, the goroutine that produced it
+// processes it directly. An update on the wire holds blocks exactly as they are in the source's files. A sink verifies every byte of
+// an update, and then applies all of it or nothing. Everything that waits for a connection is written in one call.
 //
-// How the whole set stands (Overview) a host asks the others on the same connections, since only the
-// user of a host can open its control socket. The answer is the JSON of Report, whose head has a version of
-// its own. Answers have their own limit, so a peer that asks without reading does not delay the copying.
+// For Overview, a host asks the other hosts for their status over the same connections, because only a host's own user can open its
+// control socket. The answer is the JSON of Report, whose head has its own version. Answers have a separate limit, so a peer that asks
+// but does not read cannot delay the replication.
 //
-// Beside the cycles of a queue lie replica.promises, which is no hint: a host that
-// has lost it promises nothing until it has caught up; and replica.chain, which is
-// one: without it cycles are read again. In replica.committed the host tells readers in
-// other processes (queue.OpenReader) how far the entries count.
-//
-// The positions and snapshots of services are the files pawl.*, which the hosts copy to each other
-// in notices: see sharing.go.
+// The directory of a queue has these files in addition to its cycles:
+//   - replica.promises has the promises that this host made to the others. A host that lost the file promises nothing until it has
+//     caught up.
+//   - replica.chain is only a cache. Without it, the host reads the cycles again.
+//   - replica.committed tells readers in other processes (queue.OpenReader) how far the entries count.
+//   - The files pawl.* have the positions and snapshots of services. The hosts copy them to each other: see sharing.go.
 //
 // # Guarantees
 //
 // The guarantees of package core hold for entries that count. In addition:
 //
-//   - A tailer of NewTailer never has to take back an entry, unless a take-over by force
-//     goes past it; one of Latest is told when it must.
-//   - Entries that are set aside are in torn-* files beside the cycles, with a
-//     report, and an Event says how many, and which.
-//   - A disk that fails ends the replica of that queue (*FailedError), not the
-//     host. A full disk ends nothing: the source refuses appends, a sink says so and
-//     tries again.
-//   - A stranger, a peer that speaks nonsense and a replayed handshake change
-//     nothing: the connection ends, an Event says why.
+//   - An entry that a tailer of NewTailer returned stays in the queue, unless a forced takeover discards it. A tailer of Latest may
+//     return entries that are discarded later, and is told when that happens.
+//   - Discarded entries are set aside in torn-* files next to the cycles, with a report. An Event says how many they are, and which.
+//   - A disk failure stops the replica of that queue (*FailedError), but not the host. A full disk stops nothing: the source rejects
+//     appends, and a sink says that it is full and tries again.
+//   - An unknown peer, a malformed message and a replayed handshake change nothing. The connection ends, and an Event says why.
 //
 // # Limits
 //
-// A shared secret authenticates the hosts. Only TLS encrypts and protects their traffic. A
-// batch has at most core.MaxUpdateEntries entries, and slots (queue.Reserve) are not to be
-// had: an open one would hold up a switch. A queue that has grown alone can be replicated
-// if it has no notes of others.
+//   - A shared secret authenticates the hosts, but only TLS encrypts and protects their traffic.
+//   - A batch has at most core.MaxUpdateEntries entries.
+//   - You cannot use slots (queue.Reserve), because an open slot would block a change of the source.
+//   - You can start to replicate an existing queue, if it has no notes that other code wrote.
 package replica

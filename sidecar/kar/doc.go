@@ -2,11 +2,17 @@
 // that published KAR clients and applications run here unchanged.
 // This package is part of Pawl's machinery, and not meant for applications.
 //
-// It is one file a topic: calls.go (calls, tells, promises), services.go, state.go,
-// reminders.go, system.go; [Handler] routes. Answers and their statuses are
-// KAR's, as docs/reference/sidecar.md tells them; where KAR has a defect ours differ.
+// Responses and their statuses are those of KAR, except where KAR has a defect. docs/reference/sidecar.md describes them.
 //
-// State is written at once, as KAR's is: a write is recorded and committed when
-// it is answered, in one record each, and as part of the attempt that runs on the
-// actor here, so that a late one of an ended attempt is refused.
+// As in KAR, state is written at once: each write is one record, which is committed before the response. The write belongs to the
+// attempt that runs on the actor in this component, so a late write of an attempt that already ended is rejected.
+//
+// # The files
+//
+//   - Routing: handler.go.
+//   - Calls, tells and promises: calls.go.
+//   - Services: services.go.
+//   - The state of actors: state.go, change.go.
+//   - Reminders and subscriptions: reminders.go, events.go.
+//   - The system routes: system.go.
 package kar

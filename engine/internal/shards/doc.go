@@ -1,12 +1,15 @@
-// Package shards makes one session of a component's sessions with all shards of an application.
+// Package shards combines the sessions that a component (a worker or a client) has with each shard into one session.
 //
-//	join.go       joins all shards; if one session ends, all end
-//	session.go    leads each call to the shard of its actor
-//	attach.go     finds an invocation by its id alone
-//	permits.go    gets permits from shard 0, and tells the other shards which invocations wait for them
-//	operator*.go  the operator's acts, and lists and reports over all shards
+// Each shard is reached over a connection, even if this process serves it, so a component learns only of committed records. One
+// dispatcher can therefore work for all shards without comparing their positions. Shard 0 also has the data that belongs to no actor:
+// the limits, the list of the components, and their queries to each other.
 //
-// Each shard is served by another process, or by this one over a connection, so a component hears only of committed records. That is why
-// one dispatcher can work for all shards without comparing their positions. Shard 0 also has what belongs to no actor: the limits, the
-// list of the components, and their questions to each other.
+// # The files
+//
+//   - Joining all shards, so that all sessions end when one ends: join.go.
+//   - Routing each call to the shard of its actor: session.go.
+//   - Finding an invocation by its id alone: attach.go.
+//   - Getting permits from shard 0, and telling the other shards which invocations wait for them: permits.go.
+//   - An operator's commands: operator.go, operator_ask.go, operator_limits.go.
+//   - Lists and reports over all shards: operator_invocations.go, operator_pages.go, operator_reports.go, gaps.go.
 package shards

@@ -25,18 +25,19 @@
 //
 // # The files
 //
-//	invocations, census          lists, counts, waits and problems
-//	outcomes                     an ended invocation, from its records
-//	count, stored, endedruns     the parts of these that read the ledger
-//	runtable, runselect          the open runs and reports of the ledger, in memory while operators ask for them
-//	runfollow, runsnapshot       keeping the index in memory up to date, and reading it at one moment
-//	cursors                      the cursors of a list
-//	runbuckets                   the ended runs, from their index in the store
-//	workflows, workflowsteps     the runs of each workflow by status, release, cause and step
-//	timeline                     the steps of a run
-//	events                       records as events
-//	history, story, tree         one invocation or actor over time; reading caches these
-//	uses                         the names that recorded data need, for the check of a release
-//	search                       the search box of the console
-//	records, scan, split         reading the journal and the history; catalog and excerpt make their filters
+//   - The entry point, its read-only view of the engine, and hiding erased data: views.go, source.go, erased.go.
+//   - Lists, counts, waits and problems: invocations.go, census.go, cursors.go.
+//   - The parts of those views that read the ledger: count.go, stored.go, endedruns.go.
+//   - An ended invocation, described from its records: outcomes.go.
+//   - The index of open runs and reports, which is in memory while operators use it: runtable.go, runselect.go, runfollow.go,
+//     runsnapshot.go.
+//   - The index of ended runs in the store: runbuckets.go.
+//   - The runs of each workflow by status, release, cause and step: workflows.go, workflowsteps.go.
+//   - The steps of a run: timeline.go.
+//   - Records as events: events.go.
+//   - One invocation or actor over time, and the cache for that: history.go, story.go, tree.go, reading.go.
+//   - The names that recorded data needs, for the check of a release: uses.go.
+//   - The search box of the console: search.go.
+//   - Reading the journal and the history, with filters that skip blocks: records.go, scan.go, split.go, catalog.go.
+//   - Copying records into the history: excerpt.go, pastresults.go, paststored.go.
 package views
