@@ -11,16 +11,6 @@ const wordingOfTimeline = "the timeline has each step once, and no hint for a lo
 // checkWithoutFactory wants a check to pass that cannot replay the open runs.
 const checkWithoutFactory = "aWorkflowWithServicesIsRehearsedOnlyWithAFactory"
 
-// reworded has the tests of 0.8 and earlier that want a payload in the text of an error, with that text and the present one.
-var reworded = map[string][2]string{
-	"test/gosdk/rehearse_test.go":          {`has the input "b", and is recorded with the input "a"`, "has another input than its record"},
-	"sdk/typescript/test/rehearse.test.js": {"input 250, and is recorded with the input 300", "has another input than its record"},
-	"sdk/python/tests/test_rehearse.py":    {"input 250, and is recorded with the input 300", "has another input than its record"},
-	"sdk/java/test/RehearseTest.java":      {"input 250, and is recorded with the input 300", "has another input than its record"},
-	"sdk/python/tests/test_engine.py":      {"input is 7, not str", "input is ..., not str"},
-	"sdk/java/test/ReleaseTest.java":       {"has the input 2", "has another input"},
-}
-
 // correctedResults has pairs of a wrong result that a Go test of 0.9 and earlier wants, and the right result.
 var correctedResults = []string{
 	`"error": {3, 1}`, `"error": {1, 1}`, // TestPlainFields stores a plain field that has counted a refused call, whose write is discarded
@@ -114,7 +104,7 @@ var releases = []release{
 		"go":         {refusesEdition3InGo},
 		"python":     {refusesEdition3InPython},
 	}},
-	{commit: "c8eb7493", goTests: "test/gosdk", hasPresentWording: true},
+	{commit: "c8eb7493", goTests: "test/gosdk"},
 }
 
 // These tests use 3 as the number of an unknown edition.

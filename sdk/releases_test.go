@@ -22,8 +22,6 @@ type release struct {
 	goTests string // the directory of the tests of the Go SDK
 	// converted has pairs of old and new text, for the changes that docs/compatibility.md asks of a Go program.
 	converted []string
-	// hasPresentWording says that the tests of the release need none of the changes in reworded.
-	hasPresentWording bool
 	// leftOut names, by language, the tests that no longer hold, or their files. Only three reasons count: a
 	// test asserts a wrong result that has been corrected, or a strictness that has become a warning, or internals, such as the wording of an error.
 	leftOut map[string][]string
@@ -68,12 +66,29 @@ func (r release) checkOut(t *testing.T) string {
 	tree, archive := t.TempDir(), filepath.Join(t.TempDir(), "release.tar")
 	run(t, rig.Root(t), nil, "sh", "-c", `git archive -o "$0" "$1" || { echo "this test needs the history: git fetch --unshallow" >&2; exit 1; }`, archive, r.commit)
 	run(t, tree, nil, "tar", "-xf", archive)
-	for file, texts := range reworded {
-		if p := (&project{T: t, dir: tree}); exists(tree, file) && !r.hasPresentWording {
-			p.write(file, strings.ReplaceAll(p.read(filepath.Join(tree, file)), texts[0], texts[1]))
+	r.reword(&project{T: t, dir: tree})
+	return tree
+}
+
+// reword lets the tests of a release expect the present wording of messages, which is no part of the promise. COMMIT.tsv in
+// testdata/reworded has the texts that changed after that release. Each line has the file of a test, its old text, and the new text.
+func (r release) reword(p *project) {
+	isThis := func(other release) bool { return other.commit == r.commit }
+	for _, since := range releases[slices.IndexFunc(releases, isThis):] {
+		list := filepath.Join("sdk", "testdata", "reworded", since.commit+".tsv")
+		if !exists(rig.Root(p), list) {
+			continue
+		}
+		for line := range strings.Lines(p.read(filepath.Join(rig.Root(p), list))) {
+			columns := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+			if len(columns) != 3 {
+				p.Fatalf("%s has the line %q: want three columns", list, line)
+			}
+			if file := columns[0]; exists(p.dir, file) {
+				p.write(file, strings.ReplaceAll(p.read(filepath.Join(p.dir, file)), columns[1], columns[2]))
+			}
 		}
 	}
-	return tree
 }
 
 // removeFiles removes the files that are left out, and returns the names of the tests that are.
