@@ -21,11 +21,12 @@ import (
 func (c *commands) runsCommand() *cobra.Command {
 	c = &commands{CLI: c.CLI, ofRuns: true}
 	show, settle := c.runsShow(), c.settleCommand()
-	acts := []*cobra.Command{c.resumeCommand(), c.redoCommand(), c.cancelCommand()}
+	acts := []*cobra.Command{c.resumeCommand(), c.redoCommand(), c.cancelCommand(), c.skipCommand()}
 	for i, short := range []string{
 		"Continue parked runs from where they stopped",
 		"Rewind runs to a step, and run them again from there",
 		"Cancel runs: end them with the error canceled, and run their undos",
+		"Give up parked runs: end them without running their code, and run their undos",
 	} {
 		cmd := acts[i]
 		cmd.Use, cmd.Short = cmd.Name()+" WORKFLOW/ID... | --workflow W --status S ...", short

@@ -280,8 +280,8 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 			return engine.Position(o.e.last.Load()), nil
 		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
-			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked or failed has this id: " +
-				"`pawl invocations show` gives its status")})
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
+				"only parked or failed work can be resumed. To list such work, run `pawl problems`")})
 		}
 		if p.Repeated() && len(p.Undos()) > 0 {
 			return 0, flow.ErrRepeated

@@ -48,7 +48,7 @@ func (r *Run) explain(f *engine.Failure) *engine.Failure {
 	if strings.HasPrefix(f.Message, replay.FailedInReplay) && f.Is(engine.ErrBadState) {
 		return errmark.Hint{Fixes: []string{"Change the code so that it reaches that step again."}, Remedies: []string{
 			"If the run stays parked after you deploy the fix:\n" + command("resume", r.attempt.req),
-			"To skip the run, which ends it and runs its undos:\n" + shell.Command("pawl invocations skip", "", r.attempt.req.ID.String()),
+			"To skip the run, which ends it and runs its undos:\n" + command("skip", r.attempt.req),
 		}}.Put(f)
 	}
 	if _, differs := f.DiffersAt(); differs {

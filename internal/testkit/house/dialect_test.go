@@ -31,7 +31,8 @@ var (
 	// readByUsers has the files whose comments users read, in an editor, in generated documentation or as an example.
 	readByUsers = regexp.MustCompile(`^([^/]+\.go|(pawltest|database|outbox|otelpawl|examples|sdk/(typescript|python|java))/.*)$`)
 
-	cLikeText  = regexp.MustCompile(`(?s)(?://[^\n]*\n[ \t]*)+|/\*.*?\*/|""".*?"""|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|` + "`[^`]*`")
+	// cLikeText matches comments and strings, and the closing tag of the console's templates, which begins no comment.
+	cLikeText  = regexp.MustCompile(`(?s)<//>|(?://[^\n]*\n[ \t]*)+|/\*.*?\*/|""".*?"""|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|` + "`[^`]*`")
 	pythonText = regexp.MustCompile(`(?s)(?:#[^\n]*\n[ \t]*)+|""".*?"""|"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'`)
 	textsOf    = map[string]*regexp.Regexp{".go": cLikeText, ".ts": cLikeText, ".js": cLikeText, ".mjs": cLikeText, ".java": cLikeText, ".py": pythonText}
 
