@@ -34,7 +34,7 @@ class Chat(pawl.Actor):
     working: bool = False
     round: int = 0  # counts the calls of the model in this turn
     calls: tuple[Call, ...] = ()  # of the model's last message, until they have their results
-    approval: str = ""  # the id of the open question
+    approval: str = ""  # the id of the approval that the turn waits for
 
     async def send(self, prompt: str) -> None:
         if self.working:
@@ -80,7 +80,7 @@ class Chat(pawl.Actor):
         return pawl.tail(self.think)
 
     async def ended(self, end: pawl.Answer[None]) -> None:
-        """Runs once after each turn, however that has ended."""
+        """Runs once after each turn, no matter how the turn ended."""
         self._answer_calls(["not run"] * len(self.calls))
         if end.error:
             text = "Stopped." if end.error.code == "canceled" else f"Failed: {end.error}"

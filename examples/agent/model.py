@@ -43,7 +43,7 @@ class Rejected(pawl.Failure):
 
 @functools.cache
 def client() -> openai.AsyncOpenAI:
-    """Returns a client that does not retry: Pawl does, and counts the tries over restarts."""
+    """Returns a client that does not retry: Pawl does, and counts the attempts across restarts."""
     url = os.environ.get("OPENAI_BASE_URL") or scripted.start()
     return openai.AsyncOpenAI(base_url=url, api_key=os.environ.get("OPENAI_API_KEY", "none"), max_retries=0)
 
@@ -67,7 +67,7 @@ def without_rejected_turns(history: list[Message]) -> list[Message]:
 async def complete(
     history: list[Message], tools: list[ChatCompletionToolParam], show: Callable[[str], None], _key: str
 ) -> Message:
-    """Streams the next message, and shows its text as it comes. After a cancel it returns the text so far.
+    """Streams the next message, and shows its text as it comes. If canceled, it returns the text so far.
 
     Servers have no common code for a request that exceeds the context. So after any rejection, the request is
     repeated without the older half of its turns.
@@ -81,7 +81,7 @@ async def complete(
                     raise pawl.Retry(e) from e
                 if isinstance(e, TEMPORARY):
                     raise
-                raise pawl.Failure(e.message) from e  # such as a wrong key, which no further try mends
+                raise pawl.Failure(e.message) from e  # such as a wrong key, which no retry can fix
             later_turns = [n for n, m in enumerate(history) if m.role == "user" and n > 0]
             if not later_turns:
                 raise Rejected(f"the model has rejected this turn: {e.message}") from e

@@ -42,7 +42,7 @@ async def run(call: Call, key: str) -> str:
 
 
 def _order_of(call: Call) -> int:
-    """A mistake of the model is a refusal, which the model gets to see. Any other exception would be tried again."""
+    """The model's mistake is a declared error, which the model then sees. Pawl would retry any other exception."""
     if call.name not in (tool["function"]["name"] for tool in OFFERED):
         raise pawl.Failure(f"there is no tool {call.name}")
     try:

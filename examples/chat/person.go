@@ -37,11 +37,11 @@ func (p *person) listen() error {
 	return err
 }
 
-// meet follows the members, and watches each.
+// meet follows the nodes that join and leave, and watches each of them.
 func (p *person) meet(ctx context.Context) {
 	members := p.node.Subscribe()
 	defer members.Close()
-	watched := map[string]chan struct{}{} // by name: signals that the member is up
+	watched := map[string]chan struct{}{} // by name: signals that the node is up
 	up := func(name string) {
 		if watched[name] == nil {
 			watched[name] = make(chan struct{}, 1)
@@ -71,13 +71,13 @@ func (p *person) meet(ctx context.Context) {
 	}
 }
 
-// watch prints when a member is there, and when it is gone. A killed process is
+// watch prints when a node is there, and when it is gone. A killed process is
 // detected at once, since its connections end with it.
 func (p *person) watch(ctx context.Context, name string, up <-chan struct{}) {
 	for ctx.Err() == nil {
 		monitor, err := p.to(name).Monitor(ctx)
 		if err != nil {
-			var again <-chan time.Time // nil: a node that is no member must come up first
+			var again <-chan time.Time // nil: a node that is not in the mesh must join first
 			if !errors.Is(err, mesh.SendNotAMember) {
 				again = time.After(retry) // has just started, or is being connected again
 			}
@@ -102,7 +102,7 @@ func (p *person) watch(ctx context.Context, name string, up <-chan struct{}) {
 	}
 }
 
-// retry is the time before another attempt to monitor a member.
+// retry is the time before another attempt to monitor a node.
 const retry = 20 * time.Millisecond
 
 func (p *person) to(name string) *mesh.Ref[line] {

@@ -67,7 +67,7 @@ def checkout(wish: Wish) -> None:
     def charge(tx: Session) -> bool:
         account = tx.get_one(Account, wish.customer, with_for_update=True)
         if account.cents < cents:
-            return False  # a result commits with the key; an exception would be in doubt after a crash
+            return False  # a result is committed, but an exception would be in doubt after a crash
         account.cents -= cents
         tx.get_one(Purchase, id).status = "paid"
         tx.add(Payment(purchase=id, cents=cents))

@@ -43,7 +43,7 @@ func (o *Order) Place(ctx context.Context, item string) (string, error) {
 	return "placed", nil
 }
 
-// Remove takes the insertion back.
+// Remove undoes the insertion.
 func (o *Order) Remove(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return pawl.None{}, database.Revert(ctx, o.db, "delete", func(ctx context.Context, tx pgx.Tx, _ pawl.None) error {
 		_, err := tx.Exec(ctx, `DELETE FROM orders WHERE id = $1`, o.id)

@@ -14,6 +14,6 @@ async function post(key: string, path: string, body: object): Promise<void> {
   const headers = { 'Idempotency-Key': key, 'Content-Type': 'application/json' }
   const response = await fetch(process.env['PARTNERS'] + path, { method: 'POST', headers, body: JSON.stringify(body), signal: signal() })
   const problem = `${path} answers ${response.status} ${await response.text()}`
-  if (response.status >= 500 || response.status === 429) throw new Error(problem) // tried again
+  if (response.status >= 500 || response.status === 429) throw new Error(problem) // Pawl retries
   if (!response.ok) throw new Failure(problem)
 }

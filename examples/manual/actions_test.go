@@ -20,7 +20,7 @@ const (
 func trip(ctx context.Context, items []string) (string, error) {
 	for _, item := range items {
 		if _, err := pawl.ActOn(ctx, "book", agency.Book, item, Unbook.Undo()); err != nil {
-			return "", err // Pawl now sends the undos of the earlier bookings
+			return "", err // a declared error fails the run, and Pawl undoes the earlier bookings
 		}
 	}
 	return "booked", nil
@@ -44,11 +44,11 @@ func init() { pawl.RegisterError("bank.declined", ErrDeclined) }
 func charge(ctx context.Context, card string) (string, error) {
 	switch status, err := bank.Post(ctx, card, pawl.StepID(ctx)); {
 	case err != nil:
-		return "", err // tried again
+		return "", err // Pawl retries
 	case status == 402:
-		return "", pawl.HoldsForKey(ErrDeclined) // a refusal, and the bank repeats its answer for a key
+		return "", pawl.HoldsForKey(ErrDeclined) // a declared error; the bank gives the same answer for the same key
 	case status != 200:
-		return "", fmt.Errorf("the bank answers %d", status) // tried again
+		return "", fmt.Errorf("the bank answers %d", status) // Pawl retries
 	}
 	return "paid by " + card, nil
 }
@@ -91,7 +91,7 @@ func reprice(ctx context.Context, cents int) (pawl.None, error) {
 // snippet: progress
 
 func copyRows(ctx context.Context, file string) (int, error) {
-	row, err := pawl.SavedProgress[int](ctx) // 0 in the first try
+	row, err := pawl.SavedProgress[int](ctx) // 0 in the first attempt
 	for more := true; more && err == nil; {
 		if row, more, err = copyBatch(ctx, file, row); err == nil {
 			err = pawl.SaveProgress(ctx, row)

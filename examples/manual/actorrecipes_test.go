@@ -17,7 +17,7 @@ func init() { pawl.RegisterError("no_funds", ErrNoFunds) }
 
 // snippet: convert-state
 type GiftCard struct {
-	dollars pawl.Value[int] // earlier releases have stored the balance here
+	dollars pawl.Value[int] // earlier releases stored the balance here
 	cents   pawl.Value[int]
 }
 
@@ -36,7 +36,7 @@ func (g *GiftCard) Spend(ctx context.Context, cents int) (int, error) {
 	return g.cents.Update(ctx, func(n int) int { return n - cents }), nil
 }
 
-// Balance is registered with pawl.ReadOnly, so it may see either form.
+// Balance is registered with pawl.ReadOnly, so it may run before the balance is converted.
 func (g *GiftCard) Balance(ctx context.Context, _ pawl.None) (int, error) {
 	return g.cents.Get(ctx) + 100*g.dollars.Get(ctx), nil
 }

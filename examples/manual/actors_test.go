@@ -26,7 +26,7 @@ func (c *Chat) Send(ctx context.Context, prompt string) (pawl.None, error) {
 	reply, err := pawl.Act(ctx, "reply", func(ctx context.Context) (string, error) {
 		return streamModel(prompt, func(word string) { c.messages.Preview(ctx, word) })
 	}, pawl.Backoff{Timeout: 2 * time.Minute})
-	c.messages.Append(ctx, reply) // an error discards it
+	c.messages.Append(ctx, reply) // discarded if the method returns an error
 	return pawl.None{}, err
 }
 
@@ -108,7 +108,7 @@ func (s stage) actors() {
 		findTickets(ctx)
 		findRuns(ctx)
 		// snippet: foreign
-		const Shipping pawl.Workflow[string, string] = "delivery" // not registered here
+		const Shipping pawl.Workflow[string, string] = "delivery" // another worker runs this workflow
 		label, err := Shipping.Start(ctx, "18", "bo").Wait(ctx)
 		// end of snippet
 		say(must(label, err))

@@ -18,7 +18,7 @@ func checkout(ctx context.Context, cents int) (string, error) {
 	if _, err := pawl.ActOn(ctx, "charge", chargeCard, cents, Repay.Undo()); err != nil {
 		return "", err
 	}
-	return pawl.Receive[string](ctx, "shipped") // a cancel ends this wait
+	return pawl.Receive[string](ctx, "shipped") // a cancellation ends this wait
 }
 
 // snippet: limit
@@ -45,7 +45,7 @@ func summarize(ctx context.Context, text string) (string, error) {
 const Claim pawl.Workflow[int, string] = "claim"
 
 func claim(ctx context.Context, _ int) (string, error) {
-	return pawl.Receive[string](ctx, "verdict") // the run keeps its place while it waits
+	return pawl.Receive[string](ctx, "verdict") // the run keeps its slot while it waits
 }
 
 func registerClaim(app *pawl.App) {
@@ -141,7 +141,7 @@ func tendSchedules(ctx context.Context, w *pawltest.World) {
 	check(pawl.Schedule(ctx, acme, "nightly", Report.Run, "USD", pawl.Cron("0 2 * * *", "").Within(time.Hour)))
 
 	check(admin.PauseSchedule(ctx, "report", "acme", "nightly")) // admin is app.Admin()
-	list, err := pawl.Schedules(ctx, acme)                       // of all tenants: admin.AllSchedules(ctx, "report")
+	list, err := pawl.Schedules(ctx, acme)                       // for all tenants, use admin.AllSchedules(ctx, "report")
 	check(err)
 	for _, s := range list {
 		if s.Paused {

@@ -20,7 +20,7 @@ func (p *Purse) PayOut(ctx context.Context, cents int) (pawl.None, error) {
 		return pawl.None{}, err
 	}
 	p.cents.Set(ctx, p.cents.Get(ctx)-cents)
-	// The money has left. The mail can still fail, so it gets a request of its own.
+	// The money is paid. The mail can still fail, so send it in a separate request.
 	return pawl.None{}, pawl.Tell(ctx, pawl.Self(ctx, p), (*Purse).SendReceipt, cents)
 }
 

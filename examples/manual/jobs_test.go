@@ -18,7 +18,7 @@ func job(ctx context.Context, engineURL string) error {
 		return err
 	}
 	defer app.Close()
-	if err := app.Start(ctx); err != nil { // without register
+	if err := app.Start(ctx); err != nil { // a client: it registers no workflow
 		return err
 	}
 	return Trial.Start(app.Context(ctx), "bo", "bo@example.org").Err()

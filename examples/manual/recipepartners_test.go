@@ -61,7 +61,7 @@ func withKeys(verb string) func(context.Context, string) (string, error) {
 	}
 }
 
-// withoutKeys returns an action that has its effect in each try, also if the status is 503.
+// withoutKeys returns an action that has its effect in each attempt, even if the status is 503.
 func withoutKeys(verb string) func(context.Context, string) (string, error) {
 	return func(_ context.Context, in string) (string, error) {
 		status := nextStatus()

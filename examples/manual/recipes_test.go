@@ -47,7 +47,7 @@ func connector(ctx context.Context, paused bool) (out pawl.None, err error) {
 		if first, err := pawl.Any(ctx, pause, child); err != nil {
 			return out, err
 		} else if first == child {
-			return child.Wait(ctx) // the sync has failed
+			return child.Wait(ctx) // the sync failed
 		}
 	}
 	if paused, err = pause.Wait(ctx); err != nil {
@@ -188,7 +188,7 @@ const Announce pawl.Workflow[string, string] = "announce"
 func announce(ctx context.Context, text string) (string, error) {
 	state, err := pawl.ActOn(ctx, "post", postText, text, pawl.AtMostOnce)
 	if pawl.OutcomeUnknown(err) {
-		return "unconfirmed", nil // the post may be online
+		return "unconfirmed", nil // the post may or may not be online
 	}
 	return state, err
 }

@@ -12,7 +12,7 @@ import (
 
 // snippet: slow-request
 
-type slowBank map[string]time.Time // when each charge lands, by idempotency key
+type slowBank map[string]time.Time // when each charge takes effect, by idempotency key
 
 func (b slowBank) charge(ctx context.Context, _ string) (string, error) {
 	b[pawl.StepID(ctx)] = time.Now().Add(time.Second)
@@ -26,7 +26,7 @@ func (b slowBank) charge(ctx context.Context, _ string) (string, error) {
 }
 
 func (b slowBank) refund(_ context.Context, _, key string, _ *string) error {
-	if !b[key].After(time.Now()) { // an early refund finds nothing
+	if !b[key].After(time.Now()) { // a refund that arrives before the charge does nothing
 		delete(b, key)
 	}
 	return nil

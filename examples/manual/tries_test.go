@@ -39,13 +39,13 @@ func checkStatus(status int, retryAfter string) error {
 func sendPost(ctx context.Context, text string) (string, error) {
 	switch status, err := network.Post(ctx, text); {
 	case err != nil:
-		return "", err // it may have happened
+		return "", err // the request may have taken effect
 	case status == 401 || status == 429:
-		return "", pawl.NotDone(fmt.Errorf("status %d", status)) // nothing has happened: try again
+		return "", pawl.NotDone(fmt.Errorf("status %d", status)) // certainly no effect: Pawl retries
 	case status == 400:
-		return "", ErrRejected // a refusal
+		return "", ErrRejected // a declared error: no retry
 	case status != 200:
-		return "", fmt.Errorf("status %d", status) // it may have happened
+		return "", fmt.Errorf("status %d", status) // the request may have taken effect
 	}
 	return "posted", nil
 }

@@ -43,7 +43,7 @@ func register(app *pawl.App) {
 // snippet: branches
 
 func cheapest(ctx context.Context, carriers []string) (int, error) {
-	branches := pawl.Branches[int](ctx, 0) // 0: all at once
+	branches := pawl.Branches[int](ctx, 0) // 0: no limit on parallel branches
 	for _, carrier := range carriers {
 		branches.Go(func(ctx context.Context) (int, error) {
 			return pawl.ActOn(ctx, "quote", quote, carrier)
@@ -126,7 +126,7 @@ func monthly(ctx context.Context, month int) (out pawl.None, err error) {
 		return out, err
 	}
 	if err := pawl.Sleep(ctx, "month", 30*day); err != nil {
-		return out, err // a cancel refunds this month only
+		return out, err // a cancellation refunds only this month
 	}
 	if err := pawl.DropUndos(ctx); err != nil {
 		return out, err

@@ -15,8 +15,8 @@ func (s *Shop) mark(ctx context.Context, r row) (string, error) {
 	return s.Books.Mark(ctx, r.Order, r.Status)
 }
 
-// accept returns false for an order that is withdrawn. That is a result and not a refusal, since the workflow
-// has to recognize it: after a crash, a refusal would reach the workflow as an error in doubt.
+// accept returns false for an order that is withdrawn. That is a result and not a declared error, because the
+// workflow has to recognize it: after a crash, a declared error would reach the workflow as an error in doubt.
 func (s *Shop) accept(ctx context.Context, order string) (bool, error) {
 	_, err := s.Books.Mark(ctx, order, "accepted")
 	if errors.Is(err, pawl.ErrCanceled) {
@@ -44,7 +44,7 @@ func (s *Shop) mail(ctx context.Context, m Mail) (string, error) {
 	return s.Partners.Post(ctx, "/mails", pawl.StepID(ctx), m)
 }
 
-// approvalRequest has the id of the question and not its link. The link has the URL of a replica,
+// approvalRequest has the id of the wait for the approval, and not its link. The link has the URL of a replica,
 // and the input of an action must be the same when another replica replays the run.
 type approvalRequest struct{ Order, Question string }
 

@@ -10,7 +10,7 @@ import (
 // Office is the actor of the shop's regular work.
 type Office struct{ shop *Shop }
 
-// scheduleReport runs at the start of each replica. There is one report all the same.
+// scheduleReport runs at the start of each replica. All replicas set the same schedule, so there is one report.
 func scheduleReport(ctx context.Context) error {
 	return pawl.Schedule(ctx, pawl.Actor[*Office]("main"), "report", (*Office).Report, pawl.None{}, pawl.Cron("0 7 * * MON-FRI", "Europe/Vienna"))
 }

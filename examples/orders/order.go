@@ -1,5 +1,5 @@
-// Package orders is an order service: it reserves, charges, waits for approvals, and takes
-// everything back if an order fails. Begin with [Order]. Package ordersrun kills it.
+// Package orders is an order service: it reserves, charges, waits for approvals, and undoes
+// everything if an order fails. Start with [Order]. Package ordersrun kills it.
 package orders
 
 import (
@@ -39,13 +39,13 @@ var bank = pawl.Limit{Name: "bank", AtOnce: 20, Share: "customer"}
 const Order pawl.Workflow[Purchase, string] = "order"
 
 // order reserves and charges. If the run fails or is canceled, now or in three days, both are
-// taken back. However the run ends, [Tracker.Close] tells the customer.
+// undone. No matter how the run ends, [Tracker.Close] tells the customer.
 func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
 	id := pawl.Self(ctx, Order).ID
 	tracker, charge := pawl.Actor[*Tracker](id), Charge{id, p.Customer, p.Amount}
 	ctx = pawl.WithLabel(ctx, "customer", p.Customer)
 
-	// An undo is also sent if an operator cancels a parked run, whose code cannot clean up.
+	// An undo also runs if an operator cancels a parked run, whose code cannot clean up.
 	if _, err := pawl.Call(ctx, tracker, (*Tracker).Set, "new", pawl.Undo(tracker, (*Tracker).Close, pawl.None{})); err != nil {
 		return "", err
 	}
@@ -79,7 +79,7 @@ func (s *Shop) order(ctx context.Context, p Purchase) (string, error) {
 			return "", err
 		}
 	}
-	return "shipped", pawl.Tell(ctx, tracker, (*Tracker).Close, pawl.None{}) // a value drops the undos
+	return "shipped", pawl.Tell(ctx, tracker, (*Tracker).Close, pawl.None{}) // the run succeeds, so no undo runs
 }
 
 // awaitApproval returns an error if the manager refuses, the time is over, or the order is canceled.

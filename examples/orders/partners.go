@@ -25,7 +25,7 @@ type Mail struct{ Order, To, Text string }
 // Partners is the URL of the bank and the mail service.
 type Partners string
 
-// ErrDeclined is the refusal of a partner, such as a declined card.
+// ErrDeclined is the declared (non-retryable) error of a partner, such as a declined card.
 var ErrDeclined = errors.New("declined")
 
 func init() { pawl.RegisterError("orders.declined", ErrDeclined) }
@@ -37,8 +37,8 @@ var undecided = []int{http.StatusRequestTimeout, http.StatusConflict}
 // turnedAway are the statuses of a request that was stopped before any work, and may succeed later.
 var turnedAway = []int{http.StatusUnauthorized, http.StatusForbidden, http.StatusTooManyRequests}
 
-// Post implements Shop.Partners. It has no loop and no time-out: pawl.ActOn ends a try that takes too
-// long, and tries again after each error but ErrDeclined.
+// Post implements Shop.Partners. It has no loop and no timeout: pawl.ActOn ends an attempt that takes too
+// long, and retries after each error except ErrDeclined.
 func (p Partners) Post(ctx context.Context, path, key string, body any) (string, error) {
 	b, err := json.Marshal(body)
 	if err != nil {
@@ -56,13 +56,13 @@ func (p Partners) Post(ctx context.Context, path, key string, body any) (string,
 	defer func() { _ = resp.Body.Close() }()
 	text, err := io.ReadAll(resp.Body)
 	switch {
-	case resp.StatusCode >= 500, slices.Contains(undecided, resp.StatusCode): // it may have happened
+	case resp.StatusCode >= 500, slices.Contains(undecided, resp.StatusCode): // the request may have taken effect
 		return "", fmt.Errorf("%s: %s", path, resp.Status)
 	case slices.Contains(turnedAway, resp.StatusCode):
 		return "", pawl.NotDone(fmt.Errorf("%s: %s", path, resp.Status))
-	case resp.StatusCode == http.StatusPaymentRequired: // the bank's answer for the key: no try has charged
+	case resp.StatusCode == http.StatusPaymentRequired: // the bank's answer for this key: no attempt charged
 		return "", pawl.HoldsForKey(fmt.Errorf("%s is %w: %s", path, ErrDeclined, bytes.TrimSpace(text)))
-	case resp.StatusCode >= 400: // this try has not; Pawl remembers whether an earlier one may have
+	case resp.StatusCode >= 400: // this attempt had no effect; Pawl remembers whether an earlier one may have
 		return "", fmt.Errorf("%s is %w: %s", path, ErrDeclined, bytes.TrimSpace(text))
 	}
 	return string(text), err

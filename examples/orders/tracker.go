@@ -40,7 +40,7 @@ func (t *Tracker) Close(ctx context.Context, _ pawl.None) (string, error) {
 	return pawl.ActOn(ctx, "mail", t.shop.mail, Mail{t.id, customer, status})
 }
 
-// finalStatus waits for the outcome of a run, since only that says whether a cancel was in time.
+// finalStatus waits for the outcome of a run, since only that says whether a cancellation came in time.
 func finalStatus(ctx context.Context, id string) (string, error) {
 	_, err := Order.Attach(ctx, id).Wait(ctx)
 	switch {
@@ -49,7 +49,7 @@ func finalStatus(ctx context.Context, id string) (string, error) {
 	case errors.Is(err, pawl.ErrCanceled):
 		return "canceled", nil
 	case ctx.Err() != nil, pawl.Temporary(err), errors.Is(err, pawl.ErrParked), errors.Is(err, pawl.ErrNotFound):
-		return "", err // the wait has failed, and not the run
+		return "", err // the wait failed, but the run did not
 	}
 	return "refused", nil
 }

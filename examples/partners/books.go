@@ -28,7 +28,7 @@ type books struct {
 	charges map[string]int // cents that are not refunded, by the key of the charge
 }
 
-// request has the members of all operations.
+// request has the fields of all operations.
 type request struct {
 	Cents                     int
 	Charge, Label, Name, Text string

@@ -12,12 +12,12 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// ErrSoldOut is the refusal of an agency. After any other error Pawl tries again.
+// ErrSoldOut is the declared (non-retryable) error of an agency. Pawl retries after any other error.
 var ErrSoldOut = errors.New("sold out")
 
 func init() { pawl.RegisterError("saga.sold_out", ErrSoldOut) }
 
-// Agency is a service outside. It books once for each key, and not after the key was cancelled.
+// Agency is an external service. It books once for each key, and never after that key was canceled.
 type Agency interface {
 	Book(ctx context.Context, key, item string) (ticket string, err error)
 	Cancel(ctx context.Context, key string) error

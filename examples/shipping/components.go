@@ -34,7 +34,7 @@ func VoyageOf(s Sailing) pawl.Ref[*Voyage] { return pawl.Actor[*Voyage](s.ID()) 
 // DepotOf returns the actor of a port.
 func DepotOf(port string) pawl.Ref[*Depot] { return pawl.Actor[*Depot](port) }
 
-// Register registers the types of a kind of component: booking, voyages or depots. Their
+// Register registers the types of a kind of worker: booking, voyages or depots. Their
 // method Host returns name.
 func Register(app *pawl.App, kind, name string) error {
 	pawl.Edition(app, 3)
@@ -50,7 +50,7 @@ func Register(app *pawl.App, kind, name string) error {
 		pawl.RegisterFunc(app, func(string) *AnomalyManager { return &AnomalyManager{hosted: h} })
 		pawl.RegisterFunc(app, func(string) *Depot { return &Depot{hosted: h} }, idle)
 	default:
-		return fmt.Errorf("there is no component %q: name booking, voyages or depots", kind)
+		return fmt.Errorf("there is no kind of worker %q: name booking, voyages or depots", kind)
 	}
 	return nil
 }
@@ -58,5 +58,5 @@ func Register(app *pawl.App, kind, name string) error {
 // hosted is a part of every actor.
 type hosted struct{ component string }
 
-// Host returns the name of the component on which the actor is placed.
+// Host returns the name of the worker on which the actor is placed.
 func (h *hosted) Host(context.Context, pawl.None) (string, error) { return h.component, nil }

@@ -75,7 +75,7 @@ func (d *Depot) Load(ctx context.Context, sailing Sailing) (pawl.None, error) {
 	return pawl.TailCall(ctx, VoyageOf(sailing), (*Voyage).Sail, c)
 }
 
-// Unload takes containers back. Those that have failed go into maintenance.
+// Unload returns containers to the depot. Those that failed go into maintenance.
 func (d *Depot) Unload(ctx context.Context, c Cargo) (pawl.None, error) {
 	failed, good := split(c.All(), func(n int) bool { return slices.Contains(c.Failed, n) })
 	d.stock.Edit(ctx, func(s *Stock) {

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// Timeout is the time after which a booking without a result is late. It goes on all the same.
+// Timeout is the time after which a booking without a result is late. The booking still continues.
 const Timeout = 2 * time.Second
 
 // Late counts the late bookings in the totals.

@@ -68,7 +68,7 @@ func (v *Voyage) Reserve(ctx context.Context, b Booking) (Booking, error) {
 	return pawl.TailCall(ctx, pawl.Actor[*Order](b.Order), (*Order).Decide, b)
 }
 
-// Confirm receives the answer of the depot, and frees the room after a refusal.
+// Confirm receives the answer of the depot, and frees the room if the depot rejects the order.
 func (v *Voyage) Confirm(ctx context.Context, b Booking) (Booking, error) {
 	if b.Refused != "" {
 		v.log.Edit(ctx, func(l *Logbook) { l.Reserved -= b.Count })

@@ -58,7 +58,7 @@ func (d *Document) Expire(ctx context.Context, name string) (pawl.None, error) {
 	return pawl.TailCall(ctx, pawl.Actor[*Object](name), (*Object).Remove, name)
 }
 
-// Delete drops the content. Downloads that have begun can finish.
+// Delete drops the content. Downloads that already started can finish.
 func (d *Document) Delete(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	name, ok := d.current.Lookup(ctx)
 	if !ok {

@@ -62,7 +62,7 @@ def reserve(id: str) -> int:
 
 # end of snippet
 def charge(id: str, cents: int) -> bool:
-    """A refusal is the result, which commits with the key. An exception would be in doubt after a crash."""
+    """Returns a declined payment as a result, which is committed. An exception would be in doubt after a crash."""
     customer = Purchase.objects.get(id=id).account_id
     if not Account.objects.filter(pk=customer, cents__gte=cents).update(cents=F("cents") - cents):
         return False

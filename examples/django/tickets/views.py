@@ -33,7 +33,7 @@ def purchase(request, id):
         return HttpResponse(get_object_or_404(Purchase, id=id).status)
     try:
         # snippet: django-view
-        with transaction.atomic():  # the checkout begins if, and only if, the purchase is committed
+        with transaction.atomic():  # the checkout starts if, and only if, the purchase is committed
             Purchase.objects.create(id=id, account_id=request.GET.get("customer"), product_id=request.GET.get("product"))
             pawl.outbox(connection, checkout.ref(id))
         # end of snippet

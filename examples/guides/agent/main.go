@@ -93,7 +93,7 @@ func (c *Chat) UseTools(ctx context.Context, none pawl.None) (pawl.None, error) 
 	return pawl.TailSelf(ctx, (*Chat).Think, none)
 }
 
-// Ended runs once after each turn, however that has ended.
+// Ended runs once after each turn, no matter how the turn ended.
 func (c *Chat) Ended(ctx context.Context, _ pawl.Result[pawl.None]) (pawl.None, error) {
 	c.messages.Append(ctx, "end")
 	return pawl.None{}, nil

@@ -23,7 +23,7 @@ func (c *Chat) Send(ctx context.Context, prompt string) (string, error) {
 	return pawl.TailSelf(ctx, (*Chat).Think, prompt)
 }
 
-// Think stands for a model that stalls. After the cancel it returns the words so far.
+// Think stands for a model that stalls. After a cancellation it returns the words so far.
 func (c *Chat) Think(ctx context.Context, prompt string) (string, error) {
 	return pawl.Act(ctx, "reply", func(ctx context.Context) (string, error) {
 		speaking <- true
@@ -32,7 +32,7 @@ func (c *Chat) Think(ctx context.Context, prompt string) (string, error) {
 	})
 }
 
-// Ended runs however the turn ends.
+// Ended runs no matter how the turn ends.
 func (c *Chat) Ended(ctx context.Context, _ pawl.Result[pawl.None]) (pawl.None, error) {
 	c.busy.Set(ctx, false)
 	return pawl.None{}, nil

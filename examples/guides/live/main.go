@@ -25,7 +25,7 @@ func (c *Chat) Send(ctx context.Context, prompt string) (pawl.None, error) {
 		}
 		return strings.ToUpper(prompt), nil
 	})
-	c.messages.Append(ctx, reply) // an error discards it
+	c.messages.Append(ctx, reply) // discarded if the method returns an error
 	return pawl.None{}, err
 }
 

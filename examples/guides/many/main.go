@@ -20,7 +20,7 @@ func (c *Customer) Bill(ctx context.Context, month string) (int, error) {
 	return pawl.OnAnswer(ctx, paid, (*Customer).Paid)
 }
 
-// Paid returns the amount, or the error if the question has expired.
+// Paid returns the amount, or the error if the wait timed out.
 func (c *Customer) Paid(_ context.Context, amount pawl.Result[int]) (int, error) { return amount.Get() }
 
 // Run is the invoice run of a month.

@@ -19,7 +19,7 @@ public class Customer extends Actor {
 
   @Retried("BOUNDED")
   public void bill(int amount) {
-    if (current().orElseThrow().attempt() == 1) throw new Busy(); // the policy of the method tries again
+    if (current().orElseThrow().attempt() == 1) throw new Busy(); // the method's policy retries
     var day = LocalDate.ofInstant(due().orElseThrow(), ZoneOffset.UTC);
     var requests = new AtomicInteger();
     try {

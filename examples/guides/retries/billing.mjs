@@ -13,7 +13,7 @@ class Customer extends Actor {
   static retried = { bill: bounded }
 
   async bill(amount) {
-    if (current().attempt === 1) throw new Busy() // the policy of the method tries again
+    if (current().attempt === 1) throw new Busy() // the method's policy retries
     const day = current().due.toISOString().slice(0, 10)
     let requests = 0
     const charge = () => {

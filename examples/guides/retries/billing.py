@@ -35,9 +35,9 @@ class Customer(Actor):
     @retried(bounded)
     def bill(self, amount: int) -> None:
         run = current()
-        assert run and run.due  # a reminder has begun this method
+        assert run and run.due  # a reminder started this method
         if run.attempt == 1:
-            raise Busy  # the policy of the method tries again
+            raise Busy  # the method's policy retries
         day = run.due.date()
         requests: list[str] = []
 

@@ -26,7 +26,7 @@ type Customer struct{}
 // Bill charges the month for which the reminder is due.
 func (*Customer) Bill(ctx context.Context, amount int) (pawl.None, error) {
 	if pawl.Attempt(ctx) == 1 {
-		return pawl.None{}, errBusy // the policy of the method tries again
+		return pawl.None{}, errBusy // the method's policy retries
 	}
 	day, requests := pawl.Due(ctx).UTC(), 0
 	_, err := pawl.Act(ctx, "charge", func(context.Context) (pawl.None, error) {

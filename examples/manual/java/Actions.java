@@ -18,7 +18,7 @@ class Unbook extends UndoFunction<String, String> {
 class Trip extends Workflow { // host both: serve(Trip.class, Unbook.class)
   public String run(List<String> items) {
     for (String item : items) {
-      // If this throws, Pawl sends the undos of the earlier bookings.
+      // If this throws a Failure, the run fails and Pawl undoes the earlier bookings.
       actOn("book", String.class, Agency::book, item, undo(Unbook.class));
     }
     return "booked";
@@ -26,16 +26,16 @@ class Trip extends Workflow { // host both: serve(Trip.class, Unbook.class)
 }
 
 // snippet: refusal
-@HoldsForKey // the bank repeats its answer for a key
+@HoldsForKey // the bank gives the same answer for the same key
 class Declined extends Failure {
   Declined() { super("the card is declined"); }
 }
 
 class Cards {
   static String charge(String card, String key) {
-    int status = Bank.post(card, key); // an error of the network is tried again
-    if (status == 402) throw new Declined(); // a refusal: nothing has happened
-    if (status != 200) throw new IllegalStateException("the bank answers " + status); // tried again
+    int status = Bank.post(card, key); // Pawl retries after a network error
+    if (status == 402) throw new Declined(); // a declared error: no charge, and no retry
+    if (status != 200) throw new IllegalStateException("the bank answers " + status); // Pawl retries
     return "paid by " + card;
   }
 }

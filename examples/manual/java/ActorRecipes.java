@@ -11,7 +11,7 @@ import pawl.*;
 
 // snippet: convert-state
 class GiftCard extends Actor {
-  int dollars; // earlier releases have stored the balance here
+  int dollars; // earlier releases stored the balance here
   int cents;
 
   @Override
@@ -27,7 +27,7 @@ class GiftCard extends Actor {
 
   @ReadOnly
   public int balance() {
-    return cents + 100 * dollars; // it may see either form
+    return cents + 100 * dollars; // the balance may not be converted yet
   }
 }
 

@@ -71,7 +71,7 @@ class Meter extends Actor {
 
 // snippet: foreign
 @Name("Delivery")
-abstract class Shipping extends Workflow { // not served here
+abstract class Shipping extends Workflow { // another worker runs this workflow
   public abstract String run(String customer);
 }
 // end of snippet

@@ -11,7 +11,7 @@ class Clients {
   static volatile Scanner statuses = new Scanner(""); // of the next requests; then 200
   static volatile String validToken;
 
-  /** Has its effect in each try, also if the status is 503. */
+  /** Has its effect in each attempt, even if the status is 503. */
   static String send(String effect) {
     int status = statuses.hasNext() ? statuses.nextInt() : 200;
     if (status / 100 != 4) EFFECTS.add(effect);

@@ -18,7 +18,7 @@ class Repay extends UndoFunction<Integer, String> {
 class Checkout extends Workflow {
   public String run(int cents) {
     actOn("charge", String.class, Partners::chargeCard, cents, undo(Repay.class));
-    return receive("shipped", String.class); // a cancel ends this wait
+    return receive("shipped", String.class); // a cancellation ends this wait
   }
 }
 
@@ -59,7 +59,7 @@ class Claim extends Workflow {
   static final Limit CLAIMS = Limit.named("claims").share("tenant").each(3);
 
   public String run(int cents) {
-    return receive("verdict", String.class); // the run keeps its place while it waits
+    return receive("verdict", String.class); // the run keeps its slot while it waits
   }
 }
 
@@ -94,7 +94,7 @@ class SubscribeTest {
 }
 // end of snippet
 
-/** Runs the snippets of the guides to cancels, limits, schedules and testing. */
+/** Runs the snippets of the guides to cancellation, limits, schedules and testing. */
 class Controls {
   static void main() {
     play("cancel", () -> {
@@ -148,7 +148,7 @@ class Controls {
     acme.target(Report::run, "USD").schedule("nightly", When.cron("0 2 * * *").within(Duration.ofHours(1)));
 
     acme.pauseSchedule("nightly");
-    for (var s : acme.schedules()) { // of all tenants: schedules(Report.class)
+    for (var s : acme.schedules()) { // for all tenants, use schedules(Report.class)
       if (s.paused()) System.out.println(s.name() + " is paused");
     }
     acme.unpauseSchedule("nightly");
@@ -157,7 +157,7 @@ class Controls {
     runs(Report.class).steps(run);
     Instant friday = Instant.parse("1999-04-30T00:00:00Z"), monday = Instant.parse("1999-05-03T00:00:00Z");
     // snippet: backfill
-    Backfilled done = acme.backfillSchedule("nightly", friday, monday); // has started() and found()
+    Backfilled done = acme.backfillSchedule("nightly", friday, monday); // the result has started() and found()
     // end of snippet
     advance(Duration.ZERO);
     System.out.println(done.started().size() + " started, " + done.found().size() + " found");

@@ -13,7 +13,7 @@ class Purse extends Actor {
     if (amount > cents) throw new Failure("not enough funds");
     actOn("wire", Partners::wireMoney, amount);
     cents -= amount;
-    // The money has left. The mail can still fail, so it gets a request of its own.
+    // The money is paid. The mail can still fail, so send it in a separate request.
     ref(this).tell(Purse::sendReceipt, amount);
   }
 

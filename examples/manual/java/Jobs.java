@@ -17,7 +17,7 @@ class Jobs {
 
   static void job() {
     // snippet: job
-    // Without serve. With Spring, set pawl.host=false.
+    // A client needs no serve. With Spring, set pawl.host=false.
     ref(Trial.class, "bo").start(Trial::run, "bo@example.org");
     close();
     // end of snippet

@@ -29,7 +29,7 @@ class Connector extends Workflow {
     Question<Boolean> pause = ask("pause", Boolean.class, null, null);
     if (!paused) {
       Question<Void> child = ref(SyncLoop.class, uuid().toString()).delegate("sync", SyncLoop::run, id());
-      if (any(pause, child) == child) child.await(); // throws: the sync has failed
+      if (any(pause, child) == child) child.await(); // throws: the sync failed
     }
     ref(this).tail(Connector::run, pause.await());
   }
@@ -131,7 +131,7 @@ class Announce extends Workflow {
       return actOn("post", String.class, Clients::postText, text, null, Declaration.AT_MOST_ONCE); // null: no undo
     } catch (RuntimeException e) {
       if (!outcomeUnknown(e)) throw e;
-      return "unconfirmed"; // the post may be online
+      return "unconfirmed"; // the post may or may not be online
     }
   }
 

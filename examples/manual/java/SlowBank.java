@@ -10,7 +10,7 @@ import pawl.*;
 /** Runs the snippet of a fake whose requests take time. */
 class SlowBank {
   // snippet: slow-request
-  static final Map<String, Instant> LANDINGS = new ConcurrentHashMap<>(); // when each charge lands, by idempotency key
+  static final Map<String, Instant> LANDINGS = new ConcurrentHashMap<>(); // when each charge takes effect, by idempotency key
 
   static String charge(String card, String key) {
     LANDINGS.put(key, now().plusSeconds(1));
@@ -20,7 +20,7 @@ class SlowBank {
 
   static class Refund extends UndoFunction<String, String> {
     public void run(String card, String key, String receipt) {
-      if (!LANDINGS.getOrDefault(key, now()).isAfter(now())) LANDINGS.remove(key); // an early refund finds nothing
+      if (!LANDINGS.getOrDefault(key, now()).isAfter(now())) LANDINGS.remove(key); // a refund that arrives before the charge does nothing
     }
   }
   // end of snippet

@@ -32,9 +32,9 @@ class Statuses {
 class Posts {
   static String send(String text, String key) {
     int status = Network.post(text);
-    if (status == 401 || status == 429) throw new NotDone("status " + status); // nothing has happened: try again
-    if (status == 400) throw new Rejected("the text is invalid"); // a refusal
-    if (status != 200) throw new IllegalStateException("status " + status); // it may have happened
+    if (status == 401 || status == 429) throw new NotDone("status " + status); // certainly no effect: Pawl retries
+    if (status == 400) throw new Rejected("the text is invalid"); // a declared error: no retry
+    if (status != 200) throw new IllegalStateException("status " + status); // the request may have taken effect
     return "posted";
   }
 }

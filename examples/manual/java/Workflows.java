@@ -85,7 +85,7 @@ class Preview extends Workflow {
 class Monthly extends Workflow {
   public void run(int month) {
     actOn("charge", Partners::chargeMonth, month, undo(Credit.class));
-    sleep("month", Duration.ofDays(30)); // a cancel refunds this month only
+    sleep("month", Duration.ofDays(30)); // a cancellation refunds only this month
     dropUndos();
     ref(this).tail(Monthly::run, month + 1);
   }

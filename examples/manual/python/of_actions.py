@@ -26,22 +26,22 @@ async def unbook(item: str, key: str) -> None:
 @pawl.workflow
 async def trip(items: list[str]) -> str:  # host both: pawl.serve(trip, unbook)
     for item in items:
-        # If this raises, Pawl sends the undos of the earlier bookings.
+        # If this raises a Failure, the run fails and Pawl undoes the earlier bookings.
         await pawl.act_on("book", agency.book, item, pawl.undo(unbook))
     return "booked"
 
 
 # snippet: refusal
 class Declined(pawl.Failure):
-    holds_for_key = True  # the bank repeats its answer for a key
+    holds_for_key = True  # the bank gives the same answer for the same key
 
 
 async def charge(card: str, key: str) -> str:
-    status = await bank.post(card, key)  # an error of the network is tried again
+    status = await bank.post(card, key)  # Pawl retries after a network error
     if status == 402:
-        raise Declined("the card is declined")  # a refusal: nothing has happened
+        raise Declined("the card is declined")  # a declared error: no charge, and no retry
     if status != 200:
-        raise RuntimeError(f"the bank answers {status}")  # tried again
+        raise RuntimeError(f"the bank answers {status}")  # Pawl retries
     return f"paid by {card}"
 
 

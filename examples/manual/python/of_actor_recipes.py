@@ -10,7 +10,7 @@ from stand_ins import play
 
 # snippet: convert-state
 class GiftCard(pawl.Actor):
-    dollars: int = 0  # earlier releases have stored the balance here
+    dollars: int = 0  # earlier releases stored the balance here
     cents: int = 0
 
     def activate(self) -> None:
@@ -25,7 +25,7 @@ class GiftCard(pawl.Actor):
 
     @pawl.read_only
     def balance(self) -> int:
-        return self.cents + 100 * self.dollars  # it may see either form
+        return self.cents + 100 * self.dollars  # the balance may not be converted yet
 
 
 # snippet: drop-duplicates

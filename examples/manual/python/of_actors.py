@@ -85,7 +85,7 @@ def log_failures(op: pawl.Operation) -> Iterator[None]:
 
 # snippet: foreign
 @pawl.workflow(name="delivery")
-def shipping(customer: str) -> str: ...  # type: ignore[empty-body]  # not served here
+def shipping(customer: str) -> str: ...  # type: ignore[empty-body]  # another worker runs it
 
 
 # end of snippet

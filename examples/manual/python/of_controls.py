@@ -1,4 +1,4 @@
-"""The snippets of the guides to cancels, limits, schedules and testing."""
+"""The snippets of the guides to cancellation, limits, schedules and testing."""
 
 from datetime import datetime, timezone
 
@@ -16,7 +16,7 @@ async def refund(cents: int, key: str) -> None:
 @pawl.workflow
 async def checkout(cents: int) -> str:
     await pawl.act_on("charge", charge_card, cents, pawl.undo(refund))
-    return await pawl.receive("shipped", str)  # a cancel ends this wait
+    return await pawl.receive("shipped", str)  # a cancellation ends this wait
 
 
 # snippet: limit
@@ -48,7 +48,7 @@ async def render(film: str) -> str:
 # snippet: places
 @pawl.workflow(limit_runs=pawl.Limit("claims", share="tenant", each=3))
 async def claim(cents: int) -> str:
-    return await pawl.receive("verdict", str)  # the run keeps its place while it waits
+    return await pawl.receive("verdict", str)  # the run keeps its slot while it waits
 
 
 # snippet: report
@@ -149,7 +149,7 @@ def tend_schedules() -> None:
     pawl.schedule("nightly", "0 2 * * *", acme, "USD", within="1h")
 
     pawl.pause_schedule("nightly", acme)
-    for s in pawl.schedules(acme):  # of all tenants: pawl.schedules(report)
+    for s in pawl.schedules(acme):  # for all tenants, use pawl.schedules(report)
         if s.paused:
             print(s.name, "is paused")
     pawl.unpause_schedule("nightly", acme)
@@ -158,7 +158,7 @@ def tend_schedules() -> None:
     report.steps(run)
     friday, monday = datetime(1999, 4, 30, tzinfo=timezone.utc), datetime(1999, 5, 3, tzinfo=timezone.utc)
     # snippet: backfill
-    done = pawl.backfill_schedule("nightly", acme, friday, monday)  # has started and found
+    done = pawl.backfill_schedule("nightly", acme, friday, monday)  # the result has the fields started and found
     # end of snippet
     advance(0)
     print(len(done.started), "started,", len(done.found), "found")

@@ -21,7 +21,7 @@ class Purse(pawl.Actor):
             raise pawl.Failure("not enough funds")
         pawl.act_on(self, "wire", wire_money, cents)
         self.cents -= cents
-        # The money has left. The mail can still fail, so it gets a request of its own.
+        # The money is paid. The mail can still fail, so send it in a separate request.
         pawl.tell(self.send_receipt, cents)
 
     def send_receipt(self, cents: int) -> None:

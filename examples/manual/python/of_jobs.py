@@ -13,7 +13,7 @@ async def invoice() -> bool:
 
 def job() -> None:
     # snippet: job
-    pawl.start(trial.ref("bo"), "bo@example.org")  # without serve
+    pawl.start(trial.ref("bo"), "bo@example.org")  # a client needs no serve
     pawl.close()
     # end of snippet
 

@@ -32,7 +32,7 @@ async def connector(paused: bool) -> None:
         child = pawl.delegate("sync", sync_loop.ref(pawl.uuid()), pawl.workflow_id())
         first = await pawl.any_of([pause, child])
         if first.question is child:
-            return await child.aresult()  # the sync has failed
+            return await child.aresult()  # the sync failed
     return pawl.tail(connector, await pause.aresult())
 
 
@@ -131,7 +131,7 @@ async def announce(text: str) -> str:
     except Exception as e:
         if not pawl.outcome_unknown(e):
             raise
-        return "unconfirmed"  # the post may be online
+        return "unconfirmed"  # the post may or may not be online
 
 
 async def on_announce(id: str, text: str) -> str:

@@ -6,7 +6,7 @@ import pawl
 from pawl.testing import advance, explore
 
 # snippet: slow-request
-landings: dict[str, datetime] = {}  # when each charge lands, by idempotency key
+landings: dict[str, datetime] = {}  # when each charge takes effect, by idempotency key
 
 
 async def charge(card: str, key: str) -> None:
@@ -16,7 +16,7 @@ async def charge(card: str, key: str) -> None:
 
 @pawl.undo_function
 async def refund(card: str, key: str) -> None:
-    if key in landings and landings[key] <= pawl.now():  # an early refund finds nothing
+    if key in landings and landings[key] <= pawl.now():  # a refund that arrives before the charge does nothing
         del landings[key]
 
 

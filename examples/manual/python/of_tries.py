@@ -30,11 +30,11 @@ def check_status(status: int, retry_after: str) -> None:
 async def send_post(text: str, key: str) -> str:
     status = await network.post(text)
     if status in (401, 429):
-        raise pawl.NotDone(f"status {status}")  # nothing has happened: try again
+        raise pawl.NotDone(f"status {status}")  # certainly no effect: Pawl retries
     if status == 400:
-        raise Rejected("the text is invalid")  # a refusal
+        raise Rejected("the text is invalid")  # a declared error: no retry
     if status != 200:
-        raise RuntimeError(f"status {status}")  # it may have happened
+        raise RuntimeError(f"status {status}")  # the request may have taken effect
     return "posted"
 
 

@@ -55,7 +55,7 @@ async def auction(best: int) -> int:
 async def fulfill(customer: str) -> str:
     parcel = await pawl.start(ship.ref(pawl.unique_id()), "express")
     greeting = await pawl.start(welcome.ref(customer))
-    if await greeting.has_begun():  # without async: greeting.began
+    if await greeting.has_begun():  # in code without async, use greeting.began
         await pawl.act_on("coupon", send_coupon, customer)
     return await parcel.aresult()
 
@@ -89,7 +89,7 @@ async def preview(server: str) -> None:
 @pawl.workflow
 async def monthly(month: int) -> None:
     await pawl.act_on("charge", charge_month, month, pawl.undo(credit))
-    await pawl.sleep("month", "30d")  # a cancel refunds this month only
+    await pawl.sleep("month", "30d")  # a cancellation refunds only this month
     await pawl.drop_undos()
     return pawl.tail(monthly, month + 1)
 
@@ -156,7 +156,7 @@ def main() -> None:
     @play("trial", trial)
     def pays() -> None:
         # snippet: start
-        run = pawl.start(trial.ref("ann"), "ann@example.org")  # on an event loop, with await
+        run = pawl.start(trial.ref("ann"), "ann@example.org")  # in async code, use await
         # end of snippet
         advance("11d")
         event_id = "e1"

@@ -12,7 +12,7 @@ valid_tokens: set[str] = set()
 
 
 def partner(verb: str) -> Callable[[str, str], Awaitable[str]]:
-    """Returns an action that has its effect in each try, also if the status is 503."""
+    """Returns an action that has its effect in each attempt, even if the status is 503."""
 
     async def action(text: str, key: str) -> str:
         status = statuses.pop(0) if statuses else 200

@@ -9,7 +9,7 @@ const unbook = undoFunction('unbook', (_item: string, key) => agency.cancel(key)
 
 const trip = workflow('trip', async (items: string[]) => { // host both: serve(trip, unbook)
   for (const item of items) {
-    // If this throws, Pawl sends the undos of the earlier bookings.
+    // If this throws a Failure, the run fails and Pawl undoes the earlier bookings.
     await actOn('book', agency.book, item, undo(unbook))
   }
   return 'booked'
@@ -17,13 +17,13 @@ const trip = workflow('trip', async (items: string[]) => { // host both: serve(t
 
 // snippet: refusal
 class Declined extends Failure {
-  static holdsForKey = true // the bank repeats its answer for a key
+  static holdsForKey = true // the bank gives the same answer for the same key
 }
 
 async function charge(card: string, key: string): Promise<string> {
-  const status = await bank.post(card, key) // an error of the network is tried again
-  if (status === 402) throw new Declined('the card is declined') // a refusal: nothing has happened
-  if (status !== 200) throw new Error(`the bank answers ${status}`) // tried again
+  const status = await bank.post(card, key) // Pawl retries after a network error
+  if (status === 402) throw new Declined('the card is declined') // a declared error: no charge, and no retry
+  if (status !== 200) throw new Error(`the bank answers ${status}`) // Pawl retries
   return `paid by ${card}`
 }
 // end of snippet

@@ -8,7 +8,7 @@ import { play } from './partners.js'
 // snippet: convert-state
 class GiftCard extends Actor {
   static readOnly = ['balance']
-  dollars = 0 // earlier releases have stored the balance here
+  dollars = 0 // earlier releases stored the balance here
   cents = 0
 
   activate(): void {
@@ -22,7 +22,7 @@ class GiftCard extends Actor {
   }
 
   balance(): number {
-    return this.cents + 100 * this.dollars // it may see either form
+    return this.cents + 100 * this.dollars // the balance may not be converted yet
   }
 }
 

@@ -92,7 +92,7 @@ export async function main(): Promise<void> {
   await findTickets()
   await findRuns()
   // snippet: foreign
-  const shipping = workflow<string, string>('delivery') // not served here
+  const shipping = workflow<string, string>('delivery') // another worker runs this workflow
   const run = await start(shipping.ref('18'), 'bo')
   const label = await run.result()
   // end of snippet

@@ -1,4 +1,4 @@
-// The snippets of the guides to cancels, limits, schedules and testing.
+// The snippets of the guides to cancellation, limits, schedules and testing.
 
 import assert from 'node:assert/strict'
 import { actOn, backoff, cancelRun, limit, receive, schedule, sleep, start, undo, undoFunction, unschedule, withLabel, workflow } from 'pawl'
@@ -11,7 +11,7 @@ const refund = undoFunction('refund', saying('refund'))
 // snippet: checkout
 const checkout = workflow('checkout', async (cents: number) => {
   await actOn('charge', chargeCard, cents, undo(refund))
-  return await receive<string>('shipped') // a cancel ends this wait
+  return await receive<string>('shipped') // a cancellation ends this wait
 })
 
 // snippet: limit
@@ -36,7 +36,7 @@ const render = workflow('render', async (film: string) => {
 
 // snippet: places
 const claim = workflow('claim', async (_cents: number) => {
-  return await receive<string>('verdict') // the run keeps its place while it waits
+  return await receive<string>('verdict') // the run keeps its slot while it waits
 }, { limitRuns: limit('claims', { share: 'tenant', each: 3 }) })
 
 // snippet: report
@@ -115,7 +115,7 @@ async function tendSchedules() {
   await schedule('nightly', { cron: '0 2 * * *', within: '1h' }, acme, 'USD')
 
   await pauseSchedule('nightly', acme)
-  for (const s of await schedules(acme)) { // of all tenants: schedules(report)
+  for (const s of await schedules(acme)) { // for all tenants, use schedules(report)
     if (s.paused) console.log(s.name, 'is paused')
   }
   await unpauseSchedule('nightly', acme)

@@ -14,7 +14,7 @@ class Purse extends Actor {
     if (cents > this.cents) throw new Failure('not enough funds')
     await actOn(this, 'wire', wireMoney, cents)
     this.cents -= cents
-    // The money has left. The mail can still fail, so it gets a request of its own.
+    // The money is paid. The mail can still fail, so send it in a separate request.
     await tell(this.sendReceipt, cents)
   }
 

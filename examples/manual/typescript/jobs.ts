@@ -7,7 +7,7 @@ const invoice = workflow('invoice', () => receive<boolean>('paid'))
 
 async function job(): Promise<void> {
   // snippet: job
-  await start(trial.ref('bo'), 'bo@example.org') // without serve
+  await start(trial.ref('bo'), 'bo@example.org') // a client needs no serve
   await close()
   // end of snippet
 }

@@ -13,7 +13,7 @@ export const outside = {
   objects: new Map<string, Buffer>(),
 }
 
-/** Returns an action that has its effect in each try, also if the status is 503. */
+/** Returns an action that has its effect in each attempt, even if the status is 503. */
 const partner = (verb: string) => async (text: string): Promise<string> => {
   const status = outside.statuses.shift() ?? 200
   if (status < 400 || status >= 500) outside.effects.push(`${verb} ${text}`)

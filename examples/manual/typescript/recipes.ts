@@ -26,7 +26,7 @@ export const connector = workflow('connector', async (paused: boolean, account):
   const pause = receive<boolean>('pause')
   if (!paused) {
     const first = await any({ pause, child: delegate('sync', syncLoop.ref(uuid('child')), account) })
-    if (first.error) throw first.error // the sync has failed
+    if (first.error) throw first.error // the sync failed
   }
   return tail(connector.ref(account), await pause)
 })
@@ -116,7 +116,7 @@ export const announce = workflow('announce', async (text: string) => {
     return await actOn('post', partners.postText, text, atMostOnce)
   } catch (e) {
     if (!outcomeUnknown(e)) throw e
-    return 'unconfirmed' // the post may be online
+    return 'unconfirmed' // the post may or may not be online
   }
 })
 

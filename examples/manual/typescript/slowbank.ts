@@ -6,7 +6,7 @@ import { advance, explore } from 'pawl/testing'
 import './partners.js'
 
 // snippet: slow-request
-const landings = new Map<string, number>() // when each charge lands, by idempotency key
+const landings = new Map<string, number>() // when each charge takes effect, by idempotency key
 
 async function charge(_card: string, key: string): Promise<void> {
   landings.set(key, +now() + 1000)
@@ -14,7 +14,7 @@ async function charge(_card: string, key: string): Promise<void> {
 }
 
 const refund = undoFunction('slow-refund', async (_card: string, key) => {
-  if ((landings.get(key) ?? 0) <= +now()) landings.delete(key) // an early refund finds nothing
+  if ((landings.get(key) ?? 0) <= +now()) landings.delete(key) // a refund that arrives before the charge does nothing
 })
 // end of snippet
 

@@ -22,9 +22,9 @@ function checkStatus(status: number, retryAfter: string | null): void {
 // snippet: not-done
 async function sendPost(text: string): Promise<string> {
   const status = await network.post(text)
-  if (status === 401 || status === 429) throw notDone(`status ${status}`) // nothing has happened: try again
-  if (status === 400) throw new Rejected('the text is invalid') // a refusal
-  if (status !== 200) throw new Error(`status ${status}`) // it may have happened
+  if (status === 401 || status === 429) throw notDone(`status ${status}`) // certainly no effect: Pawl retries
+  if (status === 400) throw new Rejected('the text is invalid') // a declared error: no retry
+  if (status !== 200) throw new Error(`status ${status}`) // the request may have taken effect
   return 'posted'
 }
 // end of snippet

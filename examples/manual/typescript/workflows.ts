@@ -80,7 +80,7 @@ const preview = workflow('preview', async (server: string) => {
 // snippet: monthly
 const monthly = workflow('monthly', async (month: number, id): Promise<void> => {
   await actOn('charge', chargeMonth, month, undo(credit))
-  await sleep('month', '30d') // a cancel refunds this month only
+  await sleep('month', '30d') // a cancellation refunds only this month
   await dropUndos()
   return tail(monthly.ref(id), month + 1)
 })

@@ -16,7 +16,7 @@ export const checkout = workflow('Checkout', async ({ customer, product }: Wish,
   const [{ cents }] = await db.transact('reserve', tx =>
     tx.update(products).set({ stock: sql`${products.stock} - 1` }).where(eq(products.name, product)).returning())
   await sleep('packing', '1s')
-  // The refusal is a result, which commits with the key. One that is thrown would be in doubt after a crash.
+  // Return "declined" as a result, which is committed. An exception would be in doubt after a crash.
   const paid = await db.transact('charge', async tx => {
     const charged = await tx.update(accounts).set({ cents: sql`${accounts.cents} - ${cents}` })
       .where(and(eq(accounts.customer, customer), gte(accounts.cents, cents))).returning()

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import pawl.*;
 
 /**
- * The component depots in Java: the actors of depot.go and anomaly.go, between the same tail calls. System properties
+ * The worker for depots in Java: the actors of depot.go and anomaly.go, between the same tail calls. System properties
  * have its name and the constants of world.go.
  */
 @Edition(3)
@@ -47,7 +47,7 @@ public class Depots {
     }
   }
 
-  /** A component in Go hosts this type. */
+  /** A worker in Go hosts this type. */
   abstract static class Voyage extends Actor {
     public abstract Booking confirm(Booking booking);
     public abstract void sail(Cargo cargo);

@@ -42,7 +42,7 @@ func newBooks() books {
 			orders:     {Name: "No order is lost or booked twice"},
 			sailings:   {Name: "Every ship sailed on its day with its cargo"},
 			depots:     {Name: "The inventory of each depot adds up"},
-			calendar:   {Name: "The calendar goes on day by day"},
+			calendar:   {Name: "The calendar advances day by day"},
 		},
 	}
 	for n := range shipping.Containers {
@@ -86,7 +86,7 @@ func (b *books) place(o *order) {
 
 func (b *books) answer(o *order, result shipping.Booking) {
 	if result.Reference != o.Reference || result.Sailing != o.Sailing || result.Count != o.Count {
-		b.breaks(orders, "Order %s has got the answer of %s.", o.Reference, result.Reference)
+		b.breaks(orders, "Order %s received the answer of %s.", o.Reference, result.Reference)
 	}
 	o.Order, o.Refused, o.answered = result.Order, result.Refused, true
 	b.totals[shipping.Placed]++

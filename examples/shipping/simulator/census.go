@@ -92,7 +92,7 @@ type actor interface {
 
 // works returns when the application works: a new order and all open ones are answered, and
 // so is a call of each manager, depot and ship at sea that has lost its host. It also calls a
-// new actor of each component, which goes to the replica with the fewest actors.
+// new actor of each kind of worker, which goes to the replica with the fewest actors.
 func (s *Simulator) works(ctx context.Context) error {
 	s.order(1)
 	v, began := &survey{ctx: s.ctx, mu: &s.mu}, time.Now()

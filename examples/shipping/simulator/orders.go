@@ -73,7 +73,7 @@ func (s *Simulator) order(count int) {
 var transport = &http.Transport{MaxIdleConnsPerHost: customers}
 
 // book asks the replicas in turn, until one has the result. It gives up on a replica that seems
-// to hang, later each time: the order goes on, and another replica returns its result.
+// to hang, later each time: the order continues, and another replica returns its result.
 func (s *Simulator) book(b shipping.Booking, first int) (result shipping.Booking, err error) {
 	body, err := json.Marshal(b)
 	if err != nil {

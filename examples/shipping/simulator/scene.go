@@ -84,7 +84,7 @@ func (s *scene) show(c *census, day int, asked time.Time) {
 	}
 }
 
-// placed notes the host of an actor, unless a failure has come after the question.
+// placed notes the host of an actor, unless a failure happened after the simulator asked.
 func (s *scene) placed(a pawl.Ref[actor], host string, asked time.Time) {
 	if _, shown := s.hosts[a]; shown && asked.After(s.struck) {
 		s.hosts[a] = placement{Host: host}

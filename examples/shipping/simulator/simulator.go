@@ -2,7 +2,7 @@
 // audits it. Three simulators let days pass, place orders and let containers fail.
 //
 // An audit asks the actors for their state (census.go), and compares it with the timetable and
-// with the answers that customers have got (books.go). Orders and anomalies go on meanwhile;
+// with the answers that customers received (books.go). Orders and anomalies continue meanwhile;
 // only the next day waits. [Simulator.Handler] serves the probes of pawl chaos, and the feed
 // of the page.
 package simulator

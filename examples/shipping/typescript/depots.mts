@@ -14,7 +14,7 @@ type Effect = 'maintained' | 'replaced' | 'spoiling' | 'known'
 const host = process.argv[2]
 const world: World = JSON.parse(process.argv[3])
 
-/** A component in Go hosts this type. */
+/** A worker in Go hosts this type. */
 abstract class Voyage extends Actor {
   abstract confirm(booking: Booking): Booking
   abstract sail(cargo: Cargo): void

@@ -24,7 +24,7 @@ func TestSittings(t *testing.T) {
 			if engine.Name != single {
 				e.stops = 1
 			}
-			if language := map[string]string{"hosts": "typescript", single: "java"}[engine.Name]; language != "" { // TestPage has those in Go on hosts
+			if language := map[string]string{"hosts": "typescript", single: "java"}[engine.Name]; language != "" { // TestPage covers the Go depots with hosts
 				rig.Node(t)
 				rig.Java(t, "../../java")
 				var err error

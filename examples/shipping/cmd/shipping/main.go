@@ -6,8 +6,8 @@
 //
 // The first two write a plan (site.go), whose processes are pawl serve and these:
 //
-//	shipping component  a replica of booking, voyages or depots
-//	shipping simulate   the simulators, the audit and the page
+//	"shipping component"  a worker, which is a replica of booking, voyages or depots
+//	"shipping simulate"   the simulators, the audit and the page
 package main
 
 import (

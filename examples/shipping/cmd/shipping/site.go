@@ -25,7 +25,7 @@ import (
 // single is the engine that is one pawl serve.
 const single = "server"
 
-// replicas are the components of the three nodes. Any two nodes have a replica of each.
+// replicas are the workers of the three nodes. Any two nodes have a replica of each.
 var replicas = [][]string{{"booking-1", "voyages-1"}, {"voyages-2", "depots-1"}, {"depots-2", "booking-2"}}
 
 // site is the systems of an engine, and the programs that run on it.
@@ -41,7 +41,7 @@ type site struct {
 func (s *site) flags(f *flag.FlagSet) {
 	f.StringVar(&s.Name, "engine", "hosts", "kafka, hosts, postgres or server")
 	f.StringVar(&s.pawl, "pawl", "", "path of the command pawl (default: it is built)")
-	f.StringVar(&s.language, "depots", "go", "language of the component depots: go, typescript (needs node and npm) or java (needs a JDK)")
+	f.StringVar(&s.language, "depots", "go", "language of the depots' workers: go, typescript (needs node and npm) or java (needs a JDK)")
 	f.BoolVar(&s.large, "three-brokers", false, "with Kafka: three brokers instead of one")
 }
 
@@ -127,8 +127,8 @@ func (s *site) plan(seed uint64, listen string, simulate ...string) (*chaos.Plan
 	return p, nil
 }
 
-// server returns a pawl serve. Components die with their node's keeper here, so the next keeper
-// always waits for the whole resume time-out, which is half of the default.
+// server returns a pawl serve. Here workers die together with the leader on their node, so the next leader
+// always waits for the whole resume timeout. That is why the timeout is half of the default.
 func (s *site) server(name string, args ...string) chaos.Process {
 	return chaos.Process{Name: name, Ready: "msg=serving", Run: slices.Concat([]string{s.pawl}, args, []string{"--resume-timeout", "500ms"})}
 }

@@ -13,11 +13,11 @@ function sentence() {
   if (feed.stale) return ['stale', 'The simulator does not answer.', 'This is the last picture that it has sent.']
   if (f && (!f.again || feed.waiting.some(o => o.sent < f.again))) {
     const others = feed.answers.some(a => a.at - a.took > f.at)
-    return ['outage', `${victims(f)} ${f.nodes.length > 1 ? 'were' : 'was'} ${verb(f)}. ${wait}${others ? ',' : '.'}`, others ? 'others go on.' : '']
+    return ['outage', `${victims(f)} ${f.nodes.length > 1 ? 'were' : 'was'} ${verb(f)}. ${wait}${others ? ',' : '.'}`, others ? 'others continue.' : '']
   }
   if (feed.waiting.length) return ['slow', `${wait}`, 'for more than half a second.']
   if (f && feed.now - f.again < 8) {
-    return ['again', `It goes on. ${many(f.waited, 'order')} waited,`, `${secs(f.highest)} at most. Nothing is lost.`]
+    return ['again', `Work continues. ${many(f.waited, 'order')} waited,`, `${secs(f.highest)} at most. Nothing is lost.`]
   }
   return ['calm', 'Orders keep flowing.', feed.count ? `${many(feed.count, 'failure')} so far, and nothing is lost.` : 'No node has failed yet.']
 }
@@ -32,7 +32,7 @@ function showSentence() {
   spoken = subject
 }
 
-// Each component has one bar, which its two replicas share by their actors.
+// Each kind of worker has one bar, which its two replicas share by their actors.
 const replicas = [
   ['booking', () => [feed.manager], n => (n ? 'orders, their manager' : 'orders')],
   ['voyages', () => feed.ships, n => many(n, 'voyage')],

@@ -35,7 +35,7 @@ const drawFailure = surface($('.last canvas'), (g, w, h) => {
   label(g, c.red, 'right', verb(f), x(f.at), h - 6)
   if (!f.again) return
   line(g, c['ink-2'], 1, [[x(f.again), 0], [x(f.again), h - 13]])
-  label(g, c['ink-2'], 'left', `goes on after ${secs(f.again - f.at)}`, Math.min(x(f.again) + 2, w - 110), h - 6)
+  label(g, c['ink-2'], 'left', `continues after ${secs(f.again - f.at)}`, Math.min(x(f.again) + 2, w - 110), h - 6)
 })
 
 export function showFailure() {

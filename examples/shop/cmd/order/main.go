@@ -1,4 +1,4 @@
-// Command order is the Go component of the shop, which hosts orders and shipments. Its
+// Command order is the Go worker of the shop, which hosts orders and shipments. Its
 // argument is the URL of the engine.
 package main
 

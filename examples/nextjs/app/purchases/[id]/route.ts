@@ -4,7 +4,7 @@ import { DatabaseError } from 'pg'
 import { checkout } from '@/actors/checkout'
 import { orm, purchases } from '@/db'
 
-/** The checkout begins if, and only if, the purchase is committed. */
+/** The checkout starts if, and only if, the purchase is committed. */
 export async function PUT(request: Request, { params }: RouteContext<'/purchases/[id]'>) {
   const { id } = await params
   const query = new URL(request.url).searchParams

@@ -30,7 +30,7 @@ public class Checkout extends Workflow {
       return product.cents;
     });
     sleep("packing", Duration.ofSeconds(1));
-    // The refusal is a result, which commits with the key. One that is thrown would be in doubt after a crash.
+    // Return "declined" as a result, which is committed. An exception would be in doubt after a crash.
     boolean paid = db.transact("charge", Boolean.class, tx -> {
       if (accounts.lockedBalance(wish.customer()) < cents) return false;
       setStatus("paid");

@@ -23,7 +23,7 @@ class PurchaseController {
   }
 
   // snippet: orm-outbox
-  /** The checkout begins if, and only if, the purchase is committed. */
+  /** The checkout starts if, and only if, the purchase is committed. */
   @PutMapping
   @ResponseStatus(HttpStatus.ACCEPTED)
   @Transactional
