@@ -35,7 +35,7 @@ func registerTrip(app *pawl.App) {
 	pawl.RegisterUndo(app, Unbook, unbook)
 }
 
-// snippet: refusal
+// snippet: declared-error
 
 var ErrDeclined = errors.New("the card is declined")
 

@@ -25,7 +25,7 @@ class Trip extends Workflow { // host both: serve(Trip.class, Unbook.class)
   }
 }
 
-// snippet: refusal
+// snippet: declared-error
 @HoldsForKey // the bank gives the same answer for the same key
 class Declined extends Failure {
   Declined() { super("the card is declined"); }

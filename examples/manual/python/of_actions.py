@@ -31,7 +31,7 @@ async def trip(items: list[str]) -> str:  # host both: pawl.serve(trip, unbook)
     return "booked"
 
 
-# snippet: refusal
+# snippet: declared-error
 class Declined(pawl.Failure):
     holds_for_key = True  # the bank gives the same answer for the same key
 

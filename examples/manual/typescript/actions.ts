@@ -15,7 +15,7 @@ const trip = workflow('trip', async (items: string[]) => { // host both: serve(t
   return 'booked'
 })
 
-// snippet: refusal
+// snippet: declared-error
 class Declined extends Failure {
   static holdsForKey = true // the bank gives the same answer for the same key
 }

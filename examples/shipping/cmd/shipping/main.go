@@ -6,8 +6,8 @@
 //
 // The first two write a plan (site.go), whose processes are pawl serve and these:
 //
-//	"shipping component"  a worker, which is a replica of booking, voyages or depots
-//	"shipping simulate"   the simulators, the audit and the page
+//	shipping worker     a replica of booking, voyages or depots
+//	shipping simulate   the simulators, the audit and the page
 package main
 
 import (
@@ -19,12 +19,12 @@ import (
 )
 
 var commands = map[string]func(ctx context.Context, args []string) error{
-	"watch": watch, "evaluate": evaluate, "publish": publish, "component": component, "simulate": simulate,
+	"watch": watch, "evaluate": evaluate, "publish": publish, "worker": component, "simulate": simulate,
 }
 
 func main() {
 	if len(os.Args) < 2 || commands[os.Args[1]] == nil {
-		fmt.Fprintln(os.Stderr, "usage: shipping watch|evaluate|publish|component|simulate [-h]")
+		fmt.Fprintln(os.Stderr, "usage: shipping watch|evaluate|publish|worker|simulate [-h]")
 		os.Exit(2)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)

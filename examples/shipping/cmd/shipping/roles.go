@@ -51,7 +51,7 @@ func (r role) serve(ctx context.Context, app *pawl.App, h http.Handler) error {
 }
 
 func component(ctx context.Context, args []string) error {
-	r := newRole("component", "")
+	r := newRole("worker", "")
 	name := r.String("name", "", "booking-N, voyages-N or depots-N")
 	_ = r.Parse(args) // it exits
 	app, err := pawl.Open(ctx, *r.engine, pawl.Config{App: *r.app, Component: *name})

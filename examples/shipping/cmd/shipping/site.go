@@ -114,7 +114,7 @@ func (s *site) plan(seed uint64, listen string, simulate ...string) (*chaos.Plan
 			n.Processes = append(n.Processes, s.server(fmt.Sprint("engine-", i+1), layout.Args[i]...))
 		}
 		for _, name := range names {
-			proc := own(name, "component", "--name", name, "--listen", webs[name])
+			proc := own(name, "worker", "--name", name, "--listen", webs[name])
 			if s.depots != nil && strings.HasPrefix(name, "depots") {
 				proc.Run, proc.Env = s.depots(name), []string{"PAWL_ENGINE=http://" + layout.Addrs[i]}
 			}
