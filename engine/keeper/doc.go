@@ -6,20 +6,31 @@
 //
 // Packages kafka and postgres register URL schemes here (scheme.go). Their URLs have these parameters in common:
 //
-//	keeper      whether this process may keep the engine: yes (default), prefer, or no
-//	listen      address on which it accepts components then; default: any port of the interface that reaches the log
-//	advertise   host or address by which the others reach it; behind a local proxy it then listens on all interfaces
-//	relay       on PostgreSQL, whether a process that cannot connect to the keeper reaches it through the database: yes (default), or no
-//	lost        if the log has lost acknowledged records: stop (default), or accept and continue without them
-//	damaged     the place of a damaged record: continue without it and those behind it
-//	encryption_key_file   a file with the keys that encrypt the data; default: PAWL_ENCRYPTION_KEY of the environment, or no encryption
-//	lease (700ms)         how long a keeper answers after it has sent its newest commit; about three times the
-//	            slowest commit. A takeover waits 10/7 of it
-//	resume_timeout (1s)   how long it waits, as a new keeper, for the components of the last one
-//	shards      the number of logs, up to 16; it is fixed when the data are created. 1 only keeps each tree of invocations in its group
-//	NAME.K      a parameter for shard K alone, from 0; host.K replaces the servers of the URL
+//	keeper        whether this process may become the leader, which writes the journal: yes (default), prefer
+//	              (rather this process than others), or no
+//	listen        the address on which this process accepts the other processes while it is the leader (default:
+//	              any port of the network interface that reaches PostgreSQL or Kafka)
+//	advertise     the host or address at which the other processes reach this one while it is the leader. If you
+//	              set it, and this process reaches the servers through a local proxy, it listens on all interfaces
+//	relay         on PostgreSQL: whether a process that cannot connect to the leader sends its messages through
+//	              the database instead: yes (default), or no
+//	lost          what to do if PostgreSQL or Kafka lost records that it had acknowledged: stop (default), or
+//	              accept the loss and continue without them
+//	damaged       the position of a damaged record in the journal. Pawl discards that record and all later ones,
+//	              and continues
+//	encryption_key_file   the file with the keys that encrypt your data (default: the keys in the environment
+//	              variable PAWL_ENCRYPTION_KEY, or else no encryption)
+//	lease (700ms)   how long the leader may keep answering after it sent its latest commit. Set it to about three
+//	              times your slowest commit. A longer lease slows a failover, because a new leader first waits
+//	              10/7 of this time
+//	resume_timeout (1s)   how long a new leader waits for the processes of the previous leader to reconnect
+//	shards        the number of shards, up to 16, each with its own journal. You cannot change it after the data
+//	              is created. shards=1 only enforces that an invocation and all that it calls stay in one group of
+//	              actors
+//	NAME.K        sets the parameter NAME only for shard K, counting from 0. host.K gives that shard other servers
+//	              than those in the URL
 //	cache (96MiB), checkpoint (8MiB), checkpoint_every (30s), cycle, in_memory, retain, retain_bytes, keys, forget_ids, audit, history, history_bytes, skip_records, trace
-//	            as for package local
+//	              the same as for the embedded engine (package local), except for the defaults in parentheses
 //
 // # How it works
 //

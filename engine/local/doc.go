@@ -6,38 +6,46 @@
 //
 //	local:./data?durability=disk&checkpoint=32MiB&cycle=32MiB&retain=10m&retain_bytes=1GiB&keys=24h&trace=FILE
 //
-//	durability    disk (default): a record counts once it is flushed;
-//	              process: once it is handed to the operating system;
-//	              replicated: once as many hosts hold it as must
-//	replication, host, queue   of replicated: the file of the hosts (package replica/config),
-//	              which of them this is, by name or id, and which queue is the journal
-//	              (journal); the path of the queue in the file is not used
-//	standby       of replicated, what Open does while another host is the keeper: refuse
-//	              (default), or wait, applying the journal, until this host takes over
-//	cache         memory for the parts of the saved state that were read last (8MiB)
-//	checkpoint    journal between two checkpoints; bounds the time to open
-//	checkpoint_every   the longest time between two checkpoints; no limit by default
-//	cycle         size of one file of the journal; bounds the largest record
-//	in_memory     requests, and timers, above which tells that cannot begin soon and far timers
-//	              wait on disk (10000)
-//	retain, retain_bytes   how long ended invocations are kept, for duplicates
-//	              and for looking back: up to a time or a size, whichever is less. Unless
-//	              retain_bytes is given, one with an idempotency key is kept for the whole time
-//	keys          how long idempotency keys are kept at least, whatever retain and retain_bytes
-//	              say (0s). The journal of that time is kept for it: mind the disk
-//	forget_ids    the age at which the small entry is deleted that each id of a run leaves; never
-//	              by default. A run that is repeated after a restore may then get new idempotency keys
-//	audit         how long the audit trail keeps the acts of operators (366d); at least 1d
-//	offers        how long an unused offer, and the key of any offer, lasts (7d)
-//	offers_bytes  the size of all unused offers at which those from outside are refused (1GiB)
-//	history, history_bytes   how long ended invocations can be looked up after they have left
-//	              the journal: up to a time (7d) or a size (1GiB), whichever is less; 0: not at all
-//	shards        1: a tree of invocations must stay in its group of actors, as with several shards
-//	skip_records  records that the engine gives up at its opening, since a bug keeps it from applying them;
-//	              with commas between, as its error names them
-//	trace         a file into which all that happens is recorded, to be checked or
-//	              looked at (package trace); off by default. Hosts with copies share one, in
-//	              which the keeper writes; it must have ended before the next one takes over
+//	durability    when Pawl treats a record as committed. disk (default): once it is flushed to disk. process:
+//	              once the operating system has it, so a power cut can lose it. replicated: once the required
+//	              number of hosts have it
+//	replication, host, queue   only with durability=replicated. replication is the file that lists the hosts
+//	              (package replica/config). host is the name or id of this host in that file. queue names the
+//	              queue that holds the journal (default: journal); its path in the file is ignored
+//	standby       only with durability=replicated: what Open does if another host is the leader. refuse (default):
+//	              it returns an error. wait: it follows the journal, and returns when this host takes over
+//	cache         the memory for caching recently read parts of the stored state (default: 8MiB)
+//	checkpoint    how much journal is written between two checkpoints, which save the state. A restart reads the
+//	              journal since the last checkpoint, so a smaller value makes it faster
+//	checkpoint_every   the longest time between two checkpoints, even if little is written (default: no limit)
+//	cycle         the size of each file of the journal. No record can be larger than that
+//	in_memory     how many requests, and how many timers, Pawl keeps in memory (default: 10000). Beyond that,
+//	              tells that cannot start soon and timers that are not due soon wait on disk
+//	retain, retain_bytes   how long the journal keeps ended invocations, so that Pawl recognizes repeated requests
+//	              and you can inspect them: until the time retain or the size retain_bytes is reached. Unless you
+//	              set retain_bytes, an invocation with an idempotency key is kept for the whole time
+//	keys          the minimum time for which Pawl remembers idempotency keys, regardless of retain and
+//	              retain_bytes (default: 0s). Pawl keeps the whole journal of that time, so allow enough disk
+//	              space
+//	forget_ids    Pawl keeps a small entry for each id that a run has used, and deletes it at this age (default:
+//	              never). If you set it, a run that is repeated after you restore a backup may get new idempotency
+//	              keys
+//	audit         how long the audit trail keeps the commands of operators (default: 366d; at least 1d)
+//	offers        how long Pawl keeps a buffered event that no code has received, and the idempotency key of any
+//	              buffered event (default: 7d)
+//	offers_bytes  when the buffered events that no code has received reach this total size, Pawl rejects further
+//	              ones from outside (default: 1GiB)
+//	history, history_bytes   how long you can still look up an ended invocation after the journal has deleted it:
+//	              until the time history (default: 7d) or the size history_bytes (default: 1GiB) is reached. 0
+//	              turns the history off
+//	shards        set shards=1 to enforce the rule of several shards without having them: an invocation and all
+//	              that it calls must stay in one group of actors
+//	skip_records  for an emergency in which a bug keeps the engine from opening, because it cannot apply some
+//	              records. List those records as the error names them, separated by commas, and the engine
+//	              discards them
+//	trace         a file in which the engine records everything that happens, for checking or debugging (package
+//	              trace; default: off). Replicated hosts share one file, which the leader writes, so the old
+//	              leader must have exited before the next takes over
 //
 // # The packages below this one
 //

@@ -3,9 +3,10 @@
 //
 //	postgres://user@host/db?schema=pawl
 //
-//	schema           the place of the application's tables; default: pawl. schema=public means pawl, unless Pawl's tables are already in public
-//	                 Shard K, from 1, is in the schema SCHEMA_K
-//	answer_timeout   the time after which a statement is given up and tried again; default: 15s
+//	schema        the PostgreSQL schema for Pawl's tables (default: pawl). schema=public also selects pawl, unless
+//	              Pawl's tables are already in public. Shard K, counting from 1, uses the schema SCHEMA_K
+//	answer_timeout   how long Pawl waits for PostgreSQL to answer a statement, before it gives up and sends the
+//	              statement again (default: 15s)
 //
 // Package keeper lists the parameters that it reads. The others, several hosts, PGPASSWORD and ~/.pgpass mean the same as
 // for psql; postgres.go lists the exceptions.

@@ -10,11 +10,14 @@
 //	pawl://host:7070        a server over TCP
 //	pawl://h1:7070,h2:7070,h3:7070   the keeper among the hosts of pawl serve --hosts (finder.go, lobby.go)
 //
-//	token_file              a file with the server's token; default: PAWL_TOKEN of the environment
-//	rejoin      for how long a component tries to join again when its server went away; default 5m
-//	shards      1: a tree of invocations must stay in its group of actors, as with several shards
-//	ca          with TLS: the file of the authority that signs the server's certificate; "system": whom the machine trusts
-//	cert, key   with mutual TLS: the files of one's own certificate and its key
+//	token_file    the file that contains the server's token (default: the token in the environment variable
+//	              PAWL_TOKEN)
+//	rejoin        how long a worker or client keeps trying to reconnect after it loses its server (default: 5m)
+//	shards        set shards=1 to enforce the rule of several shards without having them: an invocation and all
+//	              that it calls must stay in one group of actors
+//	ca            for TLS: the file of the certificate authority that signed the server's certificate, or "system"
+//	              for the authorities that this machine trusts
+//	cert, key     for mutual TLS: the files of this process's own certificate and private key
 //
 // # How it works
 //

@@ -169,7 +169,7 @@ func (c columns) outages() report.Table {
 	}
 	for i, node := range []string{"with", "without"} {
 		of := func(g report.Group) report.Times { return []report.Times{g.Keeper, g.Others}[i] }
-		row("**one node "+node+" the keeper**", whole(p.Outage), chaos.One, func(g report.Group) report.Spread { return of(g).Outage })
+		row("**one node "+node+" the leader**", whole(p.Outage), chaos.One, func(g report.Group) report.Spread { return of(g).Outage })
 		row("detection", report.Time(p.Detection), chaos.One, func(g report.Group) report.Spread { return of(g).Detection })
 		row("agreement and recovery", report.Time(p.Outage.Median-p.Detection), chaos.One, func(g report.Group) report.Spread { return of(g).Rest })
 		row("of that, agreement", "", chaos.One, func(g report.Group) report.Spread { return of(g).Agreement })
