@@ -12,7 +12,7 @@
 //	replication, host, queue   only with durability=replicated. replication is the file that lists the hosts
 //	              (package replica/config). host is the name or id of this host in that file. queue names the
 //	              queue that holds the journal (default: journal); its path in the file is ignored
-//	standby       only with durability=replicated: what Open does if another host is the leader. refuse (default):
+//	standby       only with durability=replicated: how Open acts if another host is the leader. refuse (default):
 //	              it returns an error. wait: it follows the journal, and returns when this host takes over
 //	cache         the memory for caching recently read parts of the stored state (default: 8MiB)
 //	checkpoint    how much journal is written between two checkpoints, which save the state. A restart reads the
