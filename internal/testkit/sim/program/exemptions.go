@@ -7,7 +7,7 @@ type Exemption string
 // The exemptions. Each holds for one invocation, except the last two.
 const (
 	cutOffInDoubt     Exemption = "cut off: in doubt"
-	cutOffBegins      Exemption = "cut off: runs after a cancel"
+	cutOffBegins      Exemption = "cut off: runs after a cancellation"
 	cutOffForgets     Exemption = "cut off: last record lost"
 	lateCall          Exemption = "late call"
 	forcedInDoubt     Exemption = "forced: in doubt"
