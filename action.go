@@ -38,12 +38,15 @@ import (
 // as proof that the action had no effect. It records the error like a result, and Act returns it as an [AppError]. If
 // your code then returns [Retry], the action runs again with a new key.
 //
-// After any other error, such as a timeout or a 503, Pawl runs f again with the same key. By default it retries without
-// a limit, and the wait between attempts grows from 100 ms. Set a [Backoff] or a [DefaultPolicy] to change that. When
-// the Attempts of the policy are used up:
+// After any other error, such as a timeout or a 503, Pawl runs f again with the same key. The wait between attempts
+// grows from 100 ms. By default their number has no limit, but Pawl parks the invocation once the action has been in
+// doubt for 23 hours ([Backoff.KeyLife]). Set a [Backoff] or a [DefaultPolicy] to change that. When the Attempts of the
+// policy are used up:
 //
 //   - after a network error, a timeout, a deadlock or an outage of a database, or a [Temporary] error, Act returns an
 //     error for which [OutcomeUnknown] is true;
+//   - after [NotDone], Act returns the error too, but OutcomeUnknown is true only if an earlier attempt may have taken
+//     effect;
 //   - after any other error, Pawl parks the invocation and runs no undo. Your code never sees that error. Before
 //     edition 3 this also happens after ten attempts, unless the policy sets [Backoff.Patient].
 //
@@ -67,7 +70,8 @@ import (
 //
 // If the action has an [Undo] and a Timeout, and no ProgressTimeout, only that timeout ends the context of f, so that
 // the undo cannot overtake the action. After a cancellation, a failed branch or a lost race, Act waits for f, records
-// its value for the undo, and then returns the cancellation error.
+// its value for the undo, and then returns the cancellation error. Pawl also lets the attempt of an [AtMostOnce] action
+// finish, if that action has a Timeout and no ProgressTimeout.
 //
 // For other actions, a cancellation ([Future.Cancel]) ends the context of f. Act then returns [ErrCanceled], unless f
 // still returns a value or has a recorded result. See also [CleanUp]. Once ctx has ended, as it does in an errgroup, no
@@ -100,8 +104,8 @@ func Act[T any](ctx context.Context, name string, f func(context.Context) (T, er
 //
 //	receipt, err := pawl.ActOn(ctx, "charge", bank.Charge, order)
 //
-// Pawl retries f until it returns a value or a declared error ([RegisterError]), so f should send [StepID] as an
-// idempotency key. [Act] has the full rules.
+// By default Pawl retries f until it returns a value or a declared error ([RegisterError]), so f should send [StepID] as
+// an idempotency key. [Act] has the full rules.
 //
 // Unlike Act, ActOn also compares the input. If a replay reaches the action with a different input, Pawl parks the run,
 // so that your code cannot get the receipt of another order. The input must be encodable, by default as JSON. Each

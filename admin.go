@@ -237,8 +237,8 @@ func (a *Admin) UseRelease(ctx context.Context, version string) error {
 }
 
 // Bar stops a bad release: workers with the given version get no more runs, undos or actor requests, even if no other
-// release can take that work. A run that is already in their memory continues until it waits on disk, and an actor
-// until its queue is empty.
+// release can take that work. Runs and methods that are already executing there usually leave at their next wait;
+// docs/reference/rare-cases.md lists the exceptions.
 //
 // The bar survives restarts. Bar returns [ErrNotFound] if no worker with that version has ever joined.
 func (a *Admin) Bar(ctx context.Context, version string) error { return a.bar(ctx, version, true) }

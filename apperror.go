@@ -41,7 +41,7 @@ func (e *AppError) Unwrap() []error {
 }
 
 // PanicError is the error that a caller gets if the method panicked. Pawl discarded the method's writes, and dropped
-// the actor from memory.
+// the actor from memory. If the method has undos, Pawl parks it instead, and the caller gets [ErrParked].
 type PanicError struct {
 	Value string // text of the panic's value
 	Stack string // stack of the goroutine that panicked

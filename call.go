@@ -74,8 +74,8 @@ func Go[A, In, Out any](
 //
 //	err := pawl.Tell(ctx, pawl.Actor[*Account]("alice"), (*Account).Deposit, Deposit{Amount: 5})
 //
-// No caller sees an error of the method. So after an undeclared error, Pawl logs it and parks the invocation for an
-// operator to resume. If the invocation has undos ([Undo]), Pawl runs those instead.
+// No caller sees an error of the method. So after any error, even a declared one, Pawl logs it and parks the invocation
+// for an operator to resume. If the invocation has undos ([Undo]), Pawl runs those instead.
 //
 // In a method, tells are sent only when the method succeeds: all of them, once and in order. That way a retry cannot
 // send an email twice. But a method must not wait for the effect of its own tell, and its later calls overtake its

@@ -72,7 +72,8 @@ func ReleaseLock() TailOption {
 }
 
 // Delay is the time at which a request starts or a reminder fires. Create it with [After] or [At], and pass it as an
-// option of a call or a tell, or to [Schedule] or [Timer]. A call that a method waits for cannot be delayed.
+// option of a call or a tell, or to [Schedule] or [Timer]. A nested call, which a method or a workflow makes with
+// its own context, cannot be delayed, even if you start it with [Go]. Use [Tell] there.
 type Delay struct {
 	after time.Duration
 	at    time.Time // used if it is not zero

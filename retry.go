@@ -85,11 +85,14 @@ func isNotDone(err error) bool {
 	return len(below) > 0 && !slices.ContainsFunc(below, func(e error) bool { return e == nil || !isNotDone(e) })
 }
 
-// Final declares an error without registering it, so that Pawl neither retries nor parks. Final(nil) returns nil.
+// Final declares an error without registering it, so that Pawl neither retries it nor treats it as a bug.
+// Final(nil) returns nil.
 //
 //   - From an action, it says that the attempt had no effect. Pawl records the error, and [Act] returns it.
 //   - From a workflow, it fails the run, and Pawl runs the undos.
 //   - From a method, it is the result, even if the error is [Temporary] or the type has [RetryErrors].
+//
+// Pawl still parks an undo that returns the error, and a [Tell] without undos, because no caller would see the error.
 //
 // If callers must recognize the error with errors.Is, use [RegisterError] instead.
 func Final(err error) error {

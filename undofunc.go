@@ -131,7 +131,7 @@ func undoFits[In, Out any](opts []CallOption) error {
 }
 
 // WaitUndos waits until the run with the given id has ended, along with its undos and those of its children. Use it if
-// you must know that a refund is done, because [Future.Wait] returns before the undos have run. It returns [ErrParked]
+// you must know that a refund is done, because [Future.Wait] does not wait for the undos. It returns [ErrParked]
 // if the run or an undo is parked, and [ErrNotFound] if there is no such run.
 func (w Workflow[In, Out]) WaitUndos(ctx context.Context, id string) error {
 	o, err := originOfUnrecorded(ctx, "the wait for the undos of a run is not recorded: call WaitUndos outside of workflows")

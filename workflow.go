@@ -31,7 +31,7 @@ import (
 // # The function must be deterministic
 //
 // After a crash or a long wait, Pawl replays the function: it runs again from the top, and each finished step returns
-// its recorded result. No finished action, call or tell is repeated. So:
+// its recorded result. No finished action, call or tell is repeated, not even a read-only call. So:
 //
 //   - put all side effects and outside reads into actions ([ActOn]);
 //   - use [Now], [Random] and [UUID] instead of the clock and random numbers;
@@ -83,7 +83,7 @@ var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
 //
 // If the workflow returns a declared error ([RegisterError], [Final]), the run fails and Pawl runs its undos. If it
 // returns any other error of its own, or panics, Pawl parks the run and undoes nothing. Deploy a fix, and the run
-// continues.
+// usually continues by itself.
 //
 // In a client, Start returns when the start is committed. The future belongs to that one run, and returns [ErrNotFound]
 // once a later run has taken the id.
