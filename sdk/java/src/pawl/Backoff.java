@@ -39,8 +39,9 @@ public final class Backoff implements ActOption {
   }
 
   /**
-   * Limits the number of attempts, including the first. When they are used up, Pawl stops retrying. In edition 3, an action whose last attempt
-   * threw an undeclared exception then parks the invocation.
+   * Limits the number of attempts, including the first. When they are used up, Pawl stops retrying. For an action in edition 3, the last
+   * error then decides. After a network error, a timeout, a {@link Retry}, a {@link NotDone} or an exception that {@link #on} selects, your
+   * code gets an exception. After any other undeclared exception, Pawl parks the invocation.
    */
   public Backoff attempts(int most) {
     if (most <= 0) throw new IllegalArgumentException("attempts of a backoff must be positive; it is " + most);

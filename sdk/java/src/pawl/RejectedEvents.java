@@ -3,8 +3,8 @@ package pawl;
 import java.util.List;
 
 /**
- * Thrown by {@link Workflow#receiveBatch} if some events of the batch do not decode as the type. Its code is {@code bad_payload}. The run has
- * consumed the whole batch, so take the valid events from {@link #accepted}, or they are lost.
+ * Thrown by {@link Workflow#receiveBatch} if the type rejects some events of the batch, for example in its constructor. Its code is
+ * {@code bad_payload}. The run has consumed the whole batch, so take the valid events from {@link #accepted}, or they are lost.
  */
 @SuppressWarnings("serial")
 public final class RejectedEvents extends PawlError {

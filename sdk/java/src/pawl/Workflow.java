@@ -123,7 +123,8 @@ public abstract class Workflow extends Actor {
    * Waits for several events with this name, and returns them in order. The {@link Batch} says when to stop collecting. The list has at least
    * one event, and further events wait for the next call. A batch counts as one step, however many events it has.
    *
-   * @throws RejectedEvents if some events do not decode as the type. That exception has the other events
+   * @throws RejectedEvents if the type rejects some events, for example in its constructor. That exception has the other events. An event
+   *     that does not even have the JSON shape of the type is skipped instead
    */
   public static <T> List<T> receiveBatch(String name, Class<T> event, Batch batch) {
     return askBatch(name, event, batch, null).await();

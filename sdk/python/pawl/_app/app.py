@@ -30,9 +30,10 @@ _GRACE = 10  # seconds
 def connect(
     engine: str | None = None, *, token: str | None = None, runs: int | None = None, version: str | None = None, outbox: str | None = None
 ) -> None:
-    """Tells Pawl where the engine is, which stores your runs and actors. Without this call, data is stored in ./data.
+    """Tells Pawl where the engine is, which stores your runs and actors.
 
-    Call it before `serve` and before any other use of the engine. Otherwise it raises a RuntimeError.
+    Without this call, Pawl uses PAWL_ENGINE, or else the directory ./data. Call it before `serve` and before any other
+    use of the engine. Otherwise it raises a RuntimeError.
 
     - engine: a data directory; the address of a `pawl serve`, as `unix:PATH` or `http(s)://HOST:PORT`; or the URL of an
       engine, such as `postgres://...`. Default: PAWL_ENGINE, or else ./data.

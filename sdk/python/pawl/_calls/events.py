@@ -172,7 +172,8 @@ def receive_batch(
     - longest: the batch is complete this long after its first event was sent.
     - within: the wait ends after this long at the latest. If no event came, it raises Expired.
 
-    If some events do not decode as the type `event`, it raises RejectedEvents, which holds the valid ones too.
+    The batch skips an event that does not have the JSON shape of the type `event`. If an event has that shape, but a
+    validator of the type rejects it, the wait raises RejectedEvents, which holds the valid events too.
 
     In a plain workflow it blocks. A type checker cannot see that, so write `ask_batch(...).wait()` there.
     """

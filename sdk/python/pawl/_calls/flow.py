@@ -92,7 +92,7 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
       `returns`. A value that does not match its type parks the invocation.
     - It raises a `Failure` (a declared error), which says that nothing happened: Pawl records the error, and `act`
       raises it.
-    - It raises anything else: Pawl retries with the same key. Before edition 3, the tenth unexpected exception parks
+    - It raises anything else: Pawl retries with the same key. In edition 2, the tenth unexpected exception parks
       the invocation, unless the policy has `patient=True`. A network error and `Retry` are not unexpected.
 
     Pawl does not trust a Failure that follows a lost response, because the earlier attempt may have taken effect. It

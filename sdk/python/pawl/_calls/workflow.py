@@ -164,9 +164,9 @@ def workflow(
     must be deterministic: use the network only in actions, take times and random values from `now`, `random` and
     `uuid`, and keep state in local variables.
 
-    If the function raises a `Failure`, the run fails, and Pawl runs its undos (compensations). Any other exception
-    counts as a bug: Pawl parks the run (pauses it until a fix or an operator's command), and undoes nothing. The same
-    happens if the code does not match the run's recorded steps.
+    If the function raises a `Failure`, the run fails, and Pawl runs its undos (compensations). An unexpected exception,
+    such as a KeyError, counts as a bug: Pawl parks the run (pauses it until a fix or an operator's command), and undoes
+    nothing. The same happens if the code does not match the run's recorded steps.
 
     During a wait of more than two minutes, or PAWL_SUSPEND_AFTER, Pawl unloads the run by raising CancelledError from
     the wait, and from each use of Pawl in a `finally` block. Do not swallow that exception.

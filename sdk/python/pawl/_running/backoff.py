@@ -20,8 +20,9 @@ class Backoff:
     Pass it to `act` or `act_on` for one action, to `edition` as the default for all actions, or to `@retried` for a
     method.
 
-    - attempts: the most attempts. If an action's last attempt ends with a network error, a timeout, a `Retry` or an
-      error that `on` selects, your code gets the error. After any other exception, edition 3 parks the run.
+    - attempts: the most attempts. If an action's last attempt ends with a network error, a timeout, a `Retry`, a
+      `NotDone` or an error that `on` selects, your code gets the error. After any other exception that is not a
+      Failure, edition 3 parks the run.
     - first, max: the wait between attempts doubles from `first` to `max`, by default from 100 ms to a minute.
     - timeout: the time limit for one attempt. When it passes, Pawl cancels async code; plain code should poll
       `cancelled()`. The attempt has then failed, whatever it returns. In edition 3, though, an action's late result
@@ -29,9 +30,9 @@ class Backoff:
     - progress_timeout: ends an attempt of an action in the same way, if the attempt has not called `save_progress` or
       `commit_progress` for this long.
     - on: further exceptions to retry, as a class, a tuple of classes, or a function that tests the exception.
-    - `patient`: retries an action after any exception, until it returns a value or raises a Failure. Edition 3 always
-      does that. Without `max`, the longest wait then grows to a tenth of the time since the trouble started, up to 15
-      minutes. If the provider takes no idempotency key, give the action `AT_MOST_ONCE`.
+    - `patient`: retries an action after any exception, until it returns a value or raises a Failure. This is the
+      default in edition 3. Without `max`, the longest wait then grows to a tenth of the time since the trouble started,
+      up to 15 minutes. If the provider takes no idempotency key, give the action `AT_MOST_ONCE`.
     - key_life: how long the provider remembers an idempotency key. Default: 23 hours in edition 3 or with `patient`,
       and otherwise unlimited. After that a retry could repeat the effect. So if the action may have taken effect, Pawl
       parks the invocation until an operator records what happened.

@@ -61,7 +61,7 @@ class Expired(PawlError):
 
 
 class RejectedEvents(PawlError):
-    """Raised by `receive_batch` if some events do not decode as the expected type. Its code is `bad_payload`.
+    """Raised by `receive_batch` if a validator of the expected type rejects some events. Its code is `bad_payload`.
 
     The run has consumed the whole batch, so handle the events here: `accepted` has the valid events in order, and
     `rejected` has the others as plain JSON.

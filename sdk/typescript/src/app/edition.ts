@@ -25,7 +25,7 @@ let givenPolicy: Backoff | undefined
  *   parks it with its results and undos.
  * - In your workflow's own code, `Date`, `Math.random` and `crypto.randomUUID` return the same values in each replay, and `fetch` parks the
  *   run.
- * - A cancellation does not interrupt an attempt of an action that has an undo and a timeout.
+ * - A cancellation does not interrupt an attempt of an action that has an undo and a `timeout`, and no `progressTimeout`.
  * - Each attempt of an action gets its own copy of the input.
  * - `saveProgress` throws once the attempt is canceled or has timed out.
  * - A method of an actor passes `this` as the first argument of its actions.

@@ -59,7 +59,7 @@ function listOf(event: Schema): Schema {
  * ```
  *
  * The batch has at least one event and counts as one step. Further events wait for the next batch. `quiet` and `longest` count from when
- * the events were sent; without either, you get the events that have already arrived.
+ * the events were sent; without either, the wait ends with the first event, and you get all that are stored by then.
  *
  * The wait ends after `within` at the latest, and throws `Expired` if no event arrived. If the schema rejects some events, it throws
  * `RejectedEvents`, which contains the valid ones.

@@ -49,7 +49,7 @@ export function warnOfRealWork(): void {
 }
 
 /**
- * Configures the connection to the engine, and the logger: `connect({ engine: 'http://pawl:7071' })`. It is optional: by default Pawl uses
+ * Configures the connection to the engine, and the logger: `connect({ engine: 'http://pawl:7070' })`. It is optional: by default Pawl uses
  * `PAWL_ENGINE`, or else the folder `./data`.
  *
  * Call it before `serve` and before any call or start, or it throws. It only stores the options; Pawl connects on first use.

@@ -9,8 +9,8 @@ export interface Policy {
   /**
    * The largest number of attempts, including the first. Default: no limit.
    *
-   * When an action uses them up, its last error decides. After a network error, a timeout, a `retry` or an error that `on` selects, your
-   * code gets the error. After any other undeclared error, Pawl parks the run.
+   * When an action uses them up, its last error decides. After a network error, a timeout, a `retry`, a `notDone` or an error that `on`
+   * selects, your code gets the error. After any other undeclared error, Pawl parks the run.
    */
   attempts?: number
   /** The delay before the first retry. It doubles with each retry, up to `max`. Default: 100 ms. */

@@ -153,8 +153,8 @@ export function current(): Current | undefined {
  * `fetch(url, { signal: signal() })`.
  *
  * It is aborted when this attempt of the method no longer counts, for example after a lost connection to the engine. In an action it is
- * also aborted by a timeout, a cancellation, or a failure of the method. The last two do not interrupt an action with an undo and a
- * timeout: see `act`.
+ * also aborted by a timeout, a cancellation, or a failure of the method. The last two do not interrupt an action with an undo, a
+ * `timeout` and no `progressTimeout`: see `act`.
  */
 export function signal(): AbortSignal {
   const own = context.getStore()?.try
