@@ -105,7 +105,7 @@ func TestScreensOfWorkflows(t *testing.T) {
 	}
 	for path, shows := range map[string]string{
 		"overview": "refund", "problems": "booking", "invocations": "order/bob", "events": "order/bob", "waits": "held up", "questions": "delivered",
-		"actors/order/bob": "refund", "runs/order/bob?history=1": "takes back charge", "search?q=ann": "invoice/ann",
+		"actors/order/bob": "refund", "runs/order/bob?history=1": "undoes charge", "search?q=ann": "invoice/ann",
 	} {
 		s.visit(p, screen{path: path, shows: shows})
 		says(path)

@@ -226,7 +226,7 @@ func (s *store) screens() []screen {
 		{"workflow", "workflows/order", "failed.", "Where the runs are"},
 		{"runs", "runs?type=order", "of order.", "order/"},
 		{"runs-failed", "runs?type=order&status=failed&at=ship", "failed at ship.", carrierRefuses},
-		{"run-failed", "runs/order/bob", "order/bob has failed at ship. reserve and charge are undone.", "takes back charge"},
+		{"run-failed", "runs/order/bob", "order/bob has failed at ship. reserve and charge are undone.", "undoes charge"},
 		{"run-waiting", "runs/order/ann", "order/ann waits for delivered.", "archive"},
 		{"run-differs", "runs/booking/room-12", "booking/room-12 is parked at deposit.", "cents differs"},
 		{"run-parked", "runs/order/gil", "order/gil is parked", "no wrapping paper"},

@@ -104,7 +104,7 @@ function Steps({ run, of: { steps, undos = [] }, x, depth, redo, from = Math.max
     ${steps.slice(from).map(row)}
     ${sent.map(u => html`<div key=${u.id} class="entry">
       <${Line} of=${{ ...u, kind: u.finally ? 'finally' : 'undo' }} x=${x} depth=${depth} name=${codeName(u)} href=${invocationLink(u.id)}
-        remark=${html`${u.finally ? 'cleans up after' : 'takes back'} ${steps[u.step].name}${u.error && html`: <span class="red">${plain(u.error)}</span>`}`} />
+        remark=${html`${u.finally ? 'cleans up after' : 'undoes'} ${steps[u.step].name}${u.error && html`: <span class="red">${plain(u.error)}</span>`}`} />
     </div>`)}`
 }
 
