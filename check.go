@@ -112,7 +112,7 @@ func (t *actorType) judgeCell(u *report.Use) string {
 	i := slices.IndexFunc(t.cells, func(c scan.Cell) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
 	switch {
 	case i < 0:
-		return fit.Gone("cell", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
+		return fit.Gone("durable field", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
 	case t.cells[i].Log && u.Kind == report.UseCell:
 		return t.judgeValues(u, func(b []byte) error { _, err := live.ParseHead(b); return err })
 	case t.cells[i].InMap != (u.Kind == report.UseMap):

@@ -119,7 +119,7 @@ func explainParked(r *Request, cause *Failure) string {
 	if strings.HasPrefix(message, wording.Nondeterministic) {
 		rest = "Other causes" + strings.TrimPrefix(rest, "Details")
 	}
-	if r.IsRun() && cause.AwaitsRelease() {
+	if r.IsRun() && cause.AwaitsRelease() && !strings.HasSuffix(fixes, wording.MayNeedResume) {
 		rest = "The run continues when you deploy the fix. " + rest
 	}
 	lines := []string{wording.Call(r.Actor.Type, r.Actor.ID, r.Method) + wording.IsParked + summary, fixes, rest}

@@ -31,7 +31,7 @@ func TestADroppedStartExplainsAFailureAtOnce(t *testing.T) {
 			}
 			w.Error("a parcel is missing")
 		})
-		isReported := strings.Contains(text, "hint: Pawl has left a report: a start by")
+		isReported := strings.Contains(text, "hint: Pawl has left a report: ") && strings.Contains(text, "but created no run")
 		if isReported == asks || strings.Contains(text, "@start") {
 			t.Errorf("asks: %v\n%s", asks, text)
 		}

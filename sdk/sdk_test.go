@@ -131,7 +131,7 @@ func TestBenchLanguages(t *testing.T) {
 
 func TestBenchRehearsal(t *testing.T) {
 	t.Parallel()
-	if out := run(t, "", sources(t), rig.Python(t), "../bench/rehearsal/rehearsal.py", "100"); !strings.HasPrefix(out, "order: 100 go on") {
+	if out := run(t, "", sources(t), rig.Python(t), "../bench/rehearsal/rehearsal.py", "100"); !strings.HasPrefix(out, "order: 100 continue") {
 		t.Error(out)
 	}
 }

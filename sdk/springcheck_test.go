@@ -23,7 +23,7 @@ func TestSpringChecksWithItsBeansAndSettings(t *testing.T) {
 	for i, c := range []struct{ flags, want string }{
 		{"--pawl.check", "orders does not exist.*replayed 0 runs.*exit 0"},
 		{"", "WARN.*pay twice.*exit 0"},
-		{"--pawl.check=true", "replayed 1 run\nOrder: 1 goes on.*exit 0"},
+		{"--pawl.check=true", "replayed 1 run\nOrder: 1 continues.*exit 0"},
 		{"--pawl.check --step=bill", `of the runs of Order.*"bill".*exit 1`},
 		{"--pawl.check --step=bill --pawl.check-ignore=Order.bill,Order.charge", "replayed 1 run.*exit 0"},
 	} {

@@ -208,7 +208,7 @@ func (attempt *Attempt) writable(what string) error {
 		return err
 	}
 	if attempt.read {
-		return attempt.errorf(engine.ErrReadOnly, "a read-only method cannot %s", what)
+		return attempt.errorf(engine.ErrReadOnly, "a read-only method cannot %s: move that into another method, or do not declare this method read-only", what)
 	}
 	return nil
 }

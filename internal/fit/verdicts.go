@@ -155,9 +155,9 @@ func (v *Verdict) clause() string {
 	case v.Parked:
 		text = "parked " + cmp.Or(text, "would continue") + " after a resume"
 	case text == "" && v.Count == 1:
-		text = "goes on"
+		text = "continues"
 	case text == "":
-		text = "go on"
+		text = "continue"
 	}
 	if v.Reason != "" {
 		text += ": " + v.Reason
@@ -187,7 +187,7 @@ func (v *Verdict) misfit(names []string, s *wording.Spelling) string {
 		advice = "The error may be in the code after that step. " + advice
 	}
 	if rehearsal.MayBeRenamed(v.Reason) {
-		advice = "Renamed the step? " + s.FormerStep(v.Step, "") + ". Otherwise: " + advice
+		advice = "Renamed the step? " + s.FormerStep(v.Step, "") + ". Added it? " + advice
 	}
 	return fmt.Sprintf("of the runs of %s, %s (%s). %s", v.Workflow, v.clause(), v.exampleWithDetail(), advice)
 }

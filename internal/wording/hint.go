@@ -19,6 +19,9 @@ const IsParked = " is parked: "
 // Nondeterministic begins the message of a run whose code does not match its recorded steps.
 const Nondeterministic = "nondeterministic replay: "
 
+// MayNeedResume ends the fixes of a run that recorded a value which fixed code cannot produce again, such as the machine's time.
+const MayNeedResume = "After you deploy the fix, this run may still need a resume."
+
 // Explain puts the message of an error into its hint. The fixes are lines, and may be empty.
 func Explain(hint, message string) (summary, fixes string) {
 	summary, fixes, _ = strings.Cut(hint, "\n")

@@ -100,7 +100,7 @@ func TestCheck(t *testing.T) {
 		w.Advance(time.Second)
 		wantMisfits(w, w.Check(registerCareless),
 			"Sale.Decide must take a pawl.Result",
-			"the cell Sale.charge is gone, but is named in the state of Sale/17",
+			"the durable field Sale.charge is gone, but is named in the state of Sale/17",
 			"Sale.notes has changed between Value and Map",
 			`Sale.total does not fit the state of Sale/17: json: unknown field "cents"`,
 			`Sale.items does not fit the entry "tea" of Sale/17`,

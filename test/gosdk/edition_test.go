@@ -397,9 +397,9 @@ func TestTheCheckCountsOnlyRunsWhoseRulesChange(t *testing.T) {
 	}{
 		{1, 2, "runs that move to edition 2 when they wake, and keep its rules of replay after a roll-back: 1"},
 		{1, 3, "runs of edition 1 that get stricter rules of replay when they wake, and keep them after a rollback: 1"},
-		{2, 2, "2 go on"},
-		{2, 3, "2 go on"},
-		{3, 3, "2 go on"},
+		{2, 2, "2 continue"},
+		{2, 3, "2 continue"},
+		{3, 3, "2 continue"},
 	} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}

@@ -64,12 +64,12 @@ func TestRehearsal(t *testing.T) {
 		old, next, want string
 		unchecked       bool
 	}{
-		"the same code":           {old: "a 1 sum tell nap b", next: "a 1 sum tell nap b", want: "goes on"},
-		"an open question":        {old: "a ask b", next: "a ask c", want: "goes on"},
-		"an open delegate":        {old: "a child", next: "a child", want: "goes on"},
-		"swapped calls":           {old: "1 2 nap", next: "2 1 nap", want: "goes on"},
-		"a patch":                 {old: "a nap", next: "patch a nap", want: "goes on"},
-		"plain goroutines":        {old: "a,nap&mail,ask", next: "a,nap&mail,ask", want: "goes on"},
+		"the same code":           {old: "a 1 sum tell nap b", next: "a 1 sum tell nap b", want: "continues"},
+		"an open question":        {old: "a ask b", next: "a ask c", want: "continues"},
+		"an open delegate":        {old: "a child", next: "a child", want: "continues"},
+		"swapped calls":           {old: "1 2 nap", next: "2 1 nap", want: "continues"},
+		"a patch":                 {old: "a nap", next: "patch a nap", want: "continues"},
+		"plain goroutines":        {old: "a,nap&mail,ask", next: "a,nap&mail,ask", want: "continues"},
 		"a step of a goroutine":   {old: "a,nap&mail,ask", next: "audit,a,nap&mail,ask", want: `would run the new step "audit"` + needsResult},
 		"a step before the wait":  {old: "a nap", next: "a audit nap", want: `would run the new step "audit"`},
 		"several steps":           {old: "a nap", next: "audit tell sum a nap", want: `would run the new steps "audit", "tally.Add", "tally.Sum"`},
@@ -100,7 +100,7 @@ func TestRehearsal(t *testing.T) {
 				w.Advance(time.Hour)
 				untouched, before := &outside{}, fmt.Sprint(w.Timeline(), pawltest.State(w, aTally))
 				got := w.Rehearse(nextRelease(rehearsedFlow(untouched, c.next), opts...), pawl.RehearseOptions{})
-				if got.Summary != "flow: 1 "+c.want || (len(got.Misfits) == 0) != (c.want == "goes on") {
+				if got.Summary != "flow: 1 "+c.want || (len(got.Misfits) == 0) != (c.want == "continues") {
 					w.Errorf("the rehearsal gives %+v, want %s", got, c.want)
 				}
 				w.Advance(time.Hour)

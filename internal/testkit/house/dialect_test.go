@@ -14,7 +14,7 @@ func TestDialectInPages(t *testing.T) {
 	for _, page := range append(filesEndingIn(t, ".md"), filesEndingIn(t, ".tmpl")...) {
 		find := messages.Dialect
 		if pageForContributors.MatchString(page) && page != "SECURITY.md" || strings.HasPrefix(page, "test/") {
-			find = messages.DialectInComment
+			find = messages.Phrases
 		}
 		for paragraph := range strings.SplitSeq(prose(t, page), "\n\n") {
 			for _, complaint := range find(paragraph) {
@@ -62,9 +62,11 @@ func TestDialectInCode(t *testing.T) {
 			case isComment && isShipped && readByUsers.MatchString(file):
 				complaints = messages.Dialect(withoutDeclaredName(words, source[span[1]:]))
 			case isComment:
-				complaints = messages.DialectInComment(words)
+				complaints = messages.Phrases(words)
 			case isShipped && !isStored && isSentence(words):
 				complaints = messages.Dialect(words)
+			case isShipped && !isStored:
+				complaints = messages.Phrases(words)
 			}
 			for _, complaint := range complaints {
 				t.Errorf("%s:%d: %s", file, line, complaint)

@@ -61,8 +61,8 @@ func Dialect(text string) []string {
 	return append(find(text, phrases), find(text, terms)...)
 }
 
-// DialectInComment is Dialect for a comment that only contributors read, and which may therefore use the names of the code.
-func DialectInComment(text string) []string { return find(text, phrases) }
+// Phrases is Dialect for a text that may use the names of the code, such as a comment that only contributors read.
+func Phrases(text string) []string { return find(text, phrases) }
 
 func find(text string, replacements []replacement) (complaints []string) {
 	const gap = " # " // so that the words around a name form no phrase

@@ -99,7 +99,7 @@ class RehearseTest {
   @Test
   void checkCountsTheRunsByVerdict() {
     assertEquals(List.of(), check(List.of(Present.class)));
-    assertEquals("order: 2 go on; 1 would run the new step \"audit\"; 1 would park at \"charge\": the input differs",
+    assertEquals("order: 2 continue; 1 would run the new step \"audit\"; 1 would park at \"charge\": the input differs",
         rehearse(Actor.Factory.PLAIN, List.of(Changed.class), 0).summary());
     assertLinesMatch(List.of(".*order/3: .* has a different input than the recorded one.*"), check(List.of(Changed.class), "order.audit"));
     assertEquals(1, rehearse(Actor.Factory.PLAIN, List.of(Present.class), 3).omitted());

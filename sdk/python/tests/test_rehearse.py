@@ -82,7 +82,7 @@ class Rehearse(unittest.TestCase):
 
     def test_check_counts_the_runs_by_verdict(self) -> None:
         self.assertEqual(pawl.check(Prices, release(present)), [])
-        summary = 'order: 2 go on; 1 would run the new step "audit"; 1 would park at "charge": the input differs'
+        summary = 'order: 2 continue; 1 would run the new step "audit"; 1 would park at "charge": the input differs'
         self.assertEqual(pawl.rehearse(release(changed)).summary, summary)
         (misfit,) = pawl.check(Prices, release(changed), ignore=["order.audit"])
         self.assertRegex(misfit, 'order/3: the action "charge" has a different input than the recorded one')
@@ -111,7 +111,7 @@ class Rehearse(unittest.TestCase):
         async def impatient(item: int) -> None:
             await asyncio.wait_for(present(item), 3600)
 
-        self.assertEqual(pawl.rehearse(release(impatient)).summary, "order: 4 go on")
+        self.assertEqual(pawl.rehearse(release(impatient)).summary, "order: 4 continue")
 
     def test_a_saved_run_needs_no_engine(self) -> None:
         def broken(item: int) -> None:

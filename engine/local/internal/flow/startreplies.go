@@ -72,18 +72,18 @@ func DroppedStartID(reply engine.ID, digest uint64) engine.ID {
 // DroppedStartReport returns the report of a start reply with a Drop.
 func (f *Flow) DroppedStartReport(q *ledger.Request) *engine.Request {
 	id, r := DroppedStartID(q.ID, q.StartReply.Digest), &q.StartReply
-	why := "the run with this id had already ended, or was canceled"
+	why := "that run had already ended, or was canceled"
 	if r.Drop == ledger.OtherInput {
-		why = "a run with this id already exists with a different input"
+		why = "that run already exists with a different input"
 	}
 	return &engine.Request{
 		Frame: engine.Frame{ID: id, Actor: q.Actor}, Step: 1, Method: engine.WorkflowMethod, Payload: r.Input, Labels: r.Labels, Created: f.Now(),
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
 		After: &engine.After{Failure: &engine.Failure{
 			Code: engine.CodeDroppedStart, Invocation: f.Origin.RunID(q.Actor).String(), Actor: q.Actor.String(), Method: engine.WorkflowMethod,
-			Message: fmt.Sprintf("a start by %s created no run, because %s. The starter is the invocation %v. The ignored input is the input of this report. "+
-				"If you want its work, start it under a new id. Then skip this report. In the code, give each start its own id, or check whether the start created a run",
-				r.Starter.Type, why, r.Starter.Invocation),
+			Message: fmt.Sprintf("%s (invocation %v) tried to start %v, but created no run, because %s. This report holds the ignored input. "+
+				"If you want that work done, start it under a new id, and then skip this report. To prevent this, give each start its own id, or check the start's result",
+				r.Starter.Type, r.Starter.Invocation, q.Actor, why),
 		}},
 	}
 }
