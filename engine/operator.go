@@ -81,8 +81,8 @@ type Operator interface {
 	// SetLimit replaces the override of a limit; the zero Override removes it. Code that runs
 	// continues.
 	SetLimit(ctx context.Context, name string, o Override) error
-	// Bar keeps the components of a release from getting work, or lets them get work again. An attempt that is in memory continues until its
-	// run goes to disk, and an actor stays until its line is empty. Bar returns ErrNotFound unless a component with that version has hosted actors.
+	// Bar keeps the components of a release from getting work, or lets them get work again. Work that is in memory there usually leaves at its
+	// next wait. Bar returns ErrNotFound unless a component with that version has hosted actors.
 	Bar(ctx context.Context, version string, on bool) error
 	// UseRelease makes a release current, and ends its bar. The other releases with one of its types get only the work that needs them.
 	// Work moves as after Bar, which also has the same error.

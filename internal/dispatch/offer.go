@@ -25,7 +25,8 @@ type Offer struct {
 // effectsOfOffer checks an offer, and returns its effects. The labels are those of a start.
 func (c *Component) effectsOfOffer(ctx context.Context, o *Offer, labels engine.Labels) (engine.Effects, error) {
 	e := engine.Effects{Offers: []engine.Offer{o.Offer}}
-	err := cmp.Or(o.Check(), engine.CheckSize("the event", len(o.Value), c.cfg.PayloadLimit), c.Needs("an event"))
+	// stored text: a workflow can catch this error and pass its text to a step, and each replay builds the text again
+	err := cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit), c.Needs("an event"))
 	if err == nil && o.UnlessEnded {
 		err = c.needsRuns("an event that an ended run rejects")
 	}

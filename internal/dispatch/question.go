@@ -57,7 +57,8 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 	}
 	attempt.run.declare(ctx, step, Undeclared)
 	m, err := attempt.name("wait", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, unique)})
-	if err = cmp.Or(err, engine.CheckSize("the subject of the wait", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
+	// stored text: a workflow can catch this error and pass its text to a step, and each replay builds the text again
+	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
 		return nil, err
 	}
 	q := &Question{attempt: attempt, inRun: inRun{step: step}, ask: engine.Ask{

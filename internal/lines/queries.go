@@ -29,8 +29,8 @@ func (l *link) failingAlone(m *Message, wait waiter) waiter {
 	return func(ctx context.Context) (_ *engine.Outcome, err error) {
 		defer func() {
 			if p := recover(); p != nil {
-				l.log.Error("a query has failed by a bug in Pawl", "op", m.Op, "name", m.Name, "panic", p, "stack", string(debug.Stack()))
-				err = errorf(engine.ErrUnavailable, "the query has failed by a bug in Pawl: %v", p)
+				l.log.Error("a query failed because of a bug in Pawl", "op", m.Op, "name", m.Name, "panic", p, "stack", string(debug.Stack()))
+				err = errorf(engine.ErrUnavailable, "the query failed because of a bug in Pawl: %v", p)
 			}
 		}()
 		return wait(ctx)

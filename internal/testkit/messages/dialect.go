@@ -49,7 +49,7 @@ var terms = []replacement{
 var (
 	linkTarget = regexp.MustCompile(`\]\([^)]*\)`)
 	// names are code marks, commands, flags, attributes, paths and other identifiers, which keep their released spelling.
-	names = regexp.MustCompile("`[^`]*`|<!--.*?-->|\\{@\\w+ [^}]*\\}|\\$?\\{[^} ]*\\}|\\[[\\w.*]+\\]|" +
+	names = regexp.MustCompile("`[^`]*`|<!--.*?-->|\\{@\\w+ [^}]*\\}|\\$\\{[^}]*|\\{[^} ]*\\}|\\[[\\w.*]+\\]|" +
 		`\bpawl components\b|"\w+"|--[\w-]+|\w+=|[\w/]*\w[_./]\w[\w./]*|@\w+|\b[a-z]+[A-Z]\w*`)
 	// ordinaryUses are the field's own uses of the words above.
 	ordinaryUses = regexp.MustCompile(`(?i)\b(?:try(?: block| statement|/|-)|cancel (?:button|command|function|route)|` +

@@ -34,7 +34,8 @@ var gate = []part{
 	{name: "sdks", tests: []selection{{
 		folders: "sdk test/ordinary test/endings",
 		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestEndingsOfEdition3 TestLives/go/together TestLives/go/late
-			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned`,
+			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned
+			TestMessagesInTypeScript TestMessagesInPython TestMessagesInJava`,
 	}}},
 	{name: "console", tests: []selection{{folders: "internal/httpapi/console", names: "TestABadReleaseIsFoundAndRepaired"}}},
 }

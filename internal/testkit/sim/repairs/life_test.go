@@ -43,8 +43,8 @@ type setting struct {
 	edition int
 	seed    uint64
 	program block
-	words   *wording // nil for ownWords
-	detours []string // the offers that the operator follows instead of the advised act
+	words   *phrasing // nil for ownWords
+	detours []string  // the offers that the operator follows instead of the advised act
 }
 
 func (s setting) String() string {

@@ -17,7 +17,7 @@ type request struct {
 
 // partner is the world outside. It answers each key once.
 type partner struct {
-	words *wording
+	words *phrasing
 
 	mu       sync.Mutex
 	answers  map[string]error  // by key
@@ -34,7 +34,7 @@ type partner struct {
 	log, harm      []string
 }
 
-func newPartner(words *wording) *partner {
+func newPartner(words *phrasing) *partner {
 	return &partner{
 		words: words, corrected: map[string]bool{},
 		answers: map[string]error{}, inputs: map[string]string{}, keys: map[string]int{}, standing: map[string]string{}, servers: map[string]bool{},

@@ -19,7 +19,7 @@ const (
 // shop is a release of the application, which interprets programs.
 type shop struct {
 	partner      *partner
-	words        *wording
+	words        *phrasing
 	mended       map[string]bool // nil in the first release
 	firstWords   map[string]bool // the mails whose new words are rolled back
 	edition      int

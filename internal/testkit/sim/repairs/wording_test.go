@@ -11,16 +11,16 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// wording has the messages of the application.
-type wording struct {
+// phrasing has the messages of the application.
+type phrasing struct {
 	word                                    string // replaces each message, unless it is empty
 	unavailable, declined, rejected, vetoed error
 }
 
-var ownWords, oneWord = newWording(""), newWording("declined")
+var ownWords, oneWord = newPhrasing(""), newPhrasing("declined")
 
-func newWording(word string) *wording {
-	w := &wording{word: word}
+func newPhrasing(word string) *phrasing {
+	w := &phrasing{word: word}
 	declare := func(code string) error {
 		err := errors.New(w.say(code))
 		pawl.RegisterError(code+word, err)
@@ -30,10 +30,10 @@ func newWording(word string) *wording {
 	return w
 }
 
-func (w *wording) say(message string) string { return cmp.Or(w.word, message) }
+func (w *phrasing) say(message string) string { return cmp.Or(w.word, message) }
 
 // wrap returns an error with some causes, or nil if there are none.
-func (w *wording) wrap(place string, causes ...error) error {
+func (w *phrasing) wrap(place string, causes ...error) error {
 	if causes == nil {
 		return nil
 	}
@@ -61,7 +61,7 @@ func TestOneWord(t *testing.T) {
 
 // compareWordings lives again after a difference, since the seed does not decide each race between branches.
 func compareWordings(t *testing.T, s setting) {
-	decisionsIn := func(words *wording) string {
+	decisionsIn := func(words *phrasing) string {
 		s.words = words
 		return strings.Join(s.live(t, (*life).repairAll).decisions, "\n")
 	}

@@ -75,7 +75,7 @@ record Message(Map<String, Object> members) {
     var marks = Marked.marksOf(this);
     Json.write(out, marks.isEmpty() ? this : new Message().with(this).with("marks", marks), 0);
     byte[] line = out.append('\n').toString().getBytes(UTF_8);
-    if (line.length > LINE_LIMIT) throw new PawlError("too_large", "a value is too large, since the limit is 4 MiB: keep the value in your own storage, and pass its name");
+    if (line.length > LINE_LIMIT) throw new PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name");
     return line;
   }
 }

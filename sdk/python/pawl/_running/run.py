@@ -32,9 +32,7 @@ def line_of(m: Message, members: str = "") -> bytes:
     """Encodes a message, with further fields that are encoded already."""
     line = f"{dumps(with_marks(m))[:-1]}{members}}}\n".encode(errors="backslashreplace")
     if len(line) > _LINE_LIMIT:
-        raise PawlError(
-            "too_large", "a value may have 4 MiB at most: keep the data in a store, such as S3, and pass its name"
-        )
+        raise PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name")
     return line
 
 
@@ -80,9 +78,7 @@ class Run:
         self.interrupted = False  # a cancellation has reached its actions
         self.finishing: set[str] = set()  # the keys of the actions whose attempts run to their answers
         self.work = OpenWork()
-        self.on_again: dict[
-            str, Callable[[], None]
-        ] = {}  # by the keys of the actions that have reported a failed attempt
+        self.on_again: dict[str, Callable[[], None]] = {}  # by the keys of the actions that reported a failed attempt
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
         self.actor: Any = None
         self.copies: Copies | None = None  # once the method uses a map
