@@ -190,7 +190,7 @@ func ExampleRef_TryCast() {
 	defer a.Close()
 	err := mesh.At(a, mesh.Address[string]{Node: "b", Name: "x"}).TryCast("hello")
 	fmt.Println(errors.Is(err, mesh.SendNotAMember), err)
-	// Output: true send to x on b: no such member
+	// Output: true send to x on b: no such node in the mesh
 }
 
 // Operations bypass the mailbox.

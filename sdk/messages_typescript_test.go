@@ -27,10 +27,6 @@ func TestMessagesInTypeScript(t *testing.T) {
 			t.Errorf("%s The message has advice for another language: %s", m.Situation, m.Text)
 		}
 		text := invocationID.ReplaceAllString(strings.ReplaceAll(m.Text, "typescript.mjs", "order.ts"), "ID")
-		if m.Situation == "An action returns a Response." {
-			golden.Screen(m.Situation, text) // it exceeds the bound on words, because the engine adds how to settle the action
-			continue
-		}
 		golden.Message(m.Situation, text)
 	}
 }

@@ -91,7 +91,7 @@ func TestKeysMustFitTheShelf(t *testing.T) {
 	must(0, s.Write(t.Context(), []shelf.Change{{Name: "a", ID: "1"}}))
 	must(0, plain.Open().Write(t.Context(), []shelf.Change{{Name: "a", ID: "1"}}))
 	for want, s := range map[string]shelf.Shelf{
-		"no key": shelf.Encrypt(encrypted.Open(), nil), "another key": shelf.Encrypt(encrypted.Open(), keys("2")), "not encrypted": shelf.Encrypt(plain.Open(), keys("1")),
+		"no key": shelf.Encrypt(encrypted.Open(), nil), "a different key": shelf.Encrypt(encrypted.Open(), keys("2")), "not encrypted": shelf.Encrypt(plain.Open(), keys("1")),
 	} {
 		_, err := s.Files(t.Context())
 		if _, ok := errors.AsType[*encryption.KeyError](err); !ok || !strings.Contains(err.Error(), want) {

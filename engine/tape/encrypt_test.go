@@ -65,7 +65,7 @@ func TestKeysThatDoNotFitAreNoDamage(t *testing.T) {
 		for name, try := range map[string]struct {
 			d *memtape.Disk
 			c tape.Config
-		}{"no key": {encrypted(t), small}, "another key": {encrypted(t), withKey("2")}, "not encrypted": {written(t), withKey("1")}} {
+		}{"no key": {encrypted(t), small}, "a different key": {encrypted(t), withKey("2")}, "not encrypted": {written(t), withKey("1")}} {
 			try.c.Damaged = new(int64(0))
 			_, err := tape.Open(t.Context(), try.d.Open(), tape.Mark{}, try.c)
 			if _, ok := errors.AsType[*encryption.KeyError](err); !ok || !strings.Contains(err.Error(), name) {

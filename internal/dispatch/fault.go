@@ -37,8 +37,7 @@ func (a *Action) LoseResult(err error) error {
 	case a.AtMostOnce:
 		f.Message = strings.TrimSuffix(f.Message, ".") + ". To continue, settle the action with its result"
 	default:
-		f.Message = strings.TrimSuffix(f.Message, ".") + ". A resume or the next release runs the action again, with the same idempotency key. " +
-			"To prevent that, first settle the action with its result: pawl problems has the command"
+		f.Message = strings.TrimSuffix(f.Message, ".") + ". A resume or the next release runs the action again, with the same key, unless you settle it first"
 		f = errmark.Unrecorded.Put(f)
 	}
 	a.attempt.noteFault(f)

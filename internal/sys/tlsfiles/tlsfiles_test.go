@@ -107,7 +107,7 @@ func TestFilesThatAreWrong(t *testing.T) {
 	}
 	for want, err := range map[string]error{
 		"go together":                   server(tlsfiles.Pair{Cert: pair.Cert}, ""),
-		"without a certificate":         server(tlsfiles.Pair{}, ca.Authority()),
+		"has no certificate":            server(tlsfiles.Pair{}, ca.Authority()),
 		"no such file":                  server(tlsfiles.Pair{Cert: "none", Key: pair.Key}, ""),
 		"name a file":                   server(pair, tlsfiles.System),
 		"there is none in " + empty:     server(pair, tlsfiles.Authority(empty)),
