@@ -60,7 +60,7 @@ func TestPagesNameRealCommands(t *testing.T) {
 
 func TestAWrongCommandInAPageIsFound(t *testing.T) {
 	pawl := root(&cli.CLI{Getenv: func(string) string { return "" }})
-	page := "Use `pawl runs\nskip order/1` or `pawl unknown`.\n```sh\npawl -o json runs ls \\\n  --no-such-flag | jq .\n```\n"
+	page := "Use `pawl runs\ndelete order/1` or `pawl unknown`.\n```sh\npawl -o json runs ls \\\n  --no-such-flag | jq .\n```\n"
 	lines := commandsIn(page, true)
 	if len(lines) != 3 {
 		t.Fatalf("found the commands %q", lines)

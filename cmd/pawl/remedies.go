@@ -14,7 +14,8 @@ const remedyWidth = 110
 
 // remediesOf returns the advice that the worker added when it parked an invocation: the likeliest fixes, and then the rarer remedies.
 // It is empty if an earlier release parked the invocation, since that release wrote its advice into the error itself.
-func remediesOf(in *v1.Invocation) string {
+// A fix is left out if the text above already has its command.
+func remediesOf(in *v1.Invocation, above string) string {
 	if in.Status != engine.StatusParked || in.Error == nil {
 		return ""
 	}
@@ -25,7 +26,10 @@ func remediesOf(in *v1.Invocation) string {
 		case cause.Code == wording.CodeHint:
 			_, lines := wording.Explain(cause.Detail, "")
 			for line := range strings.Lines(lines) {
-				fixes += "\n  " + strings.TrimSpace(line)
+				line = strings.TrimSpace(line)
+				if _, command, found := strings.Cut(line, ": pawl "); !found || !strings.Contains(above, command) {
+					fixes += "\n  " + line
+				}
 			}
 		case cause.Code == wording.CodeRemedy:
 			text, commands, _ := strings.Cut(cause.Detail, "\n")

@@ -40,7 +40,7 @@ Other options:
     code, and then use --accept recorded.
 
 With --dry-run, a command only prints its plan. Read the plan, and then run the command without that flag.`
-	if diff := cmp.Diff(want, remediesOf(parkedWith(hint.Put(replay.Parking(conflict))))); diff != "" {
+	if diff := cmp.Diff(want, remediesOf(parkedWith(hint.Put(replay.Parking(conflict))), "")); diff != "" {
 		t.Error(diff)
 	}
 }
@@ -48,7 +48,7 @@ With --dry-run, a command only prints its plan. Read the plan, and then run the 
 func TestARunThatAnEarlierReleaseParkedHasItsRemediesInItsError(t *testing.T) {
 	const cause = `the replay differs from the run's record: the action "charge" has happened, but the code no longer reaches it`
 	old := engine.Fail(engine.ErrBadState, cause+". Deploy code that fits, or resume the run with --accept recorded to go on as the code is").Differing("charge")
-	if added, row := remediesOf(parkedWith(old)), wording.WithoutRemedies(old.Message); added != "" || row != cause {
+	if added, row := remediesOf(parkedWith(old), ""), wording.WithoutRemedies(old.Message); added != "" || row != cause {
 		t.Errorf("pawl runs show adds %q, and the row of the run has %q", added, row)
 	}
 }

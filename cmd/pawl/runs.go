@@ -173,7 +173,8 @@ func (c *commands) runsShow() *cobra.Command {
 			c.describeRun(&run.Invocation, &run.Timeline)
 			fmt.Fprintln(c.Out)
 			drawSteps(l, &run.Timeline)
-			l.Note = repairsOf(&run.Invocation) + remediesOf(&run.Invocation) + undoRepairs(cmd.Context(), cl, run.Advice)
+			repairs := repairsOf(&run.Invocation)
+			l.Note = repairs + remediesOf(&run.Invocation, repairs) + undoRepairs(cmd.Context(), cl, run.Advice)
 			return c.Show(l)
 		})
 	}

@@ -99,7 +99,7 @@ class ReleaseTest {
       100 wait     | 2 100 wait           | false |                   | 102 []
       1 2 wait     | 2 1 wait 4           | true  |                   | 7 []
       a wait b     | patch a wait patch b | true  |                   | 0 [a, b, patch]
-      1 wait 2     | 2 wait 1             | true  | has another input | 3 []
+      1 wait 2     | 2 wait 1             | true  | has a different input | 3 []
       a wait 2     | wait 2               | true  | no longer reaches | 2 [a]
       1 cents wait | 1 amount wait        | false | .cents            | 1 []
       1 wait       | 1 wait bug           | true  | a bug             | 1 []
