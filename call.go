@@ -162,7 +162,8 @@ func (r *request) applyCall(ctx context.Context, opts []CallOption) (err error) 
 		}
 	}
 	if r.try != nil && !r.call.Detached && !r.call.NotBefore.IsZero() {
-		return r.about(misuse(ErrBadMethod, errors.New("a nested call cannot be delayed: use Tell, or Go with the context of Detach")))
+		return r.about(misuse(ErrBadMethod, errors.New("a nested call cannot be delayed, because its caller waits for it. "+
+			"Send a delayed one-way message with pawl.Tell, or give pawl.Go the context that pawl.Detach returns")))
 	}
 	return r.checkOptions()
 }
@@ -178,7 +179,8 @@ func (r *request) applyTell(opts []TellOption) error {
 		r.call = o.tellOption(r.call)
 	}
 	if r.call.Undo != nil {
-		return r.about(misuse(ErrBadMethod, errors.New("a tell cannot have an undo, because Pawl does not wait for its result: use Delegate, or Call with Once")))
+		return r.about(misuse(ErrBadMethod, errors.New("a tell (one-way message) cannot have an undo, because Pawl does not wait for its result. "+
+			"Remove the undo, or wait for the result: in a workflow use pawl.Call or pawl.Delegate, and in a method pawl.Call with the option pawl.Once(name)")))
 	}
 	return r.checkOptions()
 }

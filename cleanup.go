@@ -54,7 +54,8 @@ func DropUndos(ctx context.Context) error {
 	}
 	run := o.try.Run()
 	if run == nil {
-		return misuse(ErrBadMethod, errors.New("only a workflow can drop its undos. In a method, return a value, which drops them, and do the remaining work in a tell"))
+		return misuse(ErrBadMethod, errors.New("only a workflow can drop its undos. A method drops its undos when it returns a value, "+
+			"so return here, and send the remaining work to another method with pawl.Tell"))
 	}
 	err = run.DropUndos()
 	run.LeaveIfResting()

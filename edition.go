@@ -33,7 +33,8 @@ func Edition(app *App, number int) {
 	case g.closed:
 		panic(misuse(ErrNoApp, fmt.Errorf("declare edition %d: the app has started. Call pawl.Edition before app.Start", number)))
 	case number < 1 || number > int(engine.NewestEdition):
-		g.errs = append(g.errs, at(place, fmt.Errorf("this release of Pawl has the editions 1 to %d, and not %d", engine.NewestEdition, number)))
+		g.errs = append(g.errs, at(place, fmt.Errorf("this release of Pawl has the editions 1 to %d, and not %d. "+
+			"An edition is a set of rules and defaults: for the newest, write pawl.Edition(app, %[1]d)", engine.NewestEdition, number)))
 	case g.edition != 0 && g.edition != engine.Edition(number):
 		g.errs = append(g.errs, at(place, fmt.Errorf("the app is declared as edition %d and as edition %d: a program has one edition", g.edition, number)))
 	default:

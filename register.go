@@ -187,7 +187,7 @@ func namedMethod[A, In, Out any](r *registration, option string, m func(A, conte
 		return nil, false
 	}
 	if a != r.t.goType && (a.Kind() != reflect.Interface || !r.t.goType.Implements(a)) {
-		r.mistake("%s: %v.%s is a method of another type", option, a, ref.name)
+		r.mistake("%s: %v.%s is a method of another type: name a method of the type that you register here", option, a, ref.name)
 		return nil, false
 	}
 	named := r.t.rt.Methods[ref.name]

@@ -81,7 +81,7 @@ func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts
 	r.t.rt.Name = typeName(p)
 	r.t.rt.Identity = identity(p)
 	if other := g.byType[p]; other != nil {
-		r.mistake("already registered at %s", other.where)
+		r.mistake("already registered at %s: remove one of the two registrations", other.where)
 	} else {
 		g.byType[p] = r.t
 		g.claimName(r)

@@ -42,6 +42,9 @@ func newRequest(ctx context.Context, to engine.Actor, ref *methodRef) (request, 
 		r.hooks = nil
 	}
 	if err := to.Check(); err != nil {
+		if to.Type != "" && runOf(ctx) == nil { // a workflow may catch the bare error, and pass its text to a step
+			err = fmt.Errorf("%w: the id that you passed is an empty string. Pass the id of the actor or the run that you mean", err)
+		}
 		return r, nil, misuse(ErrBadMethod, err)
 	}
 	if err := engine.CheckNames(to, ref.name); err != nil {
@@ -68,10 +71,11 @@ func (r *request) checkOptions() error {
 	case c.NewRun && !c.Tracked:
 		return r.about(misuse(ErrBadMethod, errors.New("NewRun is an option of Workflow.Start only: remove it from this call")))
 	case c.Once != "" && r.try == nil:
-		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make: use Key outside of methods")))
+		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make. "+
+			"Outside of a method, give the call an idempotency key with pawl.Key, so that a retry does not run it twice")))
 	case c.Undo != nil && (c.Once == "" && r.run() == nil || c.Detached || r.readOnly):
-		return r.about(misuse(ErrBadMethod, errors.New("only a nested call with Once can have an Undo, and its method must not be read-only. "+
-			"Make the call in a workflow, or in a method with pawl.Once(name)")))
+		return r.about(misuse(ErrBadMethod, errors.New("this call cannot have an Undo, because it is not recorded, is detached, or goes to a read-only method. "+
+			"Make the call in a workflow, or in a method with the option pawl.Once(name), which records it")))
 	case c.Within > 0 && r.readOnly:
 		return r.about(misuse(ErrBadMethod, errors.New("a read-only method cannot have Within: give its context a deadline")))
 	case c.Once != "" && c.Key != "":
@@ -137,7 +141,7 @@ func (r *request) inFlow() error {
 	if !r.readOnly {
 		return nil
 	}
-	return r.about(misuse(ErrNoMethod, errors.New("the method is read-only: use Call or Go")))
+	return r.about(misuse(ErrNoMethod, errors.New("the method is read-only, so it is only useful to a caller that gets its result: use pawl.Call or pawl.Go")))
 }
 
 // about adds the actor and the method of the request to an error, which may be nil. The code of a run that has left

@@ -99,7 +99,7 @@ func originOfView(ctx context.Context) (origin, error) {
 	if a := actionOf(ctx); a != nil && (app == nil || app == a.app) {
 		return origin{app: a.app, comp: dispatch.From(ctx).Component()}, nil
 	}
-	return originOfUnrecorded(ctx, "runs and their steps differ in each replay: read them in an action")
+	return originOfUnrecorded(ctx, "the list of runs and their steps can change between replays, so a workflow cannot read them directly: read them in an action")
 }
 
 // originOfUnrecorded is originOf for a request that a replay could not repeat. The code of a workflow gets the advice as an error.

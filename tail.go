@@ -134,7 +134,7 @@ func (t *tailCall) end(err error) dispatch.Result {
 	case err == nil:
 		return t.misused("dropped: the method returned no error. Write: return pawl.TailCall(...)")
 	case errors.Is(err, ErrTailCall):
-		return t.misused("wrapped or joined: its error must be returned as it is")
+		return t.misused("wrapped or joined: its error must be returned as it is. Write: return pawl.TailCall(...)")
 	}
 	return t.misused(fmt.Sprintf("dropped: the method returned the error %q", err))
 }

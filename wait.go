@@ -37,7 +37,7 @@ func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 	if err != nil {
 		return &Question[None]{err: err}
 	}
-	run, err := o.try.RunFor(fmt.Sprintf("sleep (%q)", name), "continue with a delayed tell")
+	run, err := o.try.RunFor(fmt.Sprintf("sleep (%q)", name), "move the rest into another method, and send it a delayed message with pawl.Tell and pawl.After")
 	if err != nil {
 		return &Question[None]{err: o.app.placed(err)}
 	}
@@ -173,7 +173,7 @@ func refuseDeadline(ctx context.Context, try *dispatch.Attempt) error {
 	own, _ := try.Deadline()
 	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
 		return misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, because each replay would restart the timeout: "+
-			"use Within, or Any with a Timer"))
+			"to limit the wait, use Within, or Any with a Timer"))
 	}
 	return nil
 }

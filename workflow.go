@@ -187,7 +187,7 @@ func RegisterWorkflow[In, Out any](app *App, w Workflow[In, Out], f func(context
 func Keep(d time.Duration) TypeOption {
 	return typeFunc(func(r *registration) {
 		if d <= 0 || !r.t.isWorkflow() {
-			r.mistake("Keep(%v): it is for workflows, and must be positive", d)
+			r.mistake("Keep(%v): it is for workflows, and must be positive, because it sets how long an ended run is kept. Remove it from an actor", d)
 		}
 		r.t.rt.Keep = d
 	})

@@ -78,7 +78,8 @@ func Open(ctx context.Context, rawURL string, o Options) (Engine, error) {
 	registry.Unlock()
 	if open == nil {
 		slices.Sort(known)
-		return nil, fmt.Errorf("open engine %q: unknown scheme %q (known: %s); import the package of the engine",
+		return nil, fmt.Errorf("open engine %q: unknown scheme %q (known: %s); import the package of the engine, "+
+			`as in: import _ "github.com/pawl-go/pawl/engine/kafka"`,
 			Redact(rawURL), u.Scheme, strings.Join(known, ", "))
 	}
 	return open(ctx, u, o)

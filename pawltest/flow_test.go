@@ -112,7 +112,7 @@ func TestMistakesInFlows(t *testing.T) {
 		`action "a" tried to call`: func(ctx context.Context, _ *Script) (string, error) {
 			return pawl.Act(ctx, "a", func(ctx context.Context) (string, error) { return pawl.Call(ctx, script, (*Script).Note, "") })
 		},
-		`with Once can have an Undo`: func(ctx context.Context, _ *Script) (string, error) {
+		`this call cannot have an Undo`: func(ctx context.Context, _ *Script) (string, error) {
 			return pawl.Call(ctx, script, (*Script).Note, "", undone)
 		},
 		`is sent only when the method ends`: func(ctx context.Context, _ *Script) (string, error) {

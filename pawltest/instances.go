@@ -102,7 +102,7 @@ func (w *World) outlastingFields(events []event) (hints []string) {
 		case u.isCallBack && changes != "":
 			hint = fmt.Sprintf("the call back %s failed, but the waiting method still sees its change of %s.", nameOf(u.by.Request), changes)
 		case stays && (changes != "" || w.plan.keeps):
-			hint = fmt.Sprintf("%s has failed without a write, so its actor stays in memory, with its change of %s.", nameOf(u.by.Request), cmp.Or(changes, "any ordinary field"))
+			hint = fmt.Sprintf("%s failed without a write, so its actor stays in memory, with its change of %s.", nameOf(u.by.Request), cmp.Or(changes, "any ordinary field"))
 		default:
 			continue
 		}
@@ -123,7 +123,7 @@ func (a *attempt) id() attemptID { return attemptID{a.step(), a.n} }
 
 // lostFields returns hints for the changes that are lost when an actor leaves memory.
 func (w *World) lostFields() (hints []string) {
-	when := "after each outcome"
+	when := "after each call"
 	if w.keepsInstances() {
 		when = "when the process dies"
 	}

@@ -85,7 +85,7 @@ func TestAPlainFieldGoesWithTheDiscardedWriteOfItsCell(t *testing.T) {
 func TestExploreFindsAFieldThatARefusalWithoutAWriteHasChanged(t *testing.T) {
 	scenario := using((*Quota).UseCarelessly, 5000, 11)
 	report, schedule, _ := pawltest.Find(t, scenario)
-	const hint = "hint: Quota/q.UseCarelessly has failed without a write, so its actor stays in memory, with its change of Quota.cached."
+	const hint = "hint: Quota/q.UseCarelessly failed without a write, so its actor stays in memory, with its change of Quota.cached."
 	if !strings.Contains(report, "5011 are used") || !strings.Contains(report, hint) || strings.Contains(report, "is gone when") {
 		t.Errorf("the report:\n%s", report)
 	}
@@ -119,7 +119,7 @@ func TestExploreWarnsOfAReportThatFailsNoCheck(t *testing.T) {
 		})
 		_, _ = pawl.Call(w.Context(), quota, (*Quota).Ask, 5)
 	})
-	if failed || !strings.Contains(summary, "warning: in the schedule") || !strings.Contains(summary, "Pawl has left a report: writes of the method were saved") {
+	if failed || !strings.Contains(summary, "warning: in the schedule") || !strings.Contains(summary, "Pawl has left a report: a method's attempt did not succeed, but a call back to its actor had saved its writes") {
 		t.Error(summary)
 	}
 }

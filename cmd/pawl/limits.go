@@ -170,7 +170,7 @@ func (c *commands) limitsVerb(verb, done, short string, change func(*engine.Over
 			if i := slices.IndexFunc(all.Items, func(l report.Limit) bool { return l.Name == args[0] }); i >= 0 {
 				o = all.Items[i].Override
 			} else if !*anyway {
-				return &cli.Failure{Exit: v1.ExitNotFound, Text: unusedLimit(args[0]), Next: "pawl limits ls lists the others; --anyway changes it before its first use"}
+				return &cli.Failure{Exit: v1.ExitNotFound, Text: unusedLimit(args[0]), Next: "check the name with pawl limits ls; to change a limit before its first use, add --anyway"}
 			}
 			change(&o)
 			if isOnlyOnRuns(all.Items, args[0]) && cmd.Flags().Changed("rate") {

@@ -47,7 +47,7 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 		case len(ids) == 0 && f.Empty():
 			return cli.Usagef("%s needs ids, or a filter such as %s or --status", cmd.CommandPath(), c.typeFlag())
 		case len(ids) > 0 && !f.Empty():
-			return cli.Usagef("%s takes either ids or a filter", cmd.CommandPath())
+			return cli.Usagef("%s takes either ids or a filter such as --status, not both: remove one", cmd.CommandPath())
 		}
 		if err := checkFilter(f); err != nil {
 			return err
@@ -261,7 +261,7 @@ func (c *commands) resumeCommand() *cobra.Command {
 	clearProgressFlag(cmd, &in.ClearProgress)
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if in.Accept.Check() != nil {
-			return cli.Usagef("--accept must be recorded or new")
+			return cli.Usagef("--accept must be recorded or new: a step whose input changed then gets its recorded result, or runs again as a new step")
 		}
 		return nil
 	}

@@ -27,7 +27,7 @@ func TestRemediesComeWithCommandsToPaste(t *testing.T) {
 
 Likeliest fix:
   Changed the value?  Keep the old one for open runs, under pawl.patched().
-  Is it a time or a random value?  Take it from Pawl; this run then needs a resume.
+  Is it a time or a random value?  Use pawl.now() or pawl.random(); this run then needs pawl runs resume.
 
 Other options:
   - To continue with the recorded result, without running the step again:

@@ -48,7 +48,8 @@ func (c *commands) settleCommand() *cobra.Command {
 			return errOnlyListsAreCSV()
 		case in.Step == "" && in.Seen == "" && !hasFinding:
 		case in.Step == "" || in.Seen == "":
-			return cli.Usagef("a settlement needs the step and --seen. To get the full command, run: %s", shell.Command(cmd.CommandPath(), "", args[0]))
+			return cli.Usagef("to settle an action (record whether it took effect), name its step and give --seen, "+
+				"a mark that shows which attempt you checked. To get the full command, run: %s", shell.Command(cmd.CommandPath(), "", args[0]))
 		case !hasFinding:
 			return cli.Usagef(needsOneFinding)
 		}
@@ -57,7 +58,8 @@ func (c *commands) settleCommand() *cobra.Command {
 	return cmd
 }
 
-const needsOneFinding = "a settlement needs one of --value JSON (it took effect), --new-key (it did not), and --error MESSAGE with --code CODE (the provider rejected it)"
+const needsOneFinding = "say what happened to the action, with exactly one of: --value JSON (it took effect, with this result); " +
+	"--new-key (it did not, so retry it with a new idempotency key); --error MESSAGE with --code CODE (the provider rejected it)"
 
 // readFinding sets the answer of a settlement, and reports whether the flags have a finding.
 func (c *commands) readFinding(in *v1.Settlement, outcome outcomeFlags, detail string) (_ bool, err error) {

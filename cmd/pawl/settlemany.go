@@ -41,7 +41,8 @@ func (f *settleManyFlags) check(cmd *cobra.Command, hasFinding bool) error {
 	case hasFile && (hasFinding || f.step != ""):
 		return cli.Usagef("the file has the findings, so --csv takes no --step, --value, --error or --new-key")
 	case hasFinding && (f.step == "" || f.asked == ""):
-		return cli.Usagef("to settle all actions of a filter, give --step and --asked: run the command with only the filter, which prints both")
+		return cli.Usagef("to settle all actions of a filter, give --step and --asked: the name of the action, and a time before you asked the provider about it. " +
+			"To get both values, run the command with only the filter")
 	}
 	return checkFilter(f.filter)
 }

@@ -290,7 +290,8 @@ func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Ac
 		}
 		if p.Request.IsReport() && p.Request.Undo.When == engine.UndoNone {
 			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: errors.New(
-				"this report has nothing to resume, because it is about an event, or an effect that has no undo: handle that by hand, and skip the report (`pawl invocations skip`)")}
+				"this entry of `pawl problems` has nothing to resume, because it only reports an event, or an effect that has no undo. " +
+					"Handle the event or the effect by hand, and then dismiss this entry with `pawl invocations skip ID`")}
 		}
 		w := record.NewEncoder()
 		defer w.Free()
@@ -336,7 +337,7 @@ func (o operator) Skip(ctx context.Context, id engine.ID) error {
 			return engine.Position(o.e.last.Load()), nil
 		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
-			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("nothing parked has this id: " +
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("only parked work can be skipped, and nothing parked has this id: " +
 				"`pawl invocations show` gives its status, and `pawl invocations cancel` stops open work")})
 		}
 		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, flow.SkipReason)}, record.FlagOperator)
@@ -464,7 +465,7 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.findFor(ctx, id)
 		if p == nil || (p.Status != flow.InFlow || p.Setback == nil) && p.GoesOnAt(o.e.set.Now()).IsZero() {
-			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("nothing that is retrying or sleeps has this id: " +
+			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("only work that is retrying or sleeping can be continued early, and no such work has this id: " +
 				"`pawl invocations show` gives its status")})
 		}
 		if p, err = o.e.takeIn(p); err != nil {

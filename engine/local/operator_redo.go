@@ -178,11 +178,11 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 // checkDecided returns an error if a plan asks about a step.
 func checkDecided(plan *engine.RedoPlan) error {
 	if names := plan.Undecided(); names != nil && asksAboutCause(*plan) {
-		return fmt.Errorf("the record does not say with which error the run failed, so these steps need a choice: %q. Pass --keep or --repeat for each", names)
+		return fmt.Errorf("the record does not say with which error the run failed, so these steps need a choice: %q. For each, pass --keep STEP to keep its result, or --repeat STEP to run it again", names)
 	} else if isAboutAnswer := plan.From == "" && plan.Why != ""; names != nil && isAboutAnswer {
 		return fmt.Errorf("the events that these waits received may refer to an older result: %q. Pass --repeat to wait for a new event, or --keep to use the old one", names)
 	} else if names != nil {
-		return fmt.Errorf("these steps took effect, have no undo, and the code does not say whether to repeat them: %q. Pass --keep or --repeat for each", names)
+		return fmt.Errorf("these steps took effect, have no undo, and the code does not say whether to repeat them: %q. For each, pass --keep STEP to keep its result, or --repeat STEP to run it again", names)
 	}
 	return nil
 }

@@ -529,7 +529,8 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 func beforeCleanUp(fail *engine.Failure) *engine.Failure {
 	explained := *fail
 	explained.Message = replay.WithoutRedo(fail.Message) +
-		". The run is canceled, and waits for code that can reach its cleanup. To end it without the cleanup and run its undos, skip it (`pawl invocations skip`)"
+		". The run is canceled, but stays parked, because this error keeps it from reaching its cleanup code. Deploy a fix. " +
+		"Or end the run with `pawl runs skip WORKFLOW/ID`, which runs its undos but not its cleanup code"
 	return &explained
 }
 

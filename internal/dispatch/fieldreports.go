@@ -96,7 +96,7 @@ func (u UnknownField) message() string {
 	cell, stored, own := u.Actor.Type+"."+u.Cell, wording.Member(u.Stored), wording.Member(u.Own)
 	if u.Both {
 		return fmt.Sprintf("a value of %s has both %q and %q, which are two names of one field, for example in %v. The code reads only %[2]q. "+
-			"Set the right value, and remove %[3]q, with pawl state. Then skip this report", cell, own, stored, u.Actor)
+			"Set the right value, and remove %[3]q, with pawl state. Then dismiss this entry with `pawl invocations skip ID`", cell, own, stored, u.Actor)
 	}
 	finding := fmt.Sprintf("a stored value of %s has the field %q, which the code lacks, for example in %v. ", cell, stored, u.Actor)
 	if u.Own != "" {
@@ -106,11 +106,11 @@ func (u UnknownField) message() string {
 		finding += "The code wrote that value. "
 	}
 	if u.Language == fate.TypeScript { // it has no types that could drop a field
-		return finding + fmt.Sprintf("If the value is meant to have several forms, set PAWL_CHECK_IGNORE=%s. Then skip this report", cell)
+		return finding + fmt.Sprintf("If the value is meant to have several forms, set PAWL_CHECK_IGNORE=%s. Then dismiss this entry with `pawl invocations skip ID`", cell)
 	}
 	return finding + fmt.Sprintf("A write keeps such a field, even if it resets the value or replaces an element of a list. So after a rollback, "+
 		"check the written values with pawl state before the newer release reads them. Only if no release needs the field again, "+
-		"set PAWL_CHECK_IGNORE=%s, so that writes delete it. Then skip this report", cell)
+		"set PAWL_CHECK_IGNORE=%s, so that writes delete it. Then dismiss this entry with `pawl invocations skip ID`", cell)
 }
 
 // declaration returns the code that declares a former name.

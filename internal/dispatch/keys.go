@@ -119,8 +119,12 @@ func (a *Action) checkKey() error {
 	case fate.MayTry(a.policy(), a.past()):
 		return nil
 	}
+	settle := "pawl invocations settle"
+	if a.attempt.req.IsRun() {
+		settle = "pawl runs settle"
+	}
 	return a.stopForSettlement(fmt.Sprintf("the action %q may have happened, and is not retried: its idempotency key is %v old, so the provider may have forgotten the key. "+
-		"Ask the provider what happened to the key %s, and settle the action", a.name, time.Since(a.since).Round(time.Second), a.Key()))
+		"Ask the provider what happened to the key %s, and record its answer with `%s`", a.name, time.Since(a.since).Round(time.Second), a.Key(), settle))
 }
 
 func (a *Action) stopForSettlement(why string) error {

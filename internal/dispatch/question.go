@@ -113,11 +113,11 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	}
 	if q.IsDelegate() {
 		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the child %q, which starts only when the method ends: "+
-			"continue in another method when the child has ended, or make a call", q.ask.Name)
+			"continue in another method when the child has ended, or replace the child with an ordinary call", q.ask.Name)
 	}
 	if held := attempt.Held(); len(held) > 0 {
 		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the event %q, but its tell to %v.%s is sent only when the method ends: "+
-			"continue in another method when the event arrives, or tell after the wait", q.ask.Name, held[0].Actor, held[0].Method)
+			"continue in another method when the event arrives, or send the tell (a one-way message) after the wait", q.ask.Name, held[0].Actor, held[0].Method)
 	}
 	p := &Wait{c: c, id: q.ask.ID, ready: make(chan struct{})}
 	c.mu.Lock()

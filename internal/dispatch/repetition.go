@@ -154,7 +154,7 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 			"Declare the call with %s, or with %s only if it may happen twice. Then deploy, and resume", what, why, attempt.spelling().KeepStep, attempt.spelling().RepeatStep)))
 	case s.Unknown: // all repetitions share one report
 		_ = attempt.reportEffect(engine.ID{Hi: p.id.Hi}, fmt.Sprintf("%s, and happens again because its failed caller is retried: %s. "+
-			"Undo the first effect by hand if you do not want it, and then skip this report", what, why))
+			"Undo the first effect by hand if you do not want it, and then dismiss this entry with `pawl invocations skip ID`", what, why))
 	}
 	return nil
 }

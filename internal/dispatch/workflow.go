@@ -384,11 +384,11 @@ func (r *Run) report(conflict *replay.Conflict) error {
 	}
 	req := r.attempt.req
 	if conflict.Reason == replay.LosesMember { // its program may be right, so this is no LogMistake
-		return r.reportDoubt("member", conflict.Difference()+". The run continued without the field. Check its effects, and then skip this report. "+conflict.Advice(r.attempt.spelling()), "")
+		return r.reportDoubt("member", conflict.Difference()+". The run continued without the field. Check its effects, and then dismiss this entry with `pawl invocations skip ID`. "+conflict.Advice(r.attempt.spelling()), "")
 	}
 	r.c.log.Warn("a step of a workflow has a different input than the recorded one", "actor", req.Actor, "invocation", req.ID,
 		"report", r.idOf("report", conflict.Step.Unique), LogMistake, r.c.withValuesInTests(conflict.Difference(), conflict.Values()))
-	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run continued with the recorded result. Check its effects, and then skip this report. "+
+	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run continued with the recorded result. Check its effects, and then dismiss this entry with `pawl invocations skip ID`. "+
 		conflict.Advice(r.attempt.spelling()), conflict.Values())
 }
 

@@ -89,7 +89,7 @@ func (attempt *Attempt) cleanUpReport(s cleanUpStep, cause *engine.Failure) *eng
 		Undo: &engine.Undo{Of: s.id, When: engine.UndoNone},
 		After: &engine.After{Failure: &engine.Failure{
 			Code: engine.CodeNotCleanedUp, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method,
-			Message: fmt.Sprintf("%s of a clean-up failed (key %v): %s. Clean up by hand, and then skip this report", s.what, s.id, cause.Shortened(1<<10).Text()),
+			Message: fmt.Sprintf("%s of a clean-up failed (key %v): %s. Clean up by hand, and then dismiss this entry with `pawl invocations skip ID`", s.what, s.id, cause.Shortened(1<<10).Text()),
 		}},
 	}
 }

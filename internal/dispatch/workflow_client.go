@@ -93,5 +93,6 @@ func (c *Component) nextUndo(ctx context.Context, open []engine.ID) (none engine
 }
 
 func parkedError(what string, in *engine.Info) error {
-	return &engine.Error{Code: engine.ErrParked, Invocation: in.Request.ID.String(), Err: fmt.Errorf("%s waits for an operator: %s", what, in.Why)}
+	err := fmt.Errorf("%s waits for an operator: %s. Fix the cause, and then retry it with `pawl invocations resume ID`", what, in.Why)
+	return &engine.Error{Code: engine.ErrParked, Invocation: in.Request.ID.String(), Err: err}
 }

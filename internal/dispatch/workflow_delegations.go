@@ -246,7 +246,7 @@ func (r *Run) unawaitedDelegate() *engine.Failure {
 	for _, q := range r.made {
 		if !q.awaited && r.attempt.e.canceled() == nil {
 			return failureOf(r.attempt.errorf(engine.ErrBadMethod,
-				"the workflow ended without waiting for the child workflow %q, which cannot outlive it: wait for it, or use a tell", q.Name()))
+				"the workflow ended without waiting for the child workflow %q, which cannot outlive it: wait for it, or use a tell (a one-way message) to start an independent run", q.Name()))
 		}
 	}
 	return nil

@@ -27,7 +27,7 @@ func (r *Run) explain(f *engine.Failure) *engine.Failure {
 		return f
 	}
 	if strings.HasPrefix(f.Message, replay.FailedInReplay) && f.Is(engine.ErrBadState) {
-		return errmark.Hint{Fixes: []string{"Change the code so that it reaches that step again."}, Remedies: []string{
+		return errmark.Hint{Fixes: []string{"Fix this error, so that the replay reaches the recorded step again."}, Remedies: []string{
 			"If the run stays parked after you deploy the fix:\n" + command("resume", r.attempt.req),
 			"To skip the run, which ends it and runs its undos:\n" + command("skip", r.attempt.req),
 		}}.Put(f)

@@ -359,11 +359,11 @@ func (r *Run) reportAbandoned(end ending) {
 	staysOpen, resent := end.how == rests || end.Retry != nil, r.replay.Resent()
 	r.c.mu.Unlock()
 	for _, s := range resent {
-		message := fmt.Sprintf("%v was in doubt, and its key was sent with two inputs: the provider may have acted on either. Ask the provider, and then skip this report", s)
+		message := fmt.Sprintf("%v was in doubt, and its key was sent with two inputs: the provider may have acted on either. Ask the provider, and then dismiss this entry with `pawl invocations skip ID`", s)
 		_ = r.reportDoubt("resent "+s.Unique, message, s.Resent) // if it is refused, so is the attempt
 	}
 	if names != nil && staysOpen {
 		_ = r.attempt.reportEffect(r.idOf("abandoned", names[0]), fmt.Sprintf("an operator accepted a nondeterministic replay, and the run continues "+
-			"without these steps, which already took effect: %s. Check whether a new step repeated one of them, and then skip this report", rehearsal.Counted(names))) // if it is refused, so is the attempt
+			"without these steps, which already took effect: %s. Check whether a new step repeated one of them, and then dismiss this entry with `pawl invocations skip ID`", rehearsal.Counted(names))) // if it is refused, so is the attempt
 	}
 }

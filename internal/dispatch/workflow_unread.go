@@ -20,7 +20,8 @@ func (q *Question) ReportUnread(why string) error {
 	id := engine.Derive("unread", q.ID().String())
 	f := &engine.Failure{
 		Code: engine.CodeUnusedEvent, Invocation: req.ID.String(), Actor: req.Actor.String(), Method: req.Method,
-		Message: fmt.Sprintf("the event %q may be lost: %s. Its value is the input of this report. Handle the event by hand, and then skip the report", q.Name(), why),
+		Message: fmt.Sprintf("the event %q may be lost: %s. Pawl saved its value (`pawl invocations show ID`). "+
+			"Do by hand what it should have caused, and then dismiss this entry from `pawl problems` with `pawl invocations skip ID`", q.Name(), why),
 	}
 	return attempt.c.insist(func() error {
 		_, err := attempt.record(&engine.Effects{Requests: []*engine.Request{{

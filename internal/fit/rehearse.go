@@ -103,7 +103,7 @@ func (r *Release) judgeUnbuilt(ctx context.Context, op engine.Operator, t *tally
 		}
 		if t.omitted += len(open) + len(parked); len(open) > 0 {
 			misfits = append(misfits, fmt.Sprintf("the check cannot build the workflow %s, which has %s. Pass a factory to the check, or start a Spring application "+
-				"with --pawl.check. To deploy without a replay, pass %q to the check as a name to ignore", workflow, counted(len(open), "open run"), workflow))
+				"with --pawl.check. To deploy without a replay, add %q to the argument ignore of the check", workflow, counted(len(open), "open run"), workflow))
 		}
 	}
 	return misfits, nil

@@ -174,17 +174,17 @@ func (v *Verdict) exampleWithDetail() string {
 }
 
 func (v *Verdict) misfit(names []string, s *wording.Spelling) string {
-	ignore := "pass " + quoted(names) + " to the check as a name to ignore"
-	advice := "If you mean that, " + ignore
+	ignore := "add " + quoted(names) + " to " + s.Ignored
+	advice := "If you intend that, " + ignore
 	if rehearsal.ForecastKind(v.Forecast) == rehearsal.Parks {
-		advice = "Keep the old code for these runs under " + s.Patched + ". To deploy and let them park, " + ignore
+		advice = "Keep the old code for these runs under " + s.Patched + ". To deploy anyway and let them park, " + ignore
 		if v.Reason == rehearsal.ReasonError {
 			advice = "Fix the error. If the new code cannot handle these runs, keep their old code under " + s.Patched + ". " +
-				"To deploy and let them park, " + ignore
+				"To deploy anyway and let them park, " + ignore
 		}
 	}
 	if v.Reason == rehearsal.ReasonError && v.Step != "" {
-		advice = "The error may be in the code after that step. " + advice
+		advice = fmt.Sprintf("The error may be in the code after the step %q. %s", v.Step, advice)
 	}
 	if rehearsal.MayBeRenamed(v.Reason) {
 		advice = "Renamed the step? " + s.FormerStep(v.Step, "") + ". Added it? " + advice

@@ -248,7 +248,7 @@ func (x *Rehearser) added(p *Pass) Judgement {
 			"If the code is older than the patch, that step should not run", p.patches[i].Name, p.met[0].Name)
 		j.Kind, j.Step, j.Reason, j.Detail = Differs, p.met[0].Name, "the code does not check a recorded patch, and no version says which is newer", j.Doubt
 		j.Values = ""
-		j.Doubt += ": check its effect, and then skip this report. With PAWL_APP_VERSION such a run waits for the newer release"
+		j.Doubt += ": check its effect, and then dismiss this entry with `pawl invocations skip ID`. With PAWL_APP_VERSION such a run waits for the newer release"
 	}
 	return j
 }

@@ -137,7 +137,7 @@ func (d *Differences) AddedTo(message string, named []string) string {
 		{"New steps that would run", d.Runs},
 		{"Changed steps", d.Changed},
 		{"Steps that already ran, and are no longer reached", d.Abandons},
-		{"Steps that already ran, and may no longer be reached", d.Unproven},
+		{"Recorded steps that this code may fail to reach", d.Unproven},
 	} {
 		if len(list.names) > 0 {
 			message += ". " + list.title + ": " + Counted(list.names)

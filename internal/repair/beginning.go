@@ -152,8 +152,8 @@ func (x *redo) find(name string) (int, error) {
 func (x *redo) lastStep() string {
 	for _, s := range slices.Backward(x.steps) {
 		if s.HasName() {
-			return fmt.Sprintf(". Its last step is %v. Name one of its steps, or none to let it continue where it is", s.Step)
+			return fmt.Sprintf(". Its last step is %v. Name one of the steps that `pawl runs show` lists, or name no step to let the run continue where it is", s.Step)
 		}
 	}
-	return ". It has no steps: name none to let it continue where it is"
+	return ". It has no steps: name no step, to let the run continue where it is"
 }

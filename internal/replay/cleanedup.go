@@ -27,7 +27,7 @@ type CleanedUp struct {
 func (c *CleanedUp) Error() string {
 	if !c.Parks {
 		return fmt.Sprintf("the run has cleaned up with %v, and then continued with %s. The clean-up may have undone an earlier step, "+
-			"such as a lock, and does not run again. Check the effects of the run, and then skip this report", c.CleanUp, c.next)
+			"such as a lock, and does not run again. Check the effects of the run, and then dismiss this entry with `pawl invocations skip ID`", c.CleanUp, c.next)
 	}
 	if name := c.CleanUp.NameInQuestion(); c.strict && c.CleanUp.Kind == Delegate && slices.Equal(c.Steps, []string{name}) {
 		return fmt.Sprintf("the run has cleaned up with %v, and would continue with %s as if it had not. Resume the run with --repeat for %q, "+

@@ -51,7 +51,7 @@ func (c *Conflict) Hint(to Reader) errmark.Hint {
 
 func (c *Conflict) fixes(to Reader) []string {
 	if c.isOfSameVersion() && c.Step.release != "" {
-		return []string{"Take times and random values from Pawl, and read other data inside actions.", wording.MayNeedResume}
+		return []string{"Use " + to.Now + " and " + to.Random + ", and read other changing data inside actions.", wording.MayNeedResume}
 	}
 	if c.Reason == InputDiffers && c.Step.isOfEarlierResults { // the code may be right
 		return nil
@@ -66,7 +66,7 @@ func (c *Conflict) fixes(to Reader) []string {
 	case InputDiffers, OwnerCameLate, UndoDiffers, SubjectDiffers, PromptDiffers:
 		return []string{
 			"  Changed the value?  Keep the old one for open runs, under " + to.Patched + ".",
-			"  Is it a time or a random value?  Take it from Pawl; this run then needs a resume.",
+			"  Is it a time or a random value?  Use " + to.Now + " or " + to.Random + "; this run then needs pawl runs resume.",
 		}
 	case LosesMember:
 		return []string{"Add the field to the type again. If you renamed the field, keep its old name in JSON."}

@@ -12,6 +12,12 @@ type Spelling struct {
 	Declare string
 	// ObeyTimeout says how the code of an action learns of its timeout.
 	ObeyTimeout string
+	// Now and Random name the sources of values that are the same in each replay.
+	Now, Random string
+	// HoldsForKey names the mark of an error that the provider returns for each attempt with one key.
+	HoldsForKey string
+	// Ignored completes "add NAME to ...", for a finding that the check should accept.
+	Ignored string
 
 	formerStep string // a format for the old name and the present one
 }
@@ -22,25 +28,33 @@ var spellings = map[string]*Spelling{
 		Patched: "pawl.Patched", RepeatStep: "pawl.RepeatStep", KeepStep: "pawl.KeepStep", CleanUp: "pawl.CleanUp", Offer: "Offer", UnlessEnded: "UnlessEnded",
 		Declare:     "register it with pawl.RegisterError",
 		ObeyTimeout: "pass the action's ctx to the call",
-		formerStep:  "Register the workflow with pawl.FormerStep(%[1]q, %[2]q)",
+		Now:         "pawl.Now", Random: "pawl.Random", HoldsForKey: "pawl.HoldsForKey",
+		Ignored:    "the arguments of app.Check",
+		formerStep: "Register the workflow with pawl.FormerStep(%[1]q, %[2]q)",
 	},
 	"node": {
 		Patched: "patched()", RepeatStep: "repeatStep", KeepStep: "keepStep", CleanUp: "cleanUp()", Offer: "offer()", UnlessEnded: "unlessEnded",
 		Declare:     "throw a Failure instead",
 		ObeyTimeout: "pass signal() to the call",
-		formerStep:  "Give the workflow the option was: { %[2]q: %[1]q }",
+		Now:         "now()", Random: "random()", HoldsForKey: "holdsForKey",
+		Ignored:    "the option ignore of check()",
+		formerStep: "Give the workflow the option was: { %[2]q: %[1]q }",
 	},
 	"python": {
 		Patched: "pawl.patched()", RepeatStep: "pawl.REPEAT_STEP", KeepStep: "pawl.KEEP_STEP", CleanUp: "pawl.clean_up", Offer: "offer()", UnlessEnded: "unless_ended",
 		Declare:     "raise a pawl.Failure instead",
 		ObeyTimeout: "await an async client, or give a blocking client a timeout of its own",
-		formerStep:  "Declare it with @pawl.workflow(was={%[2]q: %[1]q})",
+		Now:         "pawl.now()", Random: "pawl.random()", HoldsForKey: "holds_for_key",
+		Ignored:    "the argument ignore of pawl.check()",
+		formerStep: "Declare it with @pawl.workflow(was={%[2]q: %[1]q})",
 	},
 	"java": {
 		Patched: "Pawl.patched()", RepeatStep: "REPEAT_STEP", KeepStep: "KEEP_STEP", CleanUp: "Pawl.cleanUp()", Offer: "offer()", UnlessEnded: "offerUnlessEnded",
 		Declare:     "throw a Failure instead",
 		ObeyTimeout: "use a client that obeys an interrupt, or give the client a timeout of its own",
-		formerStep:  "Annotate the workflow with @FormerStep(was = %[1]q, is = %[2]q)",
+		Now:         "Pawl.now()", Random: "Pawl.random()", HoldsForKey: "HoldsForKey",
+		Ignored:    "the argument ignore of Pawl.check()",
+		formerStep: "Annotate the workflow with @FormerStep(was = %[1]q, is = %[2]q)",
 	},
 }
 
@@ -49,7 +63,9 @@ var neutral = &Spelling{
 	Patched: "a patch", RepeatStep: "a repeat declaration", KeepStep: "a keep declaration", CleanUp: "a clean-up block", Offer: "offer", UnlessEnded: "unless_ended",
 	Declare:     "make it a declared error",
 	ObeyTimeout: "give the call a timeout of its own",
-	formerStep:  "Declare %[1]q as the former name of %[2]q",
+	Now:         "Pawl's clock", Random: "Pawl's random values", HoldsForKey: "holds_for_key",
+	Ignored:    "the names that the check ignores",
+	formerStep: "Declare %[1]q as the former name of %[2]q",
 }
 
 // SpellingOf never returns nil.

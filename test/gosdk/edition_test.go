@@ -295,7 +295,7 @@ func TestACanceledRunWaitsForCodeThatFits(t *testing.T) {
 		v1.Drain()
 		deploy(w, "v2", serverFlow(2, o, "boot", false))
 		wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), "no"))
-		wantParked(w, run, "waits for code that can reach its cleanup")
+		wantParked(w, run, "this error keeps it from reaching its cleanup code")
 		deploy(w, "v3", serverFlow(2, o, "create", false))
 		w.Advance(time.Hour)
 		o.want(w, "server1", "-server1")

@@ -123,7 +123,7 @@ func TestCheckRehearses(t *testing.T) {
 		next := nextRelease(rehearsedFlow(&outside{}, "audit b nap"))
 		const want = `of the runs of flow, 50 would park at "pay": the input differs ` +
 			`(flow/0: the action "pay" has a different input than the recorded one). ` +
-			`Keep the old code for these runs under pawl.Patched. To deploy and let them park, pass "flow.pay" to the check as a name to ignore`
+			`Keep the old code for these runs under pawl.Patched. To deploy anyway and let them park, add "flow.pay" to the arguments of app.Check`
 		if err, _ := errors.AsType[*pawl.MisfitError](w.Check(next, "flow.audit")); err == nil || strings.Join(err.Misfits, "\n") != want {
 			w.Errorf("the check gives %v", err)
 		}

@@ -123,7 +123,7 @@ func nextOf(p *v1.Problem) string {
 	case engine.ErrDeadlock:
 		return "pawl invocations ls --status waiting lists the waiting callers"
 	case engine.ErrNoMethod:
-		return "pawl types lists the methods of types in Go; those of other languages are in their source"
+		return "pawl types lists the methods of actors written in Go; for other languages, read the actor's source"
 	case engine.ErrUnavailable:
 		return "read the application's log, or run pawl doctor"
 	}

@@ -44,9 +44,9 @@ func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
 		return nil
 	}
 	r.After.Failure.Code = engine.CodeFailedFiring
-	r.After.Failure.Message = fmt.Sprintf("a scheduled run failed: %s. Later failures of its schedule get no report of their own, so list the runs: "+
+	r.After.Failure.Message = fmt.Sprintf("a scheduled run failed: %s. Later failures of its schedule get no entry of their own, so list the runs: "+
 		"`pawl runs ls --workflow %s --prefix %s`. Redo each run whose work is still wanted (`pawl runs redo`), "+
-		"and then skip this report (`pawl invocations skip`)", CauseOf(fail).Text(), shell.Word(run.Actor.Type), shell.Word(prefix))
+		"and then dismiss this entry from `pawl problems` with `pawl invocations skip ID`", CauseOf(fail).Text(), shell.Word(run.Actor.Type), shell.Word(prefix))
 	return []*engine.Request{r}
 }
 

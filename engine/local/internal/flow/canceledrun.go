@@ -132,6 +132,8 @@ func shortList(texts []string) string {
 
 func notCleanedUp(of *engine.Request, key engine.ID, what string) *engine.Request {
 	r := newReport(of, nil, key, "", "")
-	r.After.Failure.Code, r.After.Failure.Message = engine.CodeNotCleanedUp, what+". Undo by hand what is not wanted, and then skip this report (`pawl invocations skip`)"
+	r.After.Failure.Code = engine.CodeNotCleanedUp
+	r.After.Failure.Message = what + ". Check what took effect, and undo by hand what you do not want. " +
+		"Then dismiss this entry from `pawl problems` with `pawl invocations skip ID`"
 	return r
 }

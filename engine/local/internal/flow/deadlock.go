@@ -75,6 +75,8 @@ func SpellCycle(cycle []*Pending) string {
 		b.WriteString(p.Request.Actor.String() + "." + p.Request.Method + " (" + p.Request.ID.String() + ") waits for ")
 	}
 	b.WriteString(cycle[0].Request.Actor.String() + "." + cycle[0].Request.Method)
+	b.WriteString(". An actor runs one method at a time, so none of these can finish. " +
+		"Replace one of the calls with a one-way message (tell), for which the sender does not wait")
 	return wording.Plain(b.String())
 }
 

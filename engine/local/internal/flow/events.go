@@ -140,7 +140,8 @@ func (f *Flow) EventReport(o *ledger.Offer, why string) *engine.Request {
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
 		After: &engine.After{Name: o.Name, Failure: &engine.Failure{
 			Code: engine.CodeUnusedEvent, Invocation: run.String(), Actor: o.Actor.String(), Method: engine.WorkflowMethod,
-			Message: fmt.Sprintf("%s was not received: %s. Its value is the input of this report. Handle the event by hand, and then skip this report (`pawl invocations skip`)", event, why),
+			Message: fmt.Sprintf("%s was not received: %s. Pawl saved its value (`pawl invocations show ID`). "+
+				"Do by hand what it should have caused, and then dismiss this entry from `pawl problems` with `pawl invocations skip ID`", event, why),
 		}},
 	}
 }
@@ -252,7 +253,8 @@ func ReplacedRunReport(run *ledger.EndedRun, received []byte, now time.Time) *en
 		After: &engine.After{Failure: &engine.Failure{
 			Code: engine.CodeReplacedRun, Invocation: run.ID.String(), Actor: r.Actor.String(), Method: engine.WorkflowMethod,
 			Message: fmt.Sprintf("a new run took the id of a run that failed at %s: %s. You can no longer redo the failed run. "+
-				"Its input and its events are the input of this report (`pawl invocations show`). Handle them by hand, and then skip this report (`pawl invocations skip`)",
+				"Pawl saved its input and its events (`pawl invocations show ID`). Do its work by hand if you still need it, "+
+				"and then dismiss this entry from `pawl problems` with `pawl invocations skip ID`",
 				run.Ended.UTC().Format(time.RFC3339), CauseOf(run.Outcome.Failure).Text()),
 		}},
 	}

@@ -115,7 +115,7 @@ func ReportReusedKey(r *engine.Request, parcel *record.ShardOp) {
 	r.After = &engine.After{Failure: &engine.Failure{
 		Code: string(engine.ErrKeyReused), Invocation: r.ID.String(), Actor: r.Actor.String(), Method: r.Method,
 		Message: fmt.Sprintf("a tell from a method in shard %d did not run, because its idempotency key was already used for a different method or argument of this actor. "+
-			"If you need the tell, send it by hand with a new key. Then skip this report (`pawl invocations skip`)", parcel.Shard),
+			"If you need the tell, send it by hand with a new key. Then dismiss this entry from `pawl problems` with `pawl invocations skip ID`", parcel.Shard),
 	}}
 	id := engine.Derive("reused", r.ID.String(), strconv.FormatUint(parcel.Check, 36))
 	r.ID, r.Keyed, r.Undo = id, false, &engine.Undo{Of: r.ID, When: engine.UndoNone}

@@ -25,16 +25,19 @@ const (
 var partTexts = map[partKind]struct{ headline, advice string }{
 	lostWrites: {
 		"the method failed after an effect, so Pawl discarded its writes",
-		"Fix the actor's state or undo the effect, then skip this report. To prevent this, give the step an undo, or return after it and continue in a tell. " +
+		"Fix the actor's state or undo the effect, then dismiss this entry with `pawl invocations skip ID`. " +
+			"To prevent this, give the step an undo, or do the later work in a one-way message (tell). " +
 			"Declare steps without lasting effects as reads or repeatable",
 	},
 	earlyWrites: {
-		"writes of the method were saved although their attempt did not succeed",
-		"Fix the actor's state, then skip this report. To prevent this, declare the called-back method read-only, or write after the call",
+		"a method's attempt did not succeed, but a call back to its actor had saved its writes",
+		"Fix the actor's state, then dismiss this entry with `pawl invocations skip ID`. " +
+			"To prevent this, declare the called-back method read-only, or write after the call",
 	},
 	stoppedChain: {
-		"a chain of tail calls stopped between two actors",
-		"Fix the state of one of the two actors, then skip this report. To prevent this, let a workflow call both actors, and give the first call an undo",
+		"work that one actor handed to another (a tail call) stopped halfway",
+		"Fix the state of one of the two actors, then dismiss this entry with `pawl invocations skip ID`. " +
+			"To prevent this, let a workflow call both actors, and give the first call an undo",
 	},
 }
 

@@ -75,9 +75,9 @@ func (f *Flow) UntakenReport(o *ledger.Offer) *engine.Request {
 	r := f.EventReport(o, "")
 	r.ID = engine.Derive("untaken", r.ID.String())
 	r.Undo.Of, r.After.Name = r.ID, "" // a redo makes no offer of it
-	r.After.Failure.Message = fmt.Sprintf("the request %q sent at %s (key %q) still waits, because the run does not wait for a request with that name. "+
-		"Its value is the input of this report. If the run never will, deploy code that rejects requests with this name. "+
-		"Then skip this report (`pawl invocations skip`)", o.Name, o.Made.UTC().Format(time.RFC3339), o.Key)
+	r.After.Failure.Message = fmt.Sprintf("the request %q sent at %s (key %q) still waits for a reply, because the run does not wait for a request with that name. "+
+		"Pawl saved its value (`pawl invocations show ID`). If the run will never wait for that name, deploy code that rejects requests with this name. "+
+		"Then dismiss this entry from `pawl problems` with `pawl invocations skip ID`", o.Name, o.Made.UTC().Format(time.RFC3339), o.Key)
 	return r
 }
 

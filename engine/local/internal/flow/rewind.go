@@ -43,6 +43,6 @@ func (p *Pending) DescribeCall(r *engine.Response) {
 // unknownEffect returns the report of a step on which going back has decided without knowing.
 func unknownEffect(of *engine.Request, key engine.ID, message string) *engine.Request {
 	r := newReport(of, nil, key, "", "")
-	r.After.Failure.Message = message + ". Check the effects by hand, and then skip this report (`pawl invocations skip`)"
+	r.After.Failure.Message = message + ". Check the effects by hand, and then dismiss this entry from `pawl problems` with `pawl invocations skip ID`"
 	return r
 }

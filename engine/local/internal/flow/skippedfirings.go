@@ -26,8 +26,9 @@ func (f *Flow) leftBySkip(p *Pending, x *record.Ending) []*engine.Request {
 	}
 	at, from := strings.LastIndexByte(schedule, '@'), due.UTC().Format(time.RFC3339Nano)
 	r.After.Failure.Code = engine.CodeSkippedFiring
-	r.After.Failure.Message = fmt.Sprintf("a schedule skipped firings while backfilled or redone runs were open, the first at %s. List the skipped firings: "+
-		"`pawl runs ls --workflow %s --prefix %s --with-error skipped:`. If you want them, run them: `pawl schedules backfill %s %s --from %s`. Then skip this report (`pawl invocations skip`)",
+	r.After.Failure.Message = fmt.Sprintf("a schedule skipped some of its runs, the first at %s, while runs from a backfill or a redo were still open. List the skipped runs: "+
+		"`pawl runs ls --workflow %s --prefix %s --with-error skipped:`. To start them now: `pawl schedules backfill %s %s --from %s`. "+
+		"Then dismiss this entry from `pawl problems` with `pawl invocations skip ID`",
 		from, shell.Word(run.Actor.Type), shell.Word(strings.TrimSuffix(run.Actor.ID, from)), shell.Word(schedule[:at]), shell.Word(schedule[at+1:]), from)
 	return []*engine.Request{r}
 }

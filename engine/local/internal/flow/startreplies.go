@@ -81,8 +81,9 @@ func (f *Flow) DroppedStartReport(q *ledger.Request) *engine.Request {
 		Undo: &engine.Undo{Of: id, When: engine.UndoNone},
 		After: &engine.After{Failure: &engine.Failure{
 			Code: engine.CodeDroppedStart, Invocation: f.Origin.RunID(q.Actor).String(), Actor: q.Actor.String(), Method: engine.WorkflowMethod,
-			Message: fmt.Sprintf("%s (invocation %v) tried to start %v, but created no run, because %s. This report holds the ignored input. "+
-				"If you want that work done, start it under a new id, and then skip this report. To prevent this, give each start its own id, or check the start's result",
+			Message: fmt.Sprintf("%s (invocation %v) tried to start %v, but created no run, because %s. Pawl saved the ignored input (`pawl invocations show ID`). "+
+				"If you want that work done, start it under a new id. Then dismiss this entry with `pawl invocations skip ID`. "+
+				"To prevent this, give each start its own id, or check the start's result",
 				r.Starter.Type, r.Starter.Invocation, q.Actor, why),
 		}},
 	}

@@ -20,7 +20,7 @@ func HoldUndo(start *engine.Request, sender engine.ID) {
 	start.After = &engine.After{Failure: &engine.Failure{
 		Code: engine.CodeUnusedEffect, Invocation: start.ID.String(), Actor: start.Actor.String(), Method: start.Method,
 		Message: "the undo of the key " + start.Undo.Of.String() + " did not run, because its workflow already has a run with this id: give each undo an id of its own. " +
-			"Resume this report to run the undo under a longer id, or skip it to keep the effect",
+			"To run the undo under a longer id, use `pawl invocations resume ID`. To keep the effect, dismiss this entry with `pawl invocations skip ID`",
 	}}
 	start.Repeats = true
 	start.ID, start.Keyed, start.Undo = engine.Derive("held", sender.String()), false, &engine.Undo{Of: start.Undo.Of, When: engine.UndoHeld}

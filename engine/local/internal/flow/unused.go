@@ -152,9 +152,9 @@ func SentAs(undo *engine.Request, when engine.UndoWhen) *engine.Request {
 // newReport returns the report of an effect of an invocation. Undo is nil if the effect has none.
 func newReport(of, undo *engine.Request, key engine.ID, effect, why string) *engine.Request {
 	r := &engine.Request{Frame: engine.Frame{Actor: of.Actor}, Step: 1, Method: of.Method, Labels: of.Labels, Undo: &engine.Undo{Of: key, When: engine.UndoNone}}
-	advice := "It has no undo: if the effect is not wanted, undo it by hand. Then skip this report (`pawl invocations skip`)"
+	advice := "It has no undo: if the effect is not wanted, undo it by hand. Then dismiss this entry from `pawl problems` with `pawl invocations skip ID`"
 	if undo != nil {
-		r, advice = SentAs(undo, engine.UndoHeld), "Resume this report to run the undo (`pawl invocations resume`), or skip it to keep the effect (`pawl invocations skip`)"
+		r, advice = SentAs(undo, engine.UndoHeld), "To run the undo, use `pawl invocations resume ID`. To keep the effect, dismiss this entry with `pawl invocations skip ID`"
 	}
 	r.ID = reportID(of, key)
 	r.After = &engine.After{Failure: &engine.Failure{

@@ -21,7 +21,9 @@ const titles = {
  * The report of a method that is partly done keeps its keys, which follow the id of the invocation and are shown nowhere else.
  */
 export const reportText = message => plain(message).replace(/^\w+: /, '').replace(/(?<!\. Invocation .*) \(key [^()]*\)/s, '').replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/, clock)
-  .replace(/\. (Resume this report|It has no undo|Its value is the input|Its input and its events|Clean up by hand|Undo by hand).*/s, '.').replace(/^./, first => first.toUpperCase())
+  .replace(/\. (To run the undo|It has no undo|Pawl saved its|Clean up by hand|Check what took effect).*/s, '.')
+  .replace(/\. (Resume this report|Its value is the input|Its input and its events|Undo by hand).*/s, '.') // as earlier releases stored it
+  .replace(/^./, first => first.toUpperCase())
 
 /** The buttons of reports. `of` is one of them, or their cause. */
 export function ReportButtons({ of, on, calm }) {
