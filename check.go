@@ -49,8 +49,8 @@ func (e *MisfitError) Error() string {
 //     replayed.
 //
 // Check reads all state of the types. For each durable field and method it decodes the first 1,000 different values,
-// and every value with a new shape. Pass in ignore the names that you changed on purpose: types ("Cart"), or fields,
-// methods and steps ("Order.note").
+// and then only values with a new shape, up to 2,000 in all. Pass in ignore the names that you changed on purpose:
+// types ("Cart"), or fields, methods and steps ("Order.note").
 func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	types, err := a.reg.types()
 	if err != nil {
