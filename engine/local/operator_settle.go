@@ -22,7 +22,7 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 		}
 		if err = cmp.Or(err, o.e.meets(ctx, p)); p == nil || err != nil {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New(
-				"only a parked action can be settled: first run the settle command without --step, which parks the action, and then ask the provider")})
+				"only a parked action can be settled: first run the settle command with only the id (no step), which parks the action, and then ask the provider")})
 		}
 		w := record.NewEncoder()
 		defer w.Free()

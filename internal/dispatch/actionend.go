@@ -143,7 +143,8 @@ const ExploredRefusal = "explore.refused"
 func (a *Action) logSkippedHandler(refusal *engine.Failure) {
 	if req := a.attempt.req; a.Backoff.Patient && refusal.Code != ExploredRefusal {
 		a.attempt.c.log.Warn("a declared error is in doubt", "actor", req.Actor, "invocation", req.ID, LogSkippedHandler, fmt.Sprintf(
-			"%[1]v did not receive the declared error %[2]q of action %[3]q, because an earlier attempt lost its response and may have taken effect. Your handler for that error is skipped. "+
+			"%[1]v did not receive the declared error %[2]q of action %[3]q, because an earlier attempt lost its response and may have taken effect. "+
+				"Your handler for that error is skipped: the code receives an outcome-unknown error instead. "+
 				"If the provider always returns the same response for an idempotency key, declare that the error holds for the key (%[4]s)",
 			req.Actor, refusal.Text(), a.name, a.attempt.spelling().HoldsForKey))
 	}

@@ -40,7 +40,8 @@ func (in *Settlement) finding() (*engine.Outcome, error) {
 	case hasOutcome == in.NewKey || in.Value != nil && in.Error != nil:
 		return nil, problem(CodeBadRequest, "a settlement needs exactly one of value (null if the action has no result), error and new_key")
 	case in.Error != nil && in.Error.Code == "":
-		return nil, problem(CodeBadRequest, "a settlement with an error needs the code by which the application knows that error: its registered code, or the name of its class")
+		return nil, problem(CodeBadRequest, "a settlement with an error needs the code by which the application knows that error: its registered code, or the name of its class. "+
+			"--code is missing (over HTTP, error.code). Add it, as in: --error declined --code CardDeclined")
 	case in.NewKey:
 		return nil, nil
 	}

@@ -125,7 +125,8 @@ def advance(by: Duration = 0) -> Done:
     """
     if not (Process.exploration or Process.virtual):
         raise RuntimeError(
-            "advance needs virtual time, so it works only in the scenario of explore, and in a test with virtual_time"
+            "advance needs virtual time, so it works only in the scenario of explore, and in a test with virtual_time. "
+            "In pytest, add the fixture virtual_time as a parameter of your test"
         )
     return Done("advance", own_link().request({"op": "advance", "within": seconds(by)}))
 

@@ -87,7 +87,8 @@ export function explore(classes: Servable[], scenario: () => unknown, options: E
  */
 export async function advance(by: Duration = 0): Promise<void> {
   const link = exploration.link ?? installed.engines?.link()
-  if (!link) throw new Error('advance works only in the scenario of explore, and in a test with the fixture: see pawl/vitest and pawl/node-test')
+  if (!link) throw new Error('advance works only in the scenario of explore (the function that you pass to it), and in a test with the fixture that provides virtual time. ' +
+    "To turn the fixture on, add setupFiles: ['pawl/vitest'] to Vitest's test configuration, or run node --import pawl/node-test --test")
   await link.request({ op: 'advance', within: seconds(by) })
 }
 

@@ -32,10 +32,10 @@ func (p *Pending) toSettle(all *engine.Settlement) (list []settling, _ error) {
 		k, isValue := actions[s.Step], s.Outcome != nil && s.Outcome.Failure == nil
 		switch delete(actions, s.Step); {
 		case k == nil:
-			return nil, fmt.Errorf("it has no action %q in doubt that could be retried: run the settle command without --step to list the actions in doubt", s.Step)
+			return nil, fmt.Errorf("it has no action %q in doubt that could be retried: run the settle command with only the id (no step) to list the actions in doubt", s.Step)
 		case s.Seen != p.doubtOf(k).Seen:
-			return nil, fmt.Errorf("the action %q changed since you looked at it, and may have had another attempt: run the settle command without --step to see its state, "+
-				"and ask the provider again", s.Step)
+			return nil, fmt.Errorf("the action %q changed since you looked at it, and may have had another attempt: run the settle command with only the id (no step) "+
+				"to see its state and the new value for --seen, and ask the provider again", s.Step)
 		case k.succeeded() && !isValue:
 			return nil, errors.New("the code already accepted that the action took effect, so you can only change its value: to undo the action, redo or skip the invocation")
 		}

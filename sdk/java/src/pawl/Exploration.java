@@ -141,7 +141,8 @@ public final class Exploration {
    */
   public static void advance(Duration by) {
     if (App.exploring == null && !TestScope.isUsed()) {
-      throw new IllegalStateException("advance works only in the scenario of explore, or in a test with the dependency io.github.pawl-go:pawl-test");
+      throw new IllegalStateException("advance works only in the scenario of explore, or in a test with the dependency io.github.pawl-go:pawl-test"
+          + ", because it needs virtual time. Add that dependency to your tests, or call advance inside the code that you pass to explore");
     }
     ((VirtualLink) App.link()).advance(by);
   }

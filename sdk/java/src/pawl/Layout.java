@@ -155,7 +155,8 @@ class Layout {
       boolean named = f.getName().equals(name) && Modifier.isStatic(f.getModifiers()) && f.trySetAccessible();
       if (named && type.isInstance(Unchecked.call(() -> f.get(null)))) return type.cast(Unchecked.call(() -> f.get(null)));
     }
-    throw new PawlError("bad_method", annotation + " needs the field static final " + type.getSimpleName() + " " + name + " in " + owner.getName());
+    throw new PawlError("bad_method", annotation + " needs the field static final " + type.getSimpleName() + " " + name + " in " + owner.getName()
+        + ": the annotation names a constant that this class lacks. Declare that field and give it a value, or fix the name in the annotation");
   }
 
   private static Limit limit(Method m) {

@@ -44,7 +44,8 @@ export function edition(number: 1 | 2 | 3, policy?: Backoff, { runClock = false,
     throw new TypeError(`a default policy needs edition 2 or 3, and a backoff: write edition(3, backoff({ timeout: '10s' }))`)
   }
   if (hasRule('patient', number) && policy?.members['patient'] === false) {
-    throw new TypeError(`the default policy of edition ${number} always retries until it has an answer: remove \`patient: false\` here, and set that or \`attempts\` in the backoff of a single action`)
+    throw new TypeError(`the default policy of edition ${number} always retries until it has an answer: remove \`patient: false\` from the backoff that you pass to edition(...). ` +
+      'To limit the retries of a single action, give that action its own backoff with `patient: false` or `attempts`, as in backoff({ attempts: 3 })')
   }
   declareEdition(number)
   if (runClock) declareRunClock()

@@ -84,7 +84,8 @@ class Type implements Hosted {
   readonly #blank?: State
 
   constructor(readonly of: ActorClass) {
-    if (!(of?.prototype instanceof Actor)) throw new TypeError(`${of?.name ?? of} is not a class that extends Actor, nor the result of workflow(name, code)`)
+    if (!(of?.prototype instanceof Actor)) throw new TypeError(`${of?.name ?? of} is not a class that extends Actor, nor the result of workflow(name, code)` +
+      ': for an actor, extend Actor. For a workflow, wrap the function in workflow(name, code), and pass the result')
     this.name = text('the name of an actor type', nameOf(of))
     noteDefined(`the first use of the class ${this.name}`)
     for (let p = of.prototype; p !== Actor.prototype; p = Object.getPrototypeOf(p)) {
