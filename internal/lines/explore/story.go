@@ -309,7 +309,7 @@ func (s *story) write(w io.Writer, failure error) {
 		fmt.Fprintf(w, "\nhint: %s ran again from its top. Use the network, the clock and random numbers only in act, and keep its state in local variables.\n", name(s.again[0]))
 	case len(s.again) > 0:
 		fmt.Fprintf(w, "\nhint: %s ran again from its beginning. Put its effects on the outside into act, and its state into public fields.\n", name(s.again[0]))
-	case !s.dead && s.replays.last != nil && strings.Contains(fmt.Sprint(failure, s.parked), "differs"):
+	case !s.dead && s.replays.last != nil && strings.Contains(fmt.Sprint(failure, s.parked), wording.Nondeterministic):
 		fmt.Fprintf(w, "\nhint: explore runs %s again from its top after each step. It must take the same steps each time, so read the outside only in act.\n", name(s.replays.last))
 	case s.dead && s.hasFields:
 		fmt.Fprint(w, "\nhint: private fields are lost with the process. Put state into public ones.\n")

@@ -149,7 +149,7 @@ class ReleasesTest {
     ref(Mounting.class, "1").offer("go", true, "go");
     settled("parked");
     String plan = accept(id, true);
-    assertTrue(plan.matches("(?s).*@input has changed: its type lacks.*audit has happened.*encrypted does not fit.*"), plan);
+    assertTrue(plan.matches("(?s).*@input has changed: its type lacks.*audit has happened.*encrypted does not match.*"), plan);
     accept(id, false);
     assertEquals("waiting", settled("waiting", "parked"));
     deploy("v1", Mounting.class);

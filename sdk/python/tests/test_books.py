@@ -76,7 +76,7 @@ class BooksTest(unittest.TestCase):
     def test_lost_answers_find_mistakes(self):
         for how, report in (
             ("keyless", "first first stand.*answer is lost"),
-            ("hasty", 'first second stand.*"first" is refused'),
+            ("hasty", 'first second stand.*"first" fails with a declared error'),
         ):
             self.pays_once(how, failures=0)
             with self.assertRaisesRegex(AssertionError, "(?s)" + report):

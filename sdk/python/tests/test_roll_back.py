@@ -55,7 +55,7 @@ class RollBack(Program):
         plan = subprocess.check_output([*resume, "--dry-run"], stderr=subprocess.STDOUT, text=True)
         self.assertRegex(
             plan,
-            "(?s)@input has changed: its type lacks.*audit has happened.*member tax does not fit.*priced has changed",
+            "(?s)@input has changed: its type lacks.*audit has happened.*tax does not match.*priced has a different input",
         )
         subprocess.run(resume, check=True, capture_output=True)
         self.eventually(lambda: order.runs(at="packed"))

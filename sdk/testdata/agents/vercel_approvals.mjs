@@ -77,7 +77,7 @@ async function approvedUnder(release) {
 test('a renamed tool differs before any effect, and the old release goes on', async () => {
   const { status, why } = await approvedUnder(supportWith('pay_back'))
   assert.deepEqual([status, [...refunds.values()], model.doGenerateCalls.length], ['parked', [], 1])
-  assert.match(why, /differs/)
+  assert.match(why, /nondeterministic replay/)
   await reaches(await deploy('v1', supportWith('refund')), 'done')
   assert.deepEqual([...refunds.values()], [120])
 })

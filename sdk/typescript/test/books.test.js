@@ -51,7 +51,7 @@ const paysOnce = how => async () => {
   assert.equal(standing(), card, `${standing()} stand`)
 }
 
-for (const [how, report] of [['keyless', /first first stand.*answer is lost/s], ['hasty', /first second stand.*"first" is refused/s]]) {
+for (const [how, report] of [['keyless', /first first stand.*answer is lost/s], ['hasty', /first second stand.*"first" fails with a declared error/s]]) {
   test(`a lost answer shows a ${how} payment`, async () => {
     await explore([Order], paysOnce(how), { failures: 0 })
     const { message } = await explore([Order], paysOnce(how), { failures: 0, lostAnswers: 1 }).catch(e => e)

@@ -30,7 +30,7 @@ const lastSteps = {
 for (const [kind, step] of Object.entries(lastSteps)) {
   test(`an input that changes differs without a death: ${kind}`, async () => {
     let passes = 0
-    await assert.rejects(play(async () => void (await step(++passes))), /run 1, without any death[^]*differs[^]*from its top after each step/)
+    await assert.rejects(play(async () => void (await step(++passes))), /run 1, without any death[^]*nondeterministic replay[^]*from its top after each step/)
   })
 }
 

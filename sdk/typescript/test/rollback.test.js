@@ -49,7 +49,7 @@ test('a field and a step are accepted once', async () => {
   await pawl.offer(order.ref('1'), 'go', true)
   assert.equal(await statusAt('packed'), 'parked')
   const accept = (...flags) => spawnSync(process.env.PAWL_BIN, ['invocations', 'resume', id, '--accept', 'recorded', '--engine', dir, ...flags]).output.join('')
-  assert.match(accept('--dry-run'), /@input has changed: its type lacks.*audit has happened.*member tax does not fit.*priced has changed/s)
+  assert.match(accept('--dry-run'), /@input has changed: its type lacks.*audit has happened.*tax does not match.*priced has a different input/s)
   accept()
   assert.equal(await statusAt('packed'), 'waiting')
   await deploy('v1')

@@ -117,7 +117,7 @@ test('actions, outside and tracers are no slips', () =>
 
 test('the clock of a library moves between replays, and its read is named', async () => {
   const slip = () => library.now()
-  await assert.rejects(play(slip), new RegExp(`run 1, without any death[^]*differs[^]*reads the machine's clock .*slips\\.test\\.js:${lineOf(slip)}\\)`))
+  await assert.rejects(play(slip), new RegExp(`run 1, without any death[^]*nondeterministic replay[^]*reads the machine's clock .*slips\\.test\\.js:${lineOf(slip)}\\)`))
 })
 
 test('a library gets the time of the replay, as in production', async t => {

@@ -113,7 +113,7 @@ test('the step beyond the limit parks the run, with safe advice', async () => {
     for (let step = 0; step < 10_000; step++) pawl.unschedule('none') // a step without a round trip
     await charge(1)
   })
-  await assert.rejects(flow.ref('a')(), { code: 'parked', message: /Patched/ })
+  await assert.rejects(flow.ref('a')(), { code: 'parked', message: /patched\(\)/ })
 })
 
 test('a time-out of the language comes, and the run goes to disk after its last timer', async () => {
