@@ -66,13 +66,13 @@ func TestMessagesOfActors(t *testing.T) {
 		},
 		"Two actors call each other at the same time": func(s *userSite) string {
 			s.host(func(ctx context.Context) error {
-				time.Sleep(time.Second)
+				time.Sleep(time.Second) //nolint:forbidigo // virtual time
 				other := map[string]string{"1": "2", "2": "1"}[pawl.Label(ctx, "kiosk")]
 				_, err := pawl.Call(ctx, pawl.Actor[*Kiosk](other), (*Kiosk).Open, pawl.None{})
 				return err
 			})
 			first := pawl.Go(pawl.WithLabel(s.Context(), "kiosk", "1"), shopKiosk, (*Kiosk).Pay, pawl.None{})
-			time.Sleep(time.Second / 2)
+			time.Sleep(time.Second / 2) //nolint:forbidigo // virtual time
 			_, second := pawl.Call(pawl.WithLabel(s.Context(), "kiosk", "2"), pawl.Actor[*Kiosk]("2"), (*Kiosk).Pay, pawl.None{})
 			_, err := first.Wait(s.Context())
 			return errorOf("", errors.Join(err, second))

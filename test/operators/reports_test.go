@@ -93,7 +93,7 @@ var reports = map[string]struct {
 		},
 		func(s *shop) {
 			s.must(pawl.Schedule(s.Context(), order.Ref("acme"), "hourly", order.Run, 0, pawl.Every(time.Hour).Overlap(pawl.OverlapSkip)))
-			_, _, err := s.Admin().BackfillSchedule(s.Context(), "order", "acme", "hourly", time.Now().Add(-4*time.Hour), time.Now())
+			_, _, err := s.Admin().BackfillSchedule(s.Context(), "order", "acme", "hourly", time.Now().Add(-4*time.Hour), time.Now()) //nolint:forbidigo // virtual time
 			s.must(err)
 			s.Advance(210 * time.Minute)
 			s.must(pawl.Unschedule(s.Context(), order.Ref("acme"), "hourly"))
