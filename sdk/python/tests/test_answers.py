@@ -89,7 +89,9 @@ class Answers(unittest.TestCase):
 
     def test_a_question_without_time_expires_at_once(self):
         for within in 0, -1:
-            self.play(lambda within=within: self.assertRaisesRegex(pawl.PawlError, "did not arrive", expense.hurry, within))
+            self.play(
+                lambda within=within: self.assertRaisesRegex(pawl.PawlError, "did not arrive", expense.hurry, within)
+            )
 
     def test_a_deferred_method_runs_after_a_success_whatever_its_type(self):
         self.play(lambda: self.assertEqual((expense.tidy(), expense.count()), ("tidy", 1)))

@@ -199,7 +199,9 @@ class FailedMethods(Program):
             transfer.cancel("stop")
             self.assertRaisesRegex(pawl.PawlError, "stop", transfer.result)
 
-        self.assertIn("its step on Wallet/ann took effect, but its step on Wallet/bob failed", self.reports_of(scenario))
+        self.assertIn(
+            "its step on Wallet/ann took effect, but its step on Wallet/bob failed", self.reports_of(scenario)
+        )
 
     def test_writes_that_a_call_back_has_had_recorded_are_reported(self):
         def buy(method):
