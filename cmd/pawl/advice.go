@@ -77,7 +77,8 @@ func repairOfProblem(p *report.Problem) string {
 	a, filter := p.Advice, "--cause "+shell.Word(p.Cause)
 	switch {
 	case isReportOf(p, engine.CodeUnknownField), isReportOf(p, engine.CodeMachineClock):
-		return cli.Visible(strings.TrimPrefix(p.Error, p.Report.Code+": ")) + ".\n  pawl invocations skip " + filter
+		text := strings.TrimSuffix(strings.TrimPrefix(p.Error, p.Report.Code+": "), " with `pawl invocations skip ID`") // the exact command follows
+		return cli.Visible(text) + ".\n  pawl invocations skip " + filter
 	case isReportOf(p, engine.CodePartlyDone): // each report needs its own correction, so no command skips them all
 		_, details, _ := strings.Cut(p.Error, engine.DetailsOfPartlyDone)
 		return cli.Visible("the oldest is about the invocation "+details) + ".\n  pawl invocations ls " + filter + "\n  pawl invocations skip ID"

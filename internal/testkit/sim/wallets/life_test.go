@@ -152,7 +152,7 @@ func (l *life) interrupt(ctx context.Context, x payment, future *pawl.Future[paw
 }
 
 func isReport(x *pawl.Invocation) bool {
-	return x.Status == pawl.StatusParked && x.Attempts == 0 && strings.Contains(x.Why, "report")
+	return x.Status == pawl.StatusParked && x.Attempts == 0 && strings.Contains(x.Why, "dismiss this entry")
 }
 
 // paymentOf finds the payment of an invocation by its input, and that of a report by an id in its text.
