@@ -16,7 +16,7 @@ var queriesFor = map[string][]string{
 	"operate/many-hosts.html#when-the-leader-changes": {"failover", "leader election", "high availability"},
 	"guides/upgrades.html":                            {"versioning", "worker versioning"},
 	"guides/cancel.html":                              {"cancellation", "cancelation", "deadline", "terminate", "how to cancel a workflow"},
-	"guides/workflows.html#when-a-replay-differs":     {"nondeterminism", "non-determinism error"},
+	"guides/workflows.html#nondeterministic-replay":   {"nondeterminism", "non-determinism error"},
 	"guides/workflows.html#events":                    {"signal", "signals", "human in the loop"},
 	"guides/workflows.html#long-loops":                {"continue-as-new", "ContinueAsNew", "continue as new"},
 	"guides/workflows.html#children":                  {"child workflow", "Delegate"},
