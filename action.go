@@ -29,7 +29,7 @@ import (
 // Actions cannot be nested. Inside f you also cannot change durable fields, call actors or wait for events: those calls
 // fail with [ErrReadOnly]. Return a value, and do that work after Act.
 //
-// The name says what is done, such as "ship/"+sku, and has at most 1 KiB. A workflow may repeat a name. In a method
+// The name describes the action, such as "ship/"+sku, and has at most 1 KiB. A workflow may repeat a name. In a method
 // each action needs a different name, or Act returns [ErrKeyReused]; the order of the actions does not matter.
 //
 // # Errors and retries

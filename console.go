@@ -25,7 +25,7 @@ type consoleConfig struct {
 
 // WithPeople makes the console require a login, and admits only the people listed in a file, from any address. Each
 // line has a name, a role (operator, viewer or monitor) and a token; see docs/operate/console.md. While the file cannot
-// be read, nobody is admitted, and the log says why.
+// be read, the console rejects every login, and logs the reason.
 func WithPeople(file string) ConsoleOption {
 	return func(c *consoleConfig) { c.login, c.people = true, file }
 }

@@ -13,7 +13,7 @@ import (
 const UnrepeatableInput = "If the recorded input contains the machine's time or a random value, no code can produce it again: " +
 	"let the run park, and resume it with --accept recorded"
 
-// Reader is the user who reads the hint of a parked run.
+// Reader has the facts on which the wording of a hint depends: the worker's language, and the parked run.
 type Reader struct {
 	*wording.Spelling
 	Run        string // WORKFLOW/ID

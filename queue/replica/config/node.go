@@ -14,7 +14,7 @@ import (
 )
 
 // reader walks the nodes of a file and notes mistakes. Its methods return zero
-// values for what is wrong, so that reading continues and finds the rest.
+// values for invalid nodes, so that reading continues and finds the other mistakes.
 type reader struct {
 	mistakes []Mistake
 }

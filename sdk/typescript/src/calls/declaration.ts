@@ -10,7 +10,7 @@ import type { Fields } from '../wire/messages.js'
  * `once` or `delegate`: `actOn('lock', take, door, repeatStep)`.
  *
  * It matters when a run rewinds past the step: in a redo, when a parent retries its child, or when a run continues after a `cleanUp`.
- * Without a declaration Pawl cannot know what is safe, so an operator has to decide.
+ * Without a declaration Pawl cannot know whether repeating the step is safe, so an operator has to decide.
  */
 export class Declaration {
   /** An older engine may ignore a hint. */
