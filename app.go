@@ -155,6 +155,7 @@ type App struct {
 //
 // Packages engine/local and engine/remote describe all parameters. If the server is not up yet, Open logs that and
 // waits until ctx ends. In tests that use pawltest.Main, Open opens the engine of those tests instead.
+// In any test, an engine in a temporary directory skips its flushes to the disk, unless go test runs with -bench.
 func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	if err := cfg.validate(); err != nil {
 		return nil, fmt.Errorf("open app: %w", err)
@@ -174,6 +175,7 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 		Mailbox:        cfg.Limits.Mailbox,
 		Pending:        cfg.Limits.Pending,
 		PendingBytes:   cfg.Limits.PendingBytes,
+		Temporary:      testengine.IsTemporary(engineURL),
 	})
 	if strings.HasPrefix(engineURL, "local:") && (errors.Is(err, fs.ErrPermission) || errors.Is(err, syscall.EROFS)) {
 		err = fmt.Errorf("%w; this engine needs a writable directory: name another directory, or a database, as in postgres://USER@HOST/DATABASE", err)

@@ -23,6 +23,7 @@ type Options struct {
 	PendingBytes   int              // maximum total size of their arguments; default 256 MiB, or less under a limit of memory
 	NoWait         bool             // return an error at once if the engine's server is not reachable, instead of waiting for it
 	Guest          bool             // for a short visit to an engine that processes take over from each other: create nothing, never become its keeper
+	Temporary      bool             // the data need not survive a power cut, as in a test: the embedded engine flushes nothing
 	Now            func() time.Time // the wall clock; default time.Now
 	Random         func() uint64    // source of random bits for ids; default [Random]
 	Trace          trace.Recorder   // records all events, for checks and timelines; nil: off

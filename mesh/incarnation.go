@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -9,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // nextIncarnation returns the number of this life of the node: the time in
@@ -46,24 +49,7 @@ func readIncarnation(file string) (uint64, error) {
 }
 
 // writeIncarnation replaces the file, so that a crash leaves the old one or the new.
-func writeIncarnation(file string, inc uint64) (err error) {
-	f, err := os.CreateTemp(filepath.Dir(file), filepath.Base(file)+".*")
-	if err != nil {
-		return err
-	}
-	defer func() {
-		if err != nil {
-			_ = os.Remove(f.Name()) // the first error is returned
-		}
-	}()
-	if _, err = fmt.Fprintln(f, inc); err == nil {
-		err = f.Sync()
-	}
-	if closed := f.Close(); err == nil {
-		err = closed
-	}
-	if err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), file)
+func writeIncarnation(file string, inc uint64) error {
+	name := filepath.Base(file)
+	return durable.Replace(durable.OS(filepath.Dir(file), 0o600), name+"."+rand.Text(), name, durable.Bytes(fmt.Appendln(nil, inc)))
 }

@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/mesh"
 	"github.com/pawl-go/pawl/mesh/meshtest"
 )
@@ -113,6 +114,7 @@ func TestOrderUnderLoad(t *testing.T) {
 				})
 			})
 			t.Run("sockets", func(t *testing.T) {
+				platform.SkipUnderWine(t, "may need longer for a handshake than a connection lives here")
 				c := newSockets(t, messages)
 				run(t, c, c.rand)
 			})

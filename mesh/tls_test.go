@@ -128,7 +128,7 @@ func TestConfigIsChecked(t *testing.T) {
 		{mesh.Config{ID: "a", Messages: []mesh.MessageType{mesh.Message[number]("x"), mesh.Message[query]("x")}}, "have the same name"},
 		{mesh.Config{ID: "a", Messages: []mesh.MessageType{mesh.Message[number]("x"), mesh.Message[number]("y")}}, "it has two names"},
 		{mesh.Config{ID: "a", Messages: []mesh.MessageType{mesh.Message[error]("x")}}, "is an interface"},
-		{mesh.Config{ID: "a", IncarnationFile: "/dev/null/x"}, "incarnation"},
+		{mesh.Config{ID: "a", IncarnationFile: "tls_test.go/x"}, "incarnation"},
 	} {
 		n, err := mesh.Start(c.cfg)
 		if err == nil {

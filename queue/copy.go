@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io/fs"
 )
 
 // Place is where an entry lies: its index, and its offset in the cycle. Padding may lie
@@ -109,6 +110,19 @@ func (q *Queue) readyFor(cycle uint32) error {
 	return q.WaitDurable(context.Background(), NewIndex(seg.cycle, here-1))
 }
 
+// installInPlaceOf gives a new cycle its name, and removes an empty cycle that has another number.
+func (q *Queue) installInPlaceOf(old, s *segment) error {
+	if s.cycle != old.cycle { // it was the only cycle: without it the queue is just empty
+		if err := q.dir.Remove(old.name); err != nil && !errors.Is(err, fs.ErrNotExist) { // an earlier attempt may have removed it
+			return err
+		}
+		if err := q.dir.Sync(); err != nil {
+			return err
+		}
+	}
+	return q.installCycle(s)
+}
+
 // replaceEmpty replaces the empty cycle at the end of the queue by another one. prep.mu
 // is held, so no other goroutine creates cycles, and the queue is barred, so none
 // appends to this one.
@@ -118,12 +132,9 @@ func (q *Queue) replaceEmpty(old *segment, header cycleHeader) error {
 	if err != nil {
 		return err
 	}
-	if s.cycle != old.cycle { // it was the only cycle: without it the queue is just empty
-		if err := errors.Join(q.dir.Remove(old.name), q.dir.Sync()); err != nil {
-			return err
-		}
-	}
-	if err := q.installCycle(s); err != nil {
+	if err := q.installInPlaceOf(old, s); err != nil {
+		q.prep.seg = s
+		q.prep.discard(q) // the next attempt needs the temporary name
 		return err
 	}
 	w := &q.w

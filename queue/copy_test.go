@@ -4,11 +4,14 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"io/fs"
 	"math/rand/v2"
 	"os"
+	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue/memfs"
 )
 
@@ -73,6 +76,7 @@ func sameBytes(t *testing.T, a, b *Queue) {
 // source grows, also after the copy was closed and opened again. A local tailer follows
 // the copy.
 func TestCopyIsIdentical(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 5))
@@ -152,6 +156,7 @@ func TestCopyIsIdentical(t *testing.T) {
 
 // TestApplyRejects: blocks that are damaged or not the next one change nothing.
 func TestApplyRejects(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	src := mustOpen(t, t.TempDir(), small())
 	for k := range 20 {
 		mustAppend(t, src, content(k))
@@ -292,6 +297,7 @@ func TestOpeningNoteReducesMaxEntry(t *testing.T) {
 // TestSuccessorReplacesBegunCycle: a copy that takes over drops the cycle that the old
 // source had begun.
 func TestSuccessorReplacesBegunCycle(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	src := mustOpen(t, t.TempDir(), small())
 	mustAppend(t, src, "x")
 	dir := t.TempDir()
@@ -453,6 +459,7 @@ func TestCopyIgnoresForeignMarks(t *testing.T) {
 // copies its end from there, with a mark for the other host's disk. After a power cut,
 // entries that were not flushed here are a torn tail and no damage.
 func TestOwnCycleIgnoresForeignMarks(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	for range rounds(t, 20) {
 		seed := rand.Uint64()
 		r := rand.New(rand.NewPCG(seed, 7))
@@ -501,6 +508,7 @@ func TestOwnCycleIgnoresForeignMarks(t *testing.T) {
 // TestFirstBlock: the first block of a copy may end its cycle, or belong to the cycle
 // after the one that was begun.
 func TestFirstBlock(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	src := mustOpen(t, t.TempDir(), small())
 	mustAppend(t, src, "a")
 	if err := src.Roll(); err != nil {
@@ -533,6 +541,7 @@ func TestFirstBlock(t *testing.T) {
 // TestSetAside removes the entries from each index on, and keeps their bytes. Tailers
 // that have read them get an error, and new entries get their indexes.
 func TestSetAside(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	const n = 60
 	for cut := 0; cut <= n; cut += 4 {
 		dir := t.TempDir()
@@ -606,6 +615,7 @@ func TestSetAside(t *testing.T) {
 }
 
 func TestSetAsideKeepsBatchesWhole(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	dir := t.TempDir()
 	q := mustOpen(t, dir, small())
 	mustAppend(t, q, "a")
@@ -624,6 +634,7 @@ func TestSetAsideKeepsBatchesWhole(t *testing.T) {
 // TestReplacedCycleIsClosed: after Close, the empty cycle that a copied one has replaced
 // has no open file and no mapping.
 func TestReplacedCycleIsClosed(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	source := mustOpen(t, t.TempDir(), small())
 	mustAppend(t, source, "x")
 	dir := t.TempDir()
@@ -635,5 +646,47 @@ func TestReplacedCycleIsClosed(t *testing.T) {
 	mustClose(t, q)
 	if files, maps, _ := usage(t, dir); files+maps > 0 {
 		t.Errorf("%d files and %d mappings are left", files, maps)
+	}
+}
+
+// stubbornFS refuses renames while refuses is set, as Windows does while a virus scanner has the file open.
+type stubbornFS struct {
+	FS
+	refuses *atomic.Bool
+}
+
+func (f stubbornFS) OpenDir(path string, create bool) (Dir, error) {
+	d, err := f.FS.OpenDir(path, create)
+	return stubbornDir{d, f.refuses}, err
+}
+
+type stubbornDir struct {
+	Dir
+	refuses *atomic.Bool
+}
+
+func (d stubbornDir) Rename(from, to string) error {
+	if d.refuses.Load() {
+		return fs.ErrPermission
+	}
+	return d.Dir.Rename(from, to)
+}
+
+func TestBeginCycleAfterAFailedRename(t *testing.T) {
+	for _, cycle := range []uint32{1, 7} { // the empty cycle is replaced, or removed first
+		var refuses atomic.Bool
+		cfg := small()
+		cfg.FS = stubbornFS{memfs.New(), &refuses}
+		q := mustOpen(t, "q", cfg)
+		mustBar(t, q)
+		head := CycleHead{Cycle: cycle, Bytes: 32 << 10, Salt: 12345, Created: someday}
+		refuses.Store(true)
+		if err := q.BeginCycle(head); !errors.Is(err, fs.ErrPermission) {
+			t.Fatalf("cycle %d while renames fail: %v", cycle, err)
+		}
+		refuses.Store(false)
+		if err := q.BeginCycle(head); err != nil {
+			t.Errorf("cycle %d afterwards: %v", cycle, err)
+		}
 	}
 }

@@ -52,7 +52,7 @@
 //   - Finding and repairing damage, and entries that were set aside: verify.go, survey.go, repair.go, aside.go.
 //   - Copies on other hosts, and their readers: bar.go, block.go, copy.go, setaside.go, committed.go.
 //   - The file system (see also package disk): fs.go, fskind.go, gone.go, os.go, os_darwin.go, os_linux.go, os_other.go, os_unix.go,
-//     os_windows.go.
+//     os_unflushed.go, os_windows.go.
 //   - Locks: lock.go, lock_flock.go, lock_linux.go, lock_windows.go.
 //   - Mapping files, and the substitute on systems that do not map them: mapping.go, mapping_darwin.go, mapping_linux.go,
 //     mapping_none.go, publish.go.

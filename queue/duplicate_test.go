@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // copyPieces copies the current files of a queue, with the front of the first cycle replaced
@@ -33,6 +35,7 @@ func copyPieces(t *testing.T, dir string, early []byte) string {
 // flushed, opens with all entries that existed when it was begun. In the original files the
 // same hole is damage.
 func TestCopiedWhileInUse(t *testing.T) {
+	platform.SkipUnderWine(t, "gives the time of the last write as the time of creation, so each file looks like a copy")
 	for name, after := range map[string]int{"one cycle": 3, "more cycles": 40} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()

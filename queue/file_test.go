@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue/memfs"
 )
 
@@ -36,6 +37,7 @@ func image(t *testing.T, dir string) string {
 // TestTruncationUnderAReader: a file that is truncated while it is read causes an
 // error and no crash, whether the page is gone or reads as zero.
 func TestTruncationUnderAReader(t *testing.T) {
+	platform.SkipUnderQEMU(t, "leaves the address of a SIGBUS out of the context, so Go takes the fault for a nil pointer")
 	live := t.TempDir()
 	q := mustOpen(t, live, small())
 	for range 10 {
@@ -248,6 +250,7 @@ func TestWaitDurableGivesUpWithItsContext(t *testing.T) {
 
 // TestHoleInASealedCycle: a reader gets an error and does not wait.
 func TestHoleInASealedCycle(t *testing.T) {
+	platform.SkipUnderWine(t, "gives the time of the last write as the time of creation, so each file looks like a copy")
 	dir := t.TempDir()
 	sealed := make(chan CycleInfo, 1)
 	cfg := small()

@@ -6,6 +6,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // TestFilesAreGone: a queue whose files are deleted or moved rejects appends, with any durability.
@@ -22,6 +24,10 @@ func TestFilesAreGone(t *testing.T) {
 		for _, durability := range []Durability{Process, Disk, EveryAppend} {
 			t.Run(name+" "+durability.String(), func(t *testing.T) {
 				t.Parallel()
+				if name != "cycle deleted" {
+					platform.SkipOnWindows(t, "neither moves nor deletes a directory that has an open lock file")
+				}
+				platform.SkipUnderWine(t, "keeps the name of a deleted file while the file is open")
 				above := filepath.Join(t.TempDir(), "above")
 				dir := filepath.Join(above, "q")
 				cfg := small()
@@ -50,6 +56,7 @@ func TestFilesAreGone(t *testing.T) {
 // TestReaderWhoseFilesAreGone: a tailer in a directory that was moved returns an error,
 // and commits nothing.
 func TestReaderWhoseFilesAreGone(t *testing.T) {
+	platform.SkipOnWindows(t, "does not move a directory that has an open file")
 	dir := filepath.Join(t.TempDir(), "q")
 	q := mustOpen(t, dir, small())
 	mustAppend(t, q, "a")

@@ -6,6 +6,8 @@ import (
 	"os"
 	"path/filepath"
 	"syscall"
+
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // OS returns the file system of the operating system. On Linux and macOS the files of a
@@ -56,11 +58,7 @@ func makeDir(path string) error {
 	case err != nil:
 		return err
 	}
-	parent, err := os.Open(filepath.Dir(path))
-	if err != nil {
-		return err
-	}
-	return errors.Join(syncDir(parent), parent.Close())
+	return durable.OS(filepath.Dir(path), fileMode).Sync()
 }
 
 // osDir holds the directory open, so that it keeps working if the directory is renamed.
@@ -70,11 +68,13 @@ type osDir struct {
 	path string   // absolute
 }
 
+type described interface{ Stat() (fs.FileInfo, error) }
+
 // Found implements finder.
 func (d *osDir) Found(name string, f File) (bool, error) {
-	open := d.self
+	var open described = d.self
 	if f != nil {
-		open = f.(*osFile).File
+		open = f.(described)
 	}
 	mine, err := open.Stat()
 	if err != nil {
@@ -118,7 +118,7 @@ func (d *osDir) Open(name string, write bool) (File, error) {
 
 func (d *osDir) Rename(from, to string) error { return d.root.Rename(from, to) }
 func (d *osDir) Remove(name string) error     { return d.root.Remove(name) }
-func (d *osDir) Sync() error                  { return syncDir(d.self) }
+func (d *osDir) Sync() error                  { return durable.SyncDir(d.self) }
 func (d *osDir) Close() error                 { return errors.Join(d.self.Close(), d.root.Close()) }
 
 // osFile is a file of the operating system, with the system's mapping, allocation and flushes.

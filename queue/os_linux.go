@@ -3,13 +3,10 @@ package queue
 import (
 	"errors"
 	"fmt"
-	"os"
 	"runtime"
 
 	"golang.org/x/sys/unix"
 )
-
-func syncDir(d *os.File) error { return d.Sync() }
 
 // Identity implements identified. It includes the time of creation, because inode
 // numbers are reused.

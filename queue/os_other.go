@@ -2,10 +2,6 @@
 
 package queue
 
-import "os"
-
-func syncDir(d *os.File) error { return d.Sync() }
-
 func (f *osFile) Allocate(n int64) error { return f.writeZeros(n) }
 
 // NextData reports no holes.

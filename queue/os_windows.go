@@ -2,7 +2,6 @@ package queue
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"runtime"
 	"syscall"
@@ -12,10 +11,6 @@ import (
 
 // noRoom lists the errors of a full disk; ENOSPC is that of a simulated one.
 var noRoom = []error{windows.ERROR_DISK_FULL, windows.ERROR_HANDLE_DISK_FULL, windows.ERROR_DISK_QUOTA_EXCEEDED, syscall.ENOSPC}
-
-// syncDir does nothing: Windows cannot flush directories. NTFS keeps the order in which
-// names change, and the next flush of a file makes its name durable.
-func syncDir(*os.File) error { return nil }
 
 // Identity implements identified.
 func (f *osFile) Identity() (uint64, error) {

@@ -7,6 +7,8 @@ import (
 	"io/fs"
 	"strings"
 	"sync"
+
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // PositionOptions are the settings of a Position.
@@ -127,16 +129,7 @@ func (p *Position) create(o PositionOptions) error {
 	copy(b, positionHeader{holdBack: o.HoldBack, created: now}.encode())
 	copy(b[slotOffset(0):], positionSlot{count: 1, next: o.Start, at: now}.encode())
 	name := p.name + positionSuffix
-	if err := p.q.dir.Remove(name + tempSuffix); err != nil && !isMissing(err) {
-		return err
-	}
-	if err := writeFile(p.q.dir, name+tempSuffix, b); err != nil {
-		return full(err, p.q.filePath(name), positionBytes)
-	}
-	if err := p.q.dir.Rename(name+tempSuffix, name); err != nil {
-		return err
-	}
-	return p.q.dir.Sync()
+	return full(durable.Replace(durable.OfQueue(p.q.dir), name+tempSuffix, name, durable.Bytes(b)), p.q.filePath(name), positionBytes)
 }
 
 // Index returns the index of the first entry that has not been processed, or 0

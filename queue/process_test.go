@@ -18,6 +18,7 @@ import (
 
 	"go.uber.org/goleak"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
@@ -129,7 +130,7 @@ func TestKill9(t *testing.T) {
 				}
 			}
 		}
-		if err := p.Wait(); err == nil || err.Error() != "signal: killed" {
+		if err := p.Wait(); kill > 0 || fmt.Sprint(err) != platform.Killed() {
 			t.Fatalf("round %d: the child ended by itself: %v", k, err)
 		}
 		q := mustOpen(t, dir, Config{CycleBytes: 64 << 10, Logger: quiet()})

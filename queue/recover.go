@@ -252,9 +252,11 @@ func (r *recovering) settle() error {
 		return err
 	}
 	// Entries that a dead process has left in the page cache count as kept only
-	// once they are flushed.
-	if err := errors.Join(s.mu.file.Sync(), s.claim(s.mu.file), q.dir.Sync()); err != nil {
-		return q.fail(s.name, err)
+	// once they are flushed. A new cycle was flushed when it got its name.
+	if isReused := r.active < len(r.cycles); isReused {
+		if err := errors.Join(s.mu.file.Sync(), s.claim(s.mu.file), q.dir.Sync()); err != nil {
+			return q.fail(s.name, err)
+		}
 	}
 	if q.set.first = s.cycle; n > 0 {
 		q.set.first = r.cycles[0]

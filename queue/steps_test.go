@@ -6,11 +6,13 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue/memfs"
 )
 
@@ -236,10 +238,12 @@ func TestManyRolls(t *testing.T) {
 	}
 }
 
-// usage counts the open files and the mappings of this process in a directory, and the
-// disk space of the directory.
-func usage(t *testing.T, dir string) (files, maps int, disk int64) {
+// held counts the open files and the mappings of this process in a directory. Only Linux lists them, so both are 0 elsewhere.
+func held(t *testing.T, dir string) (files, maps int) {
 	t.Helper()
+	if runtime.GOOS != "linux" {
+		return 0, 0
+	}
 	fds, err := os.ReadDir("/proc/self/fd")
 	if err != nil {
 		t.Fatal(err)
@@ -253,7 +257,13 @@ func usage(t *testing.T, dir string) (files, maps int, disk int64) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	maps = strings.Count(string(b), dir)
+	return files, strings.Count(string(b), dir)
+}
+
+// usage returns the counts of held, and the disk space of the directory.
+func usage(t *testing.T, dir string) (files, maps int, disk int64) {
+	t.Helper()
+	files, maps = held(t, dir)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		t.Fatal(err)
@@ -292,6 +302,7 @@ func manyCycles(t testing.TB, dir string, n int) {
 // reading. The limit is on processor time, because other programs may slow down the
 // machine; the elapsed time is logged.
 func TestTenThousandCycles(t *testing.T) {
+	platform.SkipUnderWine(t, "reads the whole directory for each new name, which takes minutes here")
 	dir := t.TempDir()
 	const n = 10_000
 	manyCycles(t, dir, n)

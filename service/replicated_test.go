@@ -9,6 +9,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/core"
 	"github.com/pawl-go/pawl/service"
@@ -17,6 +18,7 @@ import (
 // replicaHost opens a host of two that share the queues orders and invoices.
 func replicaHost(t *testing.T, self replica.HostID, dir, first string) *replica.Host {
 	t.Helper()
+	platform.NeedRenameOverOpenFiles(t)
 	cfg := replica.Config{
 		Self: self, Insecure: true, Listen: "127.0.0.1:0",
 		Peers:             []replica.Peer{{ID: 1, Addr: first}, {ID: 2}},

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/progress"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/core"
@@ -18,6 +19,7 @@ import (
 // TestFilesOfOneHostAreTakenOver runs each kind as release 0.9 did, which shared nothing. After one start of this release on that host,
 // and one further input, the service can move.
 func TestFilesOfOneHostAreTakenOver(t *testing.T) {
+	platform.SkipUnderWine(t, "has slow sockets, so the thousands of trades take minutes")
 	for _, k := range kinds() {
 		if k.start != service.Named && k.start != service.LastWritten {
 			continue

@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -102,6 +103,7 @@ func TestACorruptSnapshotIsSetAside(t *testing.T) {
 // TestASnapshotOfAnotherHistory: the output that it covers is not there any more,
 // or is another one.
 func TestASnapshotOfAnotherHistory(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	for _, another := range []bool{false, true} {
 		d := newDesk(t)
 		snaps := Snapshots{Dir: filepath.Join(d.root, "snaps"), Every: 2}
@@ -170,13 +172,17 @@ func TestASnapshotBreaksOff(t *testing.T) {
 	for range 2 {
 		d.feed("in", 1, 3)
 		s := d.service(&mixer{})
+		atCrash := filepath.Join(t.TempDir(), "snaps")
 		s.trap = func(at string) error {
 			if at == stepSnapshot {
-				return errTrap
+				return errors.Join(errTrap, os.CopyFS(atCrash, os.DirFS(d.cfg.Snapshots.Dir)))
 			}
 			return nil
 		}
 		if err := drain(s); !errors.Is(err, errTrap) {
+			t.Fatal(err)
+		}
+		if err := os.CopyFS(d.cfg.Snapshots.Dir, os.DirFS(atCrash)); err != nil { // an error removes the unfinished file, which a crash leaves
 			t.Fatal(err)
 		}
 		if got := files(t, d); len(got) != 1 || !strings.HasSuffix(got[0], ".new") {

@@ -3,8 +3,10 @@ package service
 import (
 	"encoding/binary"
 	"errors"
+	"io"
 	"math"
 
+	"github.com/pawl-go/pawl/internal/sys/durable"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -96,26 +98,12 @@ func readFile(d queue.Dir, name string) ([]byte, error) {
 	return b, err
 }
 
-// writeFile writes a file atomically and durably. It calls before just before the rename.
+// writeFile writes a file atomically and durably. It calls before ahead of the rename, which an error of before prevents.
 func writeFile(d queue.Dir, name string, b []byte, before func() error) error {
-	tmp := name + ".new"
-	_ = d.Remove(tmp) // may be left from a crash
-	f, err := d.Create(tmp)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteAt(b, 0)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return errors.Join(err, d.Remove(tmp))
-	}
-	if err := before(); err != nil {
-		return err
-	}
-	if err := d.Rename(tmp, name); err != nil {
-		return err
-	}
-	return d.Sync()
+	return durable.Replace(durable.OfQueue(d), name+".new", name, func(w io.Writer) error {
+		if _, err := w.Write(b); err != nil {
+			return err
+		}
+		return before()
+	})
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/memfs"
 )
@@ -139,6 +140,7 @@ func TestAStatelessServiceReplaysNothing(t *testing.T) {
 
 // TestLostInput: the input of an output no longer exists.
 func TestLostInput(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	for _, stateless := range []bool{false, true} {
 		for _, refill := range []string{"", "other", "same"} {
 			d := newDesk(t)

@@ -14,6 +14,7 @@ import (
 	"sync/atomic"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/service"
@@ -55,6 +56,7 @@ func kinds() (all []kind) {
 // TestTakeovers moves each kind of service from host to host, by kills and by switches, and judges it by its effects outside.
 // PAWL_SERVICE_ROUNDS is the number of seeds for each kind.
 func TestTakeovers(t *testing.T) {
+	platform.SkipUnderWine(t, "has slow sockets, so the thousands of trades take minutes")
 	rounds, _ := strconv.Atoi(os.Getenv("PAWL_SERVICE_ROUNDS"))
 	for _, k := range kinds() {
 		for seed := range uint64(max(1, rounds)) {

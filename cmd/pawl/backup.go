@@ -48,7 +48,8 @@ func (c *commands) backupCommand() *cobra.Command {
 			if all.Engine.Encrypted && keys == nil {
 				return adviseOnKey(fmt.Errorf("the engine is encrypted, and %w for its copy", backup.ErrNeedsKey))
 			}
-			now := time.Now()
+			now := backup.FreeTime(args[0], time.Now())
+			time.Sleep(time.Until(now))
 			var losses []string
 			b, err := backup.Save(args[0], all.App, now, keys, notingLosses(cl.Backup(cmd.Context()), &losses), c.tellCopy("saved"))
 			if err != nil {

@@ -170,10 +170,19 @@ func (e *Engine) checkpointThen(drop func(marker engine.Position) error) (err er
 		return drop(previous)
 	}
 	e.releaseBrake()
+	e.keepEarlierState(c)
+	return e.dropOld(c.marker)
+}
+
+// keepEarlierState keeps the state of a checkpoint for copies of the directory, which takes ten flushes. A short program saves them
+// at its close: while the journal is in its first cycle, a copy opens from the journal alone.
+func (e *Engine) keepEarlierState(c *checkpointing) {
+	if c.isLast && e.copied == nil && queue.Index(c.marker).Cycle() == 1 {
+		return
+	}
 	if err := e.earlier.Keep(e.st.DB, c.marker, c.bytes, e.set.Now(), e.set.retain, e.set.retainBytes); err != nil {
 		e.again.Warn("local engine: a copy of the directory made from now on may not open", "dir", e.set.dir, "error", err)
 	}
-	return e.dropOld(c.marker)
 }
 
 // commitToDisk returns when the journal is flushed up to a record, whatever
@@ -205,13 +214,14 @@ type checkpointing struct {
 	upto   engine.Position
 	bytes  int64
 	ahead  engine.Position // the newest record of which the store has something
+	isLast bool            // the engine closes
 }
 
 func (e *Engine) beginCheckpoint() *checkpointing {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	f := e.mu.flow
-	c := &checkpointing{marker: f.Last, origin: f.Origin, format: f.Format, actors: f.Dirty, bytes: e.saver.bytes}
+	c := &checkpointing{marker: f.Last, origin: f.Origin, format: f.Format, actors: f.Dirty, bytes: e.saver.bytes, isLast: e.mu.closing}
 	f.Dirty, f.Pages.Unsaved = nil, 0
 	e.saver.bytes = 0
 	e.st.Empty = false

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -139,9 +140,11 @@ func (c *counters) copySlowly(r *rand.Rand, from, to string) error {
 			c.let(r.Int64N(100))
 		}
 		old, fresh := filepath.Join(from, e.Name()), filepath.Join(to, e.Name())
-		if e.IsDir() {
+		switch {
+		case e.IsDir():
 			err = c.copySlowly(r, old, fresh)
-		} else {
+		case e.Name() == "LOCK" && runtime.GOOS == "windows": // the file is empty, and no other process can open it
+		default:
 			err = c.copyFile(r, old, fresh)
 		}
 		if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -205,7 +208,7 @@ func TestCopyUnderLoad(t *testing.T) {
 					acked[i] = c.acked[i].Load()
 				}
 				to, seed := filepath.Join(t.TempDir(), "copy"), rand.Uint64()
-				if n%2 == 0 {
+				if n%2 == 0 || runtime.GOOS == "windows" { // Windows has no cp
 					if err := c.copySlowly(rand.New(rand.NewPCG(seed, 0)), w.dir, to); err != nil {
 						t.Fatal(err)
 					}

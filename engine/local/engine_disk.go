@@ -91,6 +91,13 @@ func osDisk() Disk {
 	}
 }
 
+// withoutFlushes returns osDisk for temporary data. The engine takes the same steps as on other data, and the disk ignores the flushes.
+func (d Disk) withoutFlushes() Disk {
+	d.Journal = d.Journal.(interface{ WithoutFlushes() queue.FS }).WithoutFlushes()
+	d.Files = storefs.OwnersFS{FS: storefs.Unflushed{FS: vfs.Default}}
+	return d
+}
+
 // OpenOn opens the engine in a directory of another disk than the operating
 // system's. The URL and the errors are those of [Open]; opened again while it
 // is open it is refused, by the lock of the journal.
@@ -150,9 +157,7 @@ func makeDirectory(s *settings) error {
 		return nil // opening the store reports any error
 	}
 	for dir := s.dir; files.PathDir(dir) != dir; dir = files.PathDir(dir) {
-		if parent, err := files.OpenDir(files.PathDir(dir)); err == nil { // one that the process may not read or flush is not new
-			_, _ = parent.Sync(), parent.Close()
-		}
+		_ = storefs.Dir(files, files.PathDir(dir)).Sync() // a directory that the process may not read or flush is not new
 	}
 	return nil
 }

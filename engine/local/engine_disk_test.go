@@ -18,6 +18,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/sparing"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -66,6 +67,14 @@ func (x faultyFile) Flush(m []byte, off, n int64) error {
 		return syscall.EIO
 	}
 	return x.File.Flush(m, off, n)
+}
+
+// Sync is the flush of a file that is not mapped, as on Windows.
+func (x faultyFile) Sync() error {
+	if x.f.flush.Load() {
+		return syscall.EIO
+	}
+	return x.File.Sync()
 }
 
 func (f *faults) inject(op errorfs.Op) error {
@@ -286,6 +295,7 @@ func (w *world) awaitLateClose() {
 // TestStateIsGone: an engine whose store was deleted records nothing more, since the
 // next opening would not find what it has.
 func TestStateIsGone(t *testing.T) {
+	platform.SkipOnWindows(t, "does not delete the open files of the store")
 	w := newWorld(t, "durability=process")
 	s, _ := w.join("c", "A")
 	if err := os.RemoveAll(filepath.Join(w.dir, "state")); err != nil {

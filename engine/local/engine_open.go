@@ -50,6 +50,9 @@ func Open(ctx context.Context, u *url.URL, o engine.Options) (engine.Engine, err
 	if err != nil {
 		return nil, fmt.Errorf("open engine %s: %w", engine.Redact(u.String()), err)
 	}
+	if o.Temporary {
+		s.disk = s.disk.withoutFlushes()
+	}
 	e, err := share(ctx, s)
 	if err != nil {
 		return nil, fmt.Errorf("open engine %s: %w", u, err)

@@ -10,17 +10,15 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // TestFilesAreTheirOwnersAlone: whatever the umask, and whatever the mode of the data
 // directory, which is told of.
 func TestFilesAreTheirOwnersAlone(t *testing.T) {
 	defer syscall.Umask(syscall.Umask(0))
-	top, err := os.MkdirTemp("", "pawl") //nolint:usetesting // the parent of t.TempDir is closed to others
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(top) })
+	top := platform.OpenTempDir(t)
 	w := prepareWorld(t, "")
 	w.dir = filepath.Join(top, "data")
 	w.url = "local:" + w.dir + "?cycle=64KiB&trace=" + filepath.Join(top, "trace")

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // traffic makes calls without keys, of 4 KiB each.
@@ -24,6 +25,7 @@ func (w *world) traffic(s engine.Session, n int) {
 // Over random traffic, pauses and restarts, a key is known for its time, and its invocation is
 // listed since its end.
 func TestKeysOutlastTrafficAndPauses(t *testing.T) {
+	platform.NeedQuickFiles(t)
 	for seed, parameters := range []string{"", "", "&keys=10m&retain=0s&retain_bytes=0"} {
 		t.Run(fmt.Sprint(seed, parameters), func(t *testing.T) {
 			t.Parallel()

@@ -2,7 +2,6 @@ package local
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"path/filepath"
 	"slices"
@@ -12,7 +11,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/pawl-go/pawl/engine/local/chronicle"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // markName is the file with the mark of the newest checkpoint.
@@ -77,16 +78,9 @@ func (e *Engine) saveMark(mark []byte) error {
 }
 
 // replaceShelved replaces a small file in one step.
-func replaceShelved(fs vfs.FS, name string, content []byte) error {
-	f, err := fs.Create(name+".new", vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(content)
-	if err = errors.Join(err, f.Sync()); err == nil {
-		err = fs.Rename(name+".new", name)
-	}
-	return errors.Join(err, f.Sync(), f.Close())
+func replaceShelved(fs vfs.FS, path string, content []byte) error {
+	name := fs.PathBase(path)
+	return durable.Replace(storefs.Dir(fs, fs.PathDir(path)), name+".new", name, durable.Bytes(content))
 }
 
 // ShelfSizes returns the bytes on a shelf: those of the state, and those of the index of ended invocations, in

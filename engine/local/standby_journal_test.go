@@ -13,6 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/config"
@@ -36,6 +37,7 @@ const cutOffNever = time.Minute
 
 func newThreeHosts(t *testing.T, lease time.Duration) *threeHosts {
 	t.Helper()
+	platform.NeedRenameOverOpenFiles(t)
 	dir, err := os.MkdirTemp("", "copies") //nolint:usetesting // t.TempDir may be too long for a socket
 	if err != nil {
 		t.Fatal(err)

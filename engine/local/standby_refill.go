@@ -15,6 +15,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/store"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/internal/shell"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/queue"
@@ -205,10 +206,4 @@ func writeSynced(path string, content io.Reader) error {
 	return errors.Join(err, f.Sync(), f.Close())
 }
 
-func (s *settings) syncDir(path string) error {
-	d, err := s.disk.Files.OpenDir(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
-}
+func (s *settings) syncDir(path string) error { return storefs.Dir(s.disk.Files, path).Sync() }

@@ -49,6 +49,9 @@ func everything(w *enginetest.World) {
 	n.Tell("Zombie/z", "run", "")
 	w.Hear("at run")
 	z.Kill() // the gate gives way, and what it returns is refused
+	w.Until(func() bool {
+		return slices.ContainsFunc(w.Trace(), func(e trace.Event) bool { return e.Kind == trace.Refuse })
+	})
 	if err := n.Session().Operator().Pause(w.Context(), engine.Actor{Type: "Zombie", ID: "z"}); err != nil {
 		w.Error(err)
 	}

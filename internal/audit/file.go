@@ -3,13 +3,13 @@ package audit
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // A command that repairs the directory of a stopped host reaches no engine. It leaves its act in a file there, which the host
@@ -21,16 +21,9 @@ const FilePrefix = "act-"
 // Leave writes an act, or its outcome, into a data directory.
 func Leave(dir string, a *Act) error {
 	b, _ := json.Marshal(a) // as in Writes
-	path := filepath.Join(dir, FilePrefix+a.ID)
-	f, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o644) // root may write it for the host's user; the directory is closed
-	if err != nil {
-		return err
-	}
-	_, err = f.Write(b)
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return errors.Join(err, os.Remove(f.Name()))
-	}
-	return os.Rename(f.Name(), path)
+	name := FilePrefix + a.ID
+	const readable = 0o644 // root may write the file for the host's user; the directory is closed
+	return durable.Replace(durable.OS(dir, readable), name+".new", name, durable.Bytes(b))
 }
 
 // Collect moves the acts that are left in a data directory into the trail.

@@ -194,3 +194,13 @@ func TestDamagedPartIsNotReused(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestTwoCopiesWithinOneSecond(t *testing.T) {
+	dir, now := t.TempDir(), day.Add(300*time.Millisecond)
+	for _, want := range []time.Time{day, day.Add(time.Second)} {
+		c, err := Save(dir, "shop", FreeTime(dir, now), nil, yields(many(10, 1), nil), nil)
+		if err != nil || !c.Time.Equal(want) {
+			t.Fatalf("copy %+v, error %v; want the time %v", c, err, want)
+		}
+	}
+}

@@ -1,7 +1,7 @@
 package backup
 
 import (
-	"bytes"
+	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -15,6 +15,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"github.com/pawl-go/pawl/internal/encryption"
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // A part has at least leastPart bytes of records, and on average usualRest more. The limit mostPart depends on where the part has
@@ -64,6 +65,15 @@ type Part struct {
 
 // nameOf is the form of a copy's name: it sorts by time, and is legal on every file system.
 const nameOf = "2006-01-02T150405Z"
+
+// FreeTime returns now, or the start of the next second if dir has a copy of this second. Two copies cannot share a name.
+func FreeTime(dir string, now time.Time) time.Time {
+	taken := Copy{Name: now.UTC().Format(nameOf), dir: dir}
+	if _, err := os.Lstat(taken.path()); err != nil {
+		return now
+	}
+	return now.Truncate(time.Second).Add(time.Second)
+}
 
 // Save writes a copy of records into dir, which is made if it is missing. It encrypts the copy unless keys is nil.
 // Tell, if not nil, hears of the copy as far as it has come, after each part.
@@ -118,7 +128,7 @@ func Save(dir, app string, now time.Time, keys *encryption.Keys, records iter.Se
 			return nil, err
 		}
 	}
-	if err := syncDir(filepath.Join(dir, "parts")); err != nil {
+	if err := durable.OS(filepath.Join(dir, "parts"), ownerOnly).Sync(); err != nil {
 		return nil, err
 	}
 	if c.key != nil {
@@ -131,7 +141,7 @@ func Save(dir, app string, now time.Time, keys *encryption.Keys, records iter.Se
 	if _, err := write(c.path(), append(text, '\n')); err != nil {
 		return nil, err
 	}
-	return c, syncDir(dir)
+	return c, durable.OS(dir, ownerOnly).Sync()
 }
 
 func (c *Copy) path() string { return filepath.Join(c.dir, c.Name+".json") }
@@ -164,27 +174,12 @@ func (c *Copy) add(z *zstd.Encoder, check *zstd.Decoder, b []byte) error {
 	return err
 }
 
-// write makes a file that has all of b or is not there.
+// write makes a file that has all of b or is not there. Several backups may write into one directory, so the temporary name is random.
 func write(path string, b []byte) (n int64, err error) {
-	f, err := os.CreateTemp(filepath.Dir(path), "new-*.tmp") // readable by its owner only
-	if err != nil {
+	if err := durable.Put(durable.OS(filepath.Dir(path), ownerOnly), "new-"+rand.Text()+".tmp", filepath.Base(path), durable.Bytes(b)); err != nil {
 		return 0, err
 	}
-	n, err = bytes.NewReader(b).WriteTo(f)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = os.Rename(f.Name(), path)
-	}
-	if err != nil {
-		return 0, errors.Join(err, os.Remove(f.Name()))
-	}
-	return n, nil
+	return int64(len(b)), nil
 }
 
-// syncDir makes the names in a directory durable.
-func syncDir(path string) error {
-	d, err := os.Open(path)
-	if err != nil {
-		return err
-	}
-	return errors.Join(d.Sync(), d.Close())
-}
+const ownerOnly = 0o600

@@ -3,6 +3,7 @@
 package testengine
 
 import (
+	"flag"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -10,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"testing"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -69,6 +71,13 @@ func MayHoldRealWork(engineURL string) bool {
 		path, _ = url.PathUnescape(u.Opaque) // a malformed path is empty, and so in no directory
 	}
 	return u.Scheme != kitScheme && !isIn(os.TempDir(), path) && !isIn(os.Getenv("GOTMPDIR"), path) // where testing.T.TempDir is
+}
+
+// IsTemporary reports whether a test opens an engine whose data need not survive a power cut. A benchmark must measure real flushes.
+func IsTemporary(engineURL string) bool {
+	bench := flag.Lookup("test.bench")
+	isBenchmark := bench != nil && bench.Value.String() != ""
+	return testing.Testing() && !isBenchmark && !MayHoldRealWork(engineURL)
 }
 
 func isIn(dir, path string) bool {

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/core"
@@ -38,6 +39,7 @@ const qname = "orders"
 
 func newCluster(t testing.TB, n int, cfg func(*replica.Config)) *cluster {
 	t.Helper()
+	platform.NeedRenameOverOpenFiles(t)
 	c := &cluster{
 		t: t, n: n, dir: t.TempDir(), cfg: cfg, hosts: map[replica.HostID]*replica.Host{},
 		proxies: map[[2]replica.HostID]*faultnet.Proxy{}, addrs: map[replica.HostID]string{}, events: newEventLog(),

@@ -12,6 +12,7 @@ import (
 	"strings"
 	"sync"
 
+	"github.com/pawl-go/pawl/internal/sys/durable"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica/core"
 )
@@ -156,24 +157,7 @@ func readAll(dir queue.Dir, name string) ([]byte, error) {
 
 // replaceFile writes a new file, flushes it and gives it the name.
 func replaceFile(dir queue.Dir, name string, b []byte) error {
-	if err := dir.Remove(name + newSuffix); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	f, err := dir.Create(name + newSuffix)
-	if err != nil {
-		return err
-	}
-	_, err = f.WriteAt(b, 0)
-	if err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	if err := dir.Rename(name+newSuffix, name); err != nil {
-		return err
-	}
-	return dir.Sync()
+	return durable.Replace(durable.OfQueue(dir), name+newSuffix, name, durable.Bytes(b))
 }
 
 // bootID names this run of the machine's system; empty when that is not known.

@@ -24,6 +24,9 @@ import (
 	"time"
 
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // Vault keeps the content of segments outside of the file system. Its methods may be called
@@ -123,31 +126,18 @@ func (c *Chronicle) writeFile(path string, content []byte) error {
 	if err := c.fs.MkdirAll(c.dir, 0o700); err != nil {
 		return err
 	}
-	temporary := c.fs.PathJoin(c.dir, "new")
-	f, err := c.fs.Create(temporary, vfs.WriteCategoryUnspecified)
-	if err != nil {
-		return err
-	}
-	for part := range slices.Chunk(content, 1<<20) { // a shelf takes each write as a whole
-		if err == nil {
-			_, err = f.Write(part)
+	err := durable.Replace(storefs.Dir(c.fs, c.dir), "new", c.fs.PathBase(path), func(w io.Writer) error {
+		for part := range slices.Chunk(content, 1<<20) { // a shelf takes each write as a whole
+			if _, err := w.Write(part); err != nil {
+				return err
+			}
 		}
-	}
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
-		err = c.fs.Rename(temporary, path)
-	}
-	if err != nil {
-		return errors.Join(err, c.fs.Remove(temporary))
-	}
-	return errors.Join(c.syncDir(c.dir), c.syncDir(c.fs.PathDir(c.dir)))
-}
-
-func (c *Chronicle) syncDir(path string) error {
-	dir, err := c.fs.OpenDir(path)
+		return nil
+	})
 	if err != nil {
 		return err
 	}
-	return errors.Join(dir.Sync(), dir.Close())
+	return storefs.Dir(c.fs, c.fs.PathDir(c.dir)).Sync()
 }
 
 // Trim deletes the oldest segments, until the others have ended after a time and fit into a size. The holes

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -70,7 +71,7 @@ func (c *Chronicle) replace(i int, w *Writer) error {
 	if err := c.fs.Remove(c.path(old)); err != nil {
 		return err
 	}
-	return c.syncDir(c.dir)
+	return storefs.Dir(c.fs, c.dir).Sync()
 }
 
 func (c *cache) clear() {

@@ -14,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	_ "github.com/pawl-go/pawl/engine/local" // the scheme
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // Harness is a local engine in a directory of the test. It implements
@@ -66,9 +67,9 @@ func (h *Harness) Crash(t *testing.T) engine.Engine {
 	old := h.dir
 	h.dir = filepath.Join(t.TempDir(), "copy")
 	copied := func() {
-		err := os.CopyFS(h.dir, os.DirFS(old))
+		err := platform.CopyData(h.dir, old)
 		for errors.Is(err, fs.ErrNotExist) { // the store has removed a file meanwhile: that is no one moment
-			err = errors.Join(os.RemoveAll(h.dir), os.CopyFS(h.dir, os.DirFS(old)))
+			err = errors.Join(os.RemoveAll(h.dir), platform.CopyData(h.dir, old))
 		}
 		if err != nil {
 			t.Fatalf("copy data: %v", err)

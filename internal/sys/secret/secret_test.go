@@ -6,14 +6,12 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 func TestExposed(t *testing.T) {
-	top, err := os.MkdirTemp("", "secret") //nolint:usetesting // the parent of t.TempDir is closed
-	if err != nil {
-		t.Fatal(err)
-	}
-	t.Cleanup(func() { _ = os.RemoveAll(top) })
+	top := platform.OpenTempDir(t)
 	dir, file := filepath.Join(top, "data"), filepath.Join(top, "data", "token")
 	if err := os.Mkdir(dir, 0o700); err != nil {
 		t.Fatal(err)

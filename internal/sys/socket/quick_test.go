@@ -13,9 +13,11 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 func quickPair(t *testing.T) (a, b net.Conn) {
+	platform.NeedUnixSockets(t)
 	path := filepath.Join(t.TempDir(), "s")
 	l, err := socket.Listen(t.Context(), path)
 	if err != nil {

@@ -96,13 +96,25 @@ func Dial(ctx context.Context, path string) (net.Conn, error) {
 	return d.DialContext(ctx, "unix", short)
 }
 
-// shorten gives a path by which the system can bind or reach a socket: the
-// path itself, or one through a symbolic link in the temporary directory, which
-// is needed only until the socket is bound or reached.
+// shorten gives a path by which the system can bind or reach a socket: the path itself, one through a link, or a relative one.
 func shorten(path string) (short string, release func(), err error) {
 	if len(path) <= limit {
 		return path, func() {}, nil
 	}
+	if short, release, err = throughLink(path); err == nil {
+		return short, release, nil
+	}
+	// On Windows a link needs a privilege. A relative path is the last choice, since the working directory may change meanwhile.
+	here, _ := os.Getwd() // Rel fails without it
+	if near, bad := filepath.Rel(here, path); bad == nil && len(near) <= limit {
+		return near, func() {}, nil
+	}
+	return "", nil, err
+}
+
+// throughLink gives a path through a symbolic link in the temporary directory, which
+// is needed only until the socket is bound or reached.
+func throughLink(path string) (short string, release func(), err error) {
 	full, err := filepath.Abs(filepath.Dir(path))
 	if err != nil {
 		return "", nil, err

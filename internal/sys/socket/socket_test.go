@@ -6,11 +6,13 @@ import (
 	"net"
 	"os"
 	"path/filepath"
+	"runtime"
 	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // places gives a directory with a short path and one whose path is longer than a
@@ -34,7 +36,11 @@ func deep(t *testing.T) string {
 	return dir
 }
 
+// isRefusedOnWindows reports the error that Windows gives also for a socket that does not exist.
+func isRefusedOnWindows(err error) bool { return runtime.GOOS == "windows" && system.Refused(err) }
+
 func TestListenAndDial(t *testing.T) {
+	platform.NeedUnixSockets(t)
 	for name, dir := range places(t) {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(dir, "x.sock")
@@ -42,7 +48,7 @@ func TestListenAndDial(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if fi, err := os.Stat(path); err != nil || fi.Mode().Perm() != 0o600 {
+			if fi, err := os.Stat(path); err != nil || fi.Mode().Perm() != 0o600 && runtime.GOOS != "windows" { // Windows has no modes
 				t.Errorf("mode %v, %v", fi.Mode(), err)
 			}
 			c, err := socket.Dial(t.Context(), path)
@@ -59,7 +65,7 @@ func TestListenAndDial(t *testing.T) {
 			if _, err := os.Lstat(path); !errors.Is(err, fs.ErrNotExist) {
 				t.Errorf("the socket is still there: %v", err)
 			}
-			if _, err := socket.Dial(t.Context(), path); !errors.Is(err, fs.ErrNotExist) {
+			if _, err := socket.Dial(t.Context(), path); !errors.Is(err, fs.ErrNotExist) && !isRefusedOnWindows(err) {
 				t.Errorf("dial nobody: %v", err)
 			}
 		})
@@ -67,18 +73,16 @@ func TestListenAndDial(t *testing.T) {
 }
 
 func TestStaleSocketIsReplaced(t *testing.T) {
+	platform.NeedUnixSockets(t)
 	for name, dir := range places(t) {
 		t.Run(name, func(t *testing.T) {
 			path := filepath.Join(dir, "x.sock")
-			l, err := socket.Listen(t.Context(), path)
-			if err != nil {
-				t.Fatal(err)
-			}
-			abandon(t, l, path)
+			abandon(t, dir, "x.sock")
 			if _, err := socket.Dial(t.Context(), path); !system.Refused(err) {
 				t.Fatalf("dial what a dead process has left: %v", err)
 			}
-			if l, err = socket.Listen(t.Context(), path); err != nil {
+			l, err := socket.Listen(t.Context(), path)
+			if err != nil {
 				t.Fatal(err)
 			}
 			_ = l.Close()
@@ -86,17 +90,16 @@ func TestStaleSocketIsReplaced(t *testing.T) {
 	}
 }
 
-// abandon closes l as the death of its process would: the socket stays.
-func abandon(t *testing.T, l net.Listener, path string) {
+// abandon leaves a socket in a directory, as the death of its process would.
+func abandon(t *testing.T, dir, name string) {
 	t.Helper()
-	kept := path + ".kept"
-	if err := os.Link(path, kept); err != nil {
+	t.Chdir(dir) // its path may be too long
+	l, err := net.ListenUnix("unix", &net.UnixAddr{Name: name, Net: "unix"})
+	if err != nil {
 		t.Fatal(err)
 	}
+	l.SetUnlinkOnClose(false)
 	_ = l.Close()
-	if err := os.Rename(kept, path); err != nil {
-		t.Fatal(err)
-	}
 }
 
 func TestListenRefusesAFile(t *testing.T) {
@@ -113,10 +116,30 @@ func TestListenRefusesAFile(t *testing.T) {
 func TestNoWayIsShortEnough(t *testing.T) {
 	path := filepath.Join(deep(t), "x.sock")
 	t.Setenv("TMPDIR", deep(t))
+	t.Setenv("TMP", os.Getenv("TMPDIR")) // for Windows
 	if _, err := socket.Listen(t.Context(), path); err == nil || !strings.Contains(err.Error(), "shorter data directory") {
 		t.Error(err)
 	}
 	if _, err := socket.Dial(t.Context(), path); err == nil || !strings.Contains(err.Error(), "shorter data directory") {
 		t.Error(err)
 	}
+}
+
+func TestALongPathNeedsNoLinkNearTheWorkingDirectory(t *testing.T) {
+	platform.NeedUnixSockets(t)
+	dir := deep(t)
+	t.Chdir(dir)
+	t.Setenv("TMPDIR", filepath.Join(dir, "missing"))
+	t.Setenv("TMP", os.Getenv("TMPDIR")) // for Windows
+	path := filepath.Join(dir, "x.sock")
+	l, err := socket.Listen(t.Context(), path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer l.Close()
+	c, err := socket.Dial(t.Context(), path)
+	if err != nil {
+		t.Fatal(err)
+	}
+	_ = c.Close()
 }

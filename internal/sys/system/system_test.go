@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // role is what the test binary does instead of the tests: "child" starts a "grandchild".
@@ -79,6 +80,7 @@ func rest(t *testing.T, out *bufio.Reader) string {
 }
 
 func TestGroupIsAskedToEnd(t *testing.T) {
+	platform.NeedCtrlBreak(t)
 	g, _, out, _ := start(t)
 	g.Terminate()
 	if got := rest(t, out); got != "asked to end\nasked to end\n" {
@@ -97,7 +99,9 @@ func TestGroupIsKilledWhilePaused(t *testing.T) {
 	if got := rest(t, out); got != "" {
 		t.Fatalf("they say %q", got)
 	}
-	_ = cmd.Wait()
+	if cmd.Wait() == nil {
+		t.Error("the killed process has the exit code 0")
+	}
 	if system.Alive(cmd.Process.Pid) || !system.Alive(os.Getpid()) {
 		t.Fatal("Alive is wrong")
 	}
@@ -107,6 +111,7 @@ func TestGroupIsKilledWhilePaused(t *testing.T) {
 }
 
 func TestPausedProcessGoesOn(t *testing.T) {
+	platform.NeedCtrlBreak(t)
 	g, cmd, out, _ := start(t)
 	if err := system.Pause(cmd.Process.Pid); err != nil {
 		t.Fatal(err)
@@ -124,6 +129,7 @@ func TestPausedProcessGoesOn(t *testing.T) {
 }
 
 func TestKillEndsOneProcess(t *testing.T) {
+	platform.NeedCtrlBreak(t)
 	g, cmd, out, _ := start(t)
 	if err := system.Kill(cmd.Process.Pid); err != nil {
 		t.Fatal(err)

@@ -90,5 +90,8 @@ func Private(socket uintptr) { _ = syscall.Fchmod(int(socket), 0o600) }
 // Refused says whether a connection failed because nobody listens there.
 func Refused(err error) bool { return errors.Is(err, syscall.ECONNREFUSED) }
 
+// NoSuchSockets reports whether the system lacks a kind of socket.
+func NoSuchSockets(err error) bool { return errors.Is(err, syscall.EAFNOSUPPORT) }
+
 // InUse reports whether listening failed because the address is in use.
 func InUse(err error) bool { return errors.Is(err, syscall.EADDRINUSE) }

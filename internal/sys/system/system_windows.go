@@ -20,6 +20,9 @@ type Group struct {
 	kill func() // closes the job object, which ends all that are in it
 }
 
+// killedCode is the exit code of a killed process, as with os.Process.Kill.
+const killedCode = 1
+
 // StartGroup starts a command as the first of a group. A Ctrl-C on the terminal of this
 // process does not reach the group.
 func StartGroup(cmd *exec.Cmd) (*Group, error) {
@@ -27,7 +30,10 @@ func StartGroup(cmd *exec.Cmd) (*Group, error) {
 	if err != nil {
 		return nil, err
 	}
-	g := &Group{kill: sync.OnceFunc(func() { _ = windows.CloseHandle(job) })}
+	g := &Group{kill: sync.OnceFunc(func() {
+		_ = windows.TerminateJobObject(job, killedCode) // the close ends them too, but with the exit code 0
+		_ = windows.CloseHandle(job)
+	})}
 	if cmd.SysProcAttr == nil {
 		cmd.SysProcAttr = &syscall.SysProcAttr{}
 	}
@@ -86,7 +92,7 @@ func KillGroup(int) error { return nil }
 // Kill ends a process at once, and nothing that it has started. It is no error if the
 // process has ended.
 func Kill(pid int) error {
-	err := with(pid, windows.PROCESS_TERMINATE, func(h windows.Handle) error { return windows.TerminateProcess(h, 1) })
+	err := with(pid, windows.PROCESS_TERMINATE, func(h windows.Handle) error { return windows.TerminateProcess(h, killedCode) })
 	if !Alive(pid) {
 		return nil
 	}
@@ -157,6 +163,9 @@ func Private(uintptr) {}
 
 // Refused says whether a connection failed because nobody listens there.
 func Refused(err error) bool { return errors.Is(err, windows.WSAECONNREFUSED) }
+
+// NoSuchSockets reports whether the system lacks a kind of socket, as Wine and Windows Server 2016 lack Unix sockets.
+func NoSuchSockets(err error) bool { return errors.Is(err, windows.WSAEAFNOSUPPORT) }
 
 // InUse reports whether listening failed because the address is in use.
 func InUse(err error) bool { return errors.Is(err, windows.WSAEADDRINUSE) }

@@ -108,7 +108,7 @@ func TestFilesThatAreWrong(t *testing.T) {
 	for want, err := range map[string]error{
 		"go together":                   server(tlsfiles.Pair{Cert: pair.Cert}, ""),
 		"has no certificate":            server(tlsfiles.Pair{}, ca.Authority()),
-		"no such file":                  server(tlsfiles.Pair{Cert: "none", Key: pair.Key}, ""),
+		"open none: ":                   server(tlsfiles.Pair{Cert: "none", Key: pair.Key}, ""),
 		"name a file":                   server(pair, tlsfiles.System),
 		"there is none in " + empty:     server(pair, tlsfiles.Authority(empty)),
 		"name its file, or \"system\"":  client("", pair),

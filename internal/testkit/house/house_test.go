@@ -11,10 +11,10 @@ import (
 // module. The longest row that is a prefix of the directory counts; "/..."
 // stands for everything below. Arrows point down only.
 var arrows = map[string][]string{
-	"queue":                    {"queue/..."},
-	"service":                  {"internal/progress", "queue/..."},
+	"queue":                    {"internal/sys/durable", "queue/..."},
+	"service":                  {"internal/sys/durable", "internal/progress", "queue/..."},
 	"internal/progress":        {"queue"},
-	"mesh":                     {"internal/sys/handshake", "internal/sys/socket", "mesh/..."},
+	"mesh":                     {"internal/sys/durable", "internal/sys/handshake", "internal/sys/socket", "mesh/..."},
 	"engine":                   {"internal/compressed", "internal/shell", "internal/human", "engine/chain", "engine/shape", "engine/trace", "internal/wording"},
 	"engine/shape":             {},
 	"engine/actors":            {"engine"},
@@ -32,7 +32,7 @@ var arrows = map[string][]string{
 	"internal/httpapi/console":  {},
 	"engine/trace":              {},
 	"engine/enginetest":         {"internal/audit", "internal/fate", "internal/live", "internal/overlay", "engine", "engine/chain", "engine/report", "engine/trace", "internal/dispatch", "spec/check"}, // it drives an engine with the real runtime
-	"engine/local":              {"internal/compressed", "internal/audit", "internal/encryption", "internal/fate", "internal/repair", "internal/errmark", "engine/internal/bug", "engine/internal/times", "internal/testkit/tripwire", "internal/shell", "internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording", "internal/memory"},
+	"engine/local":              {"internal/sys/durable", "internal/compressed", "internal/audit", "internal/encryption", "internal/fate", "internal/repair", "internal/errmark", "engine/internal/bug", "engine/internal/times", "internal/testkit/tripwire", "internal/testkit/platform", "internal/shell", "internal/replay", "internal/rewind", "internal/args", "internal/sys/handshake", "internal/human", "engine", "engine/shelf", "engine/actors", "engine/chain", "engine/trace", "engine/local/...", "engine/permits", "engine/report", "internal/httpapi/view", "internal/cron", "internal/testkit/mutant", "internal/ordered", "internal/overlay", "internal/release", "internal/sys/secret", "internal/sys/socket", "queue/...", "internal/wording", "internal/memory"},
 	"engine/tape":               {"internal/encryption", "engine", "engine/tape/...", "queue", "queue/waiters"},
 	"engine/shelf":              {"internal/encryption", "engine", "engine/shelf"},
 	"engine/keeper":             {"internal/bus", "engine/keeper/internal/relay", "internal/encryption", "engine", "engine/internal/shards", "internal/backup", "engine/keeper/internal/duty", "engine/local", "engine/report", "engine/remote", "engine/shelf", "engine/tape/...", "internal/sys/handshake", "internal/sys/inlet", "internal/sys/socket", "queue", "internal/memory"},
@@ -43,8 +43,8 @@ var arrows = map[string][]string{
 	"internal/memory":           {},
 	"internal/bus":              {},
 	"internal/args":             {},
-	"internal/audit":            {"engine"},
-	"internal/backup":           {"internal/encryption"},
+	"internal/audit":            {"internal/sys/durable", "engine"},
+	"internal/backup":           {"internal/sys/durable", "internal/encryption"},
 	"internal/encryption":       {"internal/human"},
 	"engine/hosts":              {"engine", "engine/local", "engine/remote", "internal/sys/inlet", "queue/replica/..."},
 	"internal/testkit/browser":  {"internal/sys/system"},
@@ -52,6 +52,7 @@ var arrows = map[string][]string{
 	"internal/findings":         {"engine", "internal/human"},
 	"internal/shell":            {},
 	"internal/wording":          {},
+	"internal/sys/durable":      {"queue/disk"},
 	"internal/sys/inlet":        {},
 	"internal/member":           {"engine", "internal/dispatch", "internal/lines", "internal/live", "internal/release", "internal/topics", "internal/httpapi/v1", "internal/webhook"},
 	"internal/testkit/mutant":   {},
@@ -109,8 +110,8 @@ var arrows = map[string][]string{
 	"engine/keeper/keepertest": {"internal/encryption", "", "engine/...", "internal/testkit/spawn", "internal/sys/ports", "internal/sys/system", "queue/replica/faultnet", "spec/check"}, // its tests are programs
 	"queue/replica/config":     {"internal/human", "internal/sys/secret", "internal/sys/socket", "internal/sys/tlsfiles", "queue/..."},
 	"internal/sys/handshake":   {},
-	"queue/replica":            {"internal/progress", "internal/shell", "internal/sys/handshake", "internal/sys/socket", "queue/..."},
-	"internal/chaos":           {"internal/chaos", "internal/human", "internal/testkit/spawn", "internal/sys/system", "spec/check"},
+	"queue/replica":            {"internal/sys/durable", "internal/progress", "internal/shell", "internal/sys/handshake", "internal/sys/socket", "queue/..."},
+	"internal/chaos":           {"internal/sys/durable", "internal/chaos", "internal/human", "internal/testkit/spawn", "internal/sys/system", "spec/check"},
 	"examples/shipping":        {"", "engine/kafka", "engine/postgres", "examples/shipping/...", "internal/..."}, // it is the evaluation too
 	"queue/replica/control":    {"internal/sys/socket", "queue/..."},
 	"queue/replica/soak":       {"internal/testkit/spawn", "internal/sys/system", "queue/..."},
@@ -130,6 +131,7 @@ var arrows = map[string][]string{
 	"internal/fit":              {"engine", "engine/report", "internal/dispatch", "internal/human", "internal/rehearsal", "internal/replay", "internal/topics", "internal/wording"},
 	"internal/lines":            {"internal/errmark", "internal/sqlstate", "internal/exactjson", "internal/fate", "internal/live", "engine", "engine/report", "internal/args", "internal/cron", "internal/dispatch", "internal/fit", "internal/httpapi/view", "internal/overlay", "internal/rehearsal", "internal/topics", "internal/wording"},
 	"internal/testkit/tripwire": {},
+	"internal/testkit/platform": {},
 
 	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/edition", "internal/errmark", "internal/fate", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
 	"internal/outboxfeed":    {"engine", "internal/dispatch"},

@@ -16,6 +16,7 @@ import (
 	"sync/atomic"
 	"unsafe"
 
+	"github.com/pawl-go/pawl/internal/sys/durable"
 	"github.com/pawl-go/pawl/queue/disk"
 )
 
@@ -71,29 +72,10 @@ func Create(dir disk.Dir) (*File, error) {
 	if !errors.Is(err, fs.ErrNotExist) && !errors.Is(err, errShort) {
 		return f, err
 	}
-	if err := writeZeros(dir); err != nil {
+	if err := durable.Put(durable.OfQueue(dir), Name+".new", Name, durable.Bytes(make([]byte, fileBytes))); err != nil {
 		return nil, fmt.Errorf("create %s: %w", Name, err)
 	}
 	return open(dir, true)
-}
-
-// writeZeros gives the file its name only when it is complete.
-func writeZeros(dir disk.Dir) error {
-	const temporary = Name + ".new"
-	if err := dir.Remove(temporary); err != nil && !errors.Is(err, fs.ErrNotExist) {
-		return err
-	}
-	f, err := dir.Create(temporary)
-	if err != nil {
-		return err
-	}
-	if _, err = f.WriteAt(make([]byte, fileBytes), 0); err == nil {
-		err = f.Sync()
-	}
-	if err = errors.Join(err, f.Close()); err != nil {
-		return err
-	}
-	return dir.Rename(temporary, Name)
 }
 
 var errShort = errors.New("the file is too short: start the host of the queue, which writes it again")

@@ -48,7 +48,7 @@ func describe(f *File) string {
 	for _, h := range f.Hosts {
 		fmt.Fprintf(&b, "host %d %s %s:", h.ID, h.Name, h.Address)
 		for _, q := range f.QueuesOf(h.ID) {
-			fmt.Fprintf(&b, " %s", f.Dir(q, h.ID))
+			fmt.Fprintf(&b, " %s", filepath.ToSlash(f.Dir(q, h.ID)))
 		}
 		b.WriteString("\n")
 	}

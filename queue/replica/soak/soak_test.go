@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
@@ -16,6 +17,7 @@ func TestMain(m *testing.M) {
 
 // TestADozenKills is make soak-queue, in short.
 func TestADozenKills(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	seed := rand.Uint64()
 	t.Logf("seed %d", seed)
 	kills := 12
@@ -40,6 +42,7 @@ func TestADozenKills(t *testing.T) {
 // TestSourceThatWakes: a source that was stopped while another host took over can
 // append nothing that counts when it continues.
 func TestSourceThatWakes(t *testing.T) {
+	platform.NeedRenameOverOpenFiles(t)
 	s := newSoak(Options{Seed: 1, Dir: t.TempDir()})
 	defer s.cleanUp()
 	if err := s.begin(); err != nil {

@@ -52,6 +52,7 @@ It opens --engine, by default ./data. If another process has that directory open
 connection on to that process. It ends with its input, and ignores Ctrl-C and SIGTERM, so that
 the parent can finish its running methods. With PAWL_EMBED_STAYS=1 it keeps running while other
 processes use it: it closes its output, and logs to embed.log in the directory.
+With PAWL_EMBED_TEMPORARY=1, which is for tests, it flushes nothing to the disk.
 With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE) // on Windows, Ignore has no effect
@@ -103,7 +104,7 @@ func (c *commands) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 	}
 	engineURL, dir := embedded(name)
 	o := engine.Options{
-		App: cmp.Or(c.App, c.Getenv("PAWL_APP"), "main"), NoWait: true,
+		App: cmp.Or(c.App, c.Getenv("PAWL_APP"), "main"), NoWait: true, Temporary: c.Getenv("PAWL_EMBED_TEMPORARY") == "1",
 		Logger: lines.EmbeddedLog(slog.NewTextHandler(c.Errs, &slog.HandlerOptions{Level: slog.LevelWarn})),
 	}
 	for began := time.Now(); ; time.Sleep(20 * time.Millisecond) {

@@ -210,7 +210,8 @@ func (s *serveCLI) run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, server.Close()) }()
-	if err := s.serveSocket(ctx, server); err != nil {
+	// On a system without Unix sockets the port is enough. The join warns of the missing socket.
+	if err := s.serveSocket(ctx, server); err != nil && (tcp == nil || !system.NoSuchSockets(err)) {
 		return err
 	}
 	return s.face(ctx, eng, server, tcp)

@@ -17,6 +17,8 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // An index file, all numbers little-endian:
@@ -56,10 +58,7 @@ type indexFile struct {
 	}
 }
 
-func writeIndex(fs vfs.FS, path string, cycle uint32, all []Entry, upto engine.Position) (_ *indexFile, err error) {
-	fail := func(err error) (*indexFile, error) {
-		return nil, errors.Join(fmt.Errorf("write index %s: %w", path, err), fs.Remove(path+".tmp"))
-	}
+func writeIndex(fs vfs.FS, path string, cycle uint32, all []Entry, upto engine.Position) (*indexFile, error) {
 	all, order := byID(all)
 	x := &indexFile{path: path, upto: upto, n: len(all)}
 	drawn := sort.Search(len(all), func(i int) bool { return all[i].ID.Derived() })
@@ -67,16 +66,27 @@ func writeIndex(fs vfs.FS, path string, cycle uint32, all []Entry, upto engine.P
 	if drawn > 0 {
 		x.least, x.most = all[0].ID, all[drawn-1].ID
 	}
-	f, err := fs.Create(path+".tmp", vfs.WriteCategoryUnspecified)
+	h, name := x.header(cycle), fs.PathBase(path)
+	// The directory needs no flush, since the journal gives a lost index again.
+	err := durable.Put(storefs.Dir(fs, fs.PathDir(path)), name+".tmp", name, func(f io.Writer) error {
+		w := bufio.NewWriterSize(f, 256<<10)
+		_, _ = w.Write(h) // the writer keeps the first error for Flush
+		_, _ = w.Write(bloom)
+		sum := crc32.New(castagnoli)
+		return errors.Join(writeEntries(io.MultiWriter(w, sum), all, order), w.Flush(), writeSums(fs, path, h, crc32.Checksum(bloom, castagnoli), sum.Sum32()))
+	})
+	if err == nil {
+		x.mu.f, err = fs.Open(path)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("write index %s: %w", path, err)
 	}
-	w := bufio.NewWriterSize(f, 256<<10)
-	h := x.header(cycle)
-	_, _ = w.Write(h) // the writer keeps the first error for Flush
-	_, _ = w.Write(bloom)
-	sum := crc32.New(castagnoli)
-	entries := bufio.NewWriter(io.MultiWriter(w, sum))
+	x.base = int64(len(h) + x.bloomBytes)
+	return x, nil
+}
+
+func writeEntries(to io.Writer, all []Entry, order []uint32) error {
+	w := bufio.NewWriter(to) // it keeps the first error for Flush
 	var b [indexEntry]byte
 	var pacer pace.Pacer
 	for i, c := range all {
@@ -84,20 +94,12 @@ func writeIndex(fs vfs.FS, path string, cycle uint32, all []Entry, upto engine.P
 		binary.LittleEndian.PutUint64(b[:], c.ID.Hi)
 		binary.LittleEndian.PutUint64(b[8:], c.ID.Lo)
 		binary.LittleEndian.PutUint64(b[16:], uint64(c.At))
-		_, _ = entries.Write(b[:])
+		_, _ = w.Write(b[:])
 	}
 	for _, n := range order {
-		_, _ = entries.Write(binary.LittleEndian.AppendUint32(b[:0], n))
+		_, _ = w.Write(binary.LittleEndian.AppendUint32(b[:0], n))
 	}
-	if err := errors.Join(entries.Flush(), w.Flush(), writeSums(fs, path, h, crc32.Checksum(bloom, castagnoli), sum.Sum32()), f.Sync()); err != nil {
-		return fail(errors.Join(err, f.Close()))
-	}
-	if err := fs.Rename(path+".tmp", path); err != nil {
-		return fail(errors.Join(err, f.Close()))
-	}
-	x.base = int64(len(h) + x.bloomBytes)
-	x.mu.f = f
-	return x, nil
+	return w.Flush()
 }
 
 // byID sorts a copy by id, then by position. Order says where each has come.

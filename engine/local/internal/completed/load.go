@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -100,11 +101,7 @@ func (c *Index) dropBeyond(marker, last queue.Index) error {
 
 // removeForGood removes the file of a cycle so that no crash brings it back.
 func (c *Index) removeForGood(cycle uint32) error {
-	dir, err := c.fs.OpenDir(c.dir)
-	if err != nil {
-		return err
-	}
-	return errors.Join(c.fs.Remove(c.path(cycle)), dir.Sync(), dir.Close())
+	return errors.Join(c.fs.Remove(c.path(cycle)), storefs.Dir(c.fs, c.dir).Sync())
 }
 
 // scan finds the outcomes in the records from one to another.

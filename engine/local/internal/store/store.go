@@ -50,7 +50,11 @@ const failedCloseWait = 5 * time.Second
 // Close closes the store. It waits for a store that has failed only for a few seconds.
 func (s *Store) Close() error {
 	done := make(chan error, 1) // closing may take longer than anyone waits
-	go func() { done <- s.DB.Close() }()
+	go func() {
+		err := s.DB.Close()
+		s.CloseLeftovers()
+		done <- err
+	}()
 	var late <-chan time.Time
 	if s.Healthy() != nil {
 		late = time.After(failedCloseWait)

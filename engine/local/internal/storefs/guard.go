@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -41,6 +42,8 @@ type Guard struct {
 	manifest  atomic.Pointer[string] // the path of the file without which there is no store
 
 	rewrite atomic.Pointer[rewrite] // nil while no blob file is rewritten
+
+	writing sync.Map // has each *trackedFile that is open as a key
 
 	opening atomic.Bool           // Open has not returned
 	hidden  atomic.Pointer[error] // the first error that Open has hidden from Pebble
@@ -169,7 +172,7 @@ func (g *Guard) RoomFor(n int64) error {
 }
 
 // holdBack makes the ballast if it is not there: room for a write of the
-// store's that must not fail.
+// store's that must not fail. It needs no flush: a write reserves the room, and a ballast that a power cut has shortened is made again.
 func (g *Guard) holdBack() error {
 	if st, err := g.inner.Stat(g.ballast()); err == nil && st.Size() == g.reserve {
 		return nil
@@ -182,7 +185,7 @@ func (g *Guard) holdBack() error {
 	for left := g.reserve; left > 0 && err == nil; left -= int64(len(zeros)) {
 		_, err = f.Write(zeros[:min(left, int64(len(zeros)))])
 	}
-	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
+	if err = errors.Join(err, f.Close()); err != nil {
 		g.giveUpBallast()
 		return fmt.Errorf("hold space back: %w", err)
 	}

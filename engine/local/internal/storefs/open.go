@@ -1,6 +1,8 @@
 package storefs
 
 import (
+	"errors"
+	"io/fs"
 	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -13,6 +15,9 @@ import (
 // such an error from Pebble, lets no further write reach the disk, and returns the error at the end.
 func (g *Guard) Open(o *pebble.Options) (*pebble.DB, error) {
 	g.logger = o.Logger
+	if err := g.markFormatIfNew(o); err != nil {
+		return nil, err
+	}
 	g.opening.Store(true)
 	db, err := pebble.Open(g.Dir, o)
 	g.opening.Store(false)
@@ -24,6 +29,22 @@ func (g *Guard) Open(o *pebble.Options) (*pebble.DB, error) {
 		_ = db.Close() // its error would be a consequence
 	}
 	return nil, *cause
+}
+
+// markFormatIfNew gives a new store the marker of its final format. Pebble would begin with its oldest format, and flush the directory for each of eleven
+// upgrades. The flush of the first manifest also makes the marker durable.
+func (g *Guard) markFormatIfNew(o *pebble.Options) error {
+	if _, err := o.FS.List(g.Dir); !errors.Is(err, fs.ErrNotExist) {
+		return nil // Pebble reports any error
+	}
+	if err := o.FS.MkdirAll(g.Dir, 0o700); err != nil {
+		return err
+	}
+	marker, err := o.FS.Create(o.FS.PathJoin(g.Dir, "marker.format-version.000001."+o.FormatMajorVersion.String()), vfs.WriteCategoryUnspecified)
+	if err != nil {
+		return err
+	}
+	return marker.Close()
 }
 
 // hide returns err, or nil during Open.

@@ -42,7 +42,7 @@ func (c checkedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File
 		}
 		c.g.rewrite.Store(&rewrite{path: r.path, content: bytes.NewReader(content)})
 	}
-	return c.FS.Create(name, category)
+	return c.g.track(c.FS.Create(name, category))
 }
 
 func (c checkedFS) readWhole(path string) (_ []byte, err error) {

@@ -43,7 +43,8 @@ final class Rehearser {
 
   private static <T> T onEmptyEngine(Function<Link, T> use) throws IOException {
     Path directory = Files.createTempDirectory("pawl-");
-    var link = new Link(() -> Dialer.child(List.of(), Map.of("PAWL_ENGINE", directory.toString(), "PAWL_OUTBOX", "")), new Options());
+    var variables = Map.of("PAWL_ENGINE", directory.toString(), "PAWL_OUTBOX", "", "PAWL_EMBED_TEMPORARY", "1");
+    var link = new Link(() -> Dialer.child(List.of(), variables), new Options());
     link.start();
     try {
       return use.apply(link);

@@ -113,7 +113,7 @@ def reading_link() -> contextlib.AbstractContextManager[Link]:
 def _temporary_link() -> Generator[Link, None, None]:
     """Yields a link to an empty engine."""
     with tempfile.TemporaryDirectory(prefix="pawl-", ignore_cleanup_errors=True) as directory:
-        own = Link(lambda: child([], PAWL_ENGINE=directory, PAWL_OUTBOX=""))
+        own = Link(lambda: child([], PAWL_ENGINE=directory, PAWL_OUTBOX="", PAWL_EMBED_TEMPORARY="1"))
         own.start()
         try:
             yield own

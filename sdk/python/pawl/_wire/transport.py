@@ -165,7 +165,7 @@ def dial(engine: str | None, token: str | None, outbox: str | None = None) -> Co
 def dial_test_engine(directory: str) -> Connection:
     """The program may have set these variables again, as from a file .env."""
     engine = f"local:{urllib.parse.quote(directory)}?durability=process"
-    return child([], PAWL_ENGINE=engine, PAWL_TOKEN="", PAWL_OUTBOX="", PAWL_WEBHOOK="", PAWL_EMBED_STAYS="1")
+    return child([], PAWL_ENGINE=engine, PAWL_TOKEN="", PAWL_OUTBOX="", PAWL_WEBHOOK="", PAWL_EMBED_STAYS="1", PAWL_EMBED_TEMPORARY="1")
 
 
 def child(flags: list[str], **variables: str) -> Connection:

@@ -13,6 +13,6 @@ def warn_if_untested(framework: str) -> None:
     tested = _TESTED[framework]
     with contextlib.suppress(metadata.PackageNotFoundError):  # a frozen program has no metadata
         if (found := metadata.version(framework)) not in tested:
-            text = f"Pawl's adapter is tested with {framework} {' and '.join(tested)}, and finds {found}"
+            text = f"Pawl's adapter is tested with {framework} {' and '.join(tested)}, but you have {found}"
             advice = f"install {framework}=={tested[-1]}, or test your agents with pawl.testing.explore"
             log_once(logging.WARNING, f"{text}: {advice}")

@@ -95,7 +95,7 @@ export function onRecordedData<T>(use: (own: Link) => Promise<T>): Promise<T> {
 
 async function onEmptyEngine<T>(use: (own: Link) => Promise<T>): Promise<T> {
   const directory = await mkdtemp(join(tmpdir(), 'pawl-'))
-  const own = new Link(child([], { PAWL_ENGINE: directory, PAWL_OUTBOX: '' }))
+  const own = new Link(child([], { PAWL_ENGINE: directory, PAWL_OUTBOX: '', PAWL_EMBED_TEMPORARY: '1' }))
   try {
     return await use(own)
   } finally {

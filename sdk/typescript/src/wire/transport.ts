@@ -74,7 +74,7 @@ export function directoryOf(options: Options): string | undefined {
 
 export function dialer(options: Options): Dial {
   const [engine, { token = process.env['PAWL_TOKEN'], outbox }] = [engineOf(options), options]
-  if (engineOfTests()) return child([], { ...withoutRealWork, PAWL_ENGINE: engine, PAWL_EMBED_STAYS: '1' })
+  if (engineOfTests()) return child([], { ...withoutRealWork, PAWL_ENGINE: engine, PAWL_EMBED_STAYS: '1', PAWL_EMBED_TEMPORARY: '1' })
   const isServer = /^(unix|https?):/.test(engine)
   if (isServer && outbox) throw new PawlError('bad_method', 'the option outbox is for an engine that this process starts: give --outbox to pawl serve')
   if (isServer) return server(engine, token?.trim())
