@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"os"
 	"os/exec"
+	"runtime"
 	"strings"
 	"testing"
 )
@@ -16,7 +17,7 @@ func TestAShellGetsEachOperand(t *testing.T) {
 	commands["a\xff"] = `pawl $'a\377' --yes`
 	for operand, want := range commands {
 		t.Run(operand, func(t *testing.T) {
-			line := Command("pawl", "--yes", operand)
+			line := commandOn("linux", "pawl", "--yes", operand)
 			if line != want {
 				t.Fatalf("got %s, want %s", line, want)
 			}
@@ -25,6 +26,9 @@ func TestAShellGetsEachOperand(t *testing.T) {
 				sh = "bash"
 			} else if strings.HasPrefix(operand, "-") {
 				args = "<--yes><--><" + operand + ">"
+			}
+			if runtime.GOOS == "windows" {
+				t.Skip("Windows has no POSIX shell, and that of Git reads its arguments by other rules")
 			}
 			if _, err := exec.LookPath(sh); err != nil {
 				t.Skip(err)

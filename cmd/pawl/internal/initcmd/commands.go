@@ -2,12 +2,14 @@
 //
 // The folder generated has the programs of the tutorials; go generate renews it. The folder templates has the rest: the README, the rules,
 // the Dockerfile and the next steps for all languages, the commands of one language in LANGUAGE.tmpl, and its further files in the folder LANGUAGE.
+// The commands that all languages share are in posix.tmpl, and the folder powershell has the commands that differ on Windows.
 //
 // Pawl is in no registry, where its name may belong to a stranger. So no manifest resolves Pawl until the user has named a local source.
 package initcmd
 
 import (
 	"fmt"
+	"runtime"
 	"slices"
 	"strings"
 
@@ -36,19 +38,19 @@ exists, it writes no file.`,
 				return cli.Usagef("unknown language %q: use one of %s", args[0], strings.Join(languages, ", "))
 			}
 			if len(args) == 1 {
-				return initialize(c, args[0], ".")
+				return initialize(c, args[0], runtime.GOOS, ".")
 			}
 			if args[1] == "" {
 				return cli.Usagef("the name of the directory is empty: leave it out to use the current directory")
 			}
-			return initialize(c, args[0], args[1])
+			return initialize(c, args[0], runtime.GOOS, args[1])
 		},
 	}}
 }
 
 // initialize writes the project, and prints the next steps.
-func initialize(c *cli.CLI, language, dir string) error {
-	project, err := projectFiles(language)
+func initialize(c *cli.CLI, language, goos, dir string) error {
+	project, err := projectFiles(language, goos)
 	if err != nil {
 		return err
 	}
@@ -56,7 +58,7 @@ func initialize(c *cli.CLI, language, dir string) error {
 	if err != nil {
 		return err
 	}
-	steps, err := render(language, "next-steps", map[string]any{"Dir": shell.Word(dir), "Written": written, "Kept": kept})
+	steps, err := render(language, goos, "next-steps", map[string]any{"Dir": shell.WordOn(goos, dir), "Written": written, "Kept": kept})
 	if err != nil {
 		return err
 	}

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -70,7 +71,7 @@ func TestProjects(t *testing.T) {
 
 func TestRulesFitOnePageAndMatchTheManual(t *testing.T) {
 	for _, language := range languages {
-		project, err := projectFiles(language)
+		project, err := projectFiles(language, runtime.GOOS)
 		must(t, err)
 		rules := project["AGENTS.md"]
 		if words := len(strings.Fields(rules)); words > 1000 {
@@ -88,7 +89,7 @@ func TestRulesFitOnePageAndMatchTheManual(t *testing.T) {
 func TestRulesGiveEachRoundItsOwnID(t *testing.T) {
 	guide, idOfRound := read(t, checkout, "docs/guides/workflows.md"), regexp.MustCompile(`(?i)unique_?id\(.*month`)
 	for _, language := range languages {
-		project, err := projectFiles(language)
+		project, err := projectFiles(language, runtime.GOOS)
 		must(t, err)
 		isTested := func(code string) bool { return idOfRound.MatchString(code) && strings.Contains(guide, code) }
 		if !slices.ContainsFunc(strings.Split(project["AGENTS.md"], "`"), isTested) {
@@ -102,7 +103,7 @@ func TestTheDrainEndsBeforeAPlatformKills(t *testing.T) {
 	const mostSeconds = 7
 	drain := regexp.MustCompile(`(?:DrainTimeout: |close\(['"]|pawl\.shutdown-timeout=)(\d+)(?:s| \* time\.Second)`)
 	for language, name := range map[string]string{"go": "main.go", "typescript": "app.ts", "python": "app.py", "java": "src/main/resources/application.properties"} {
-		project, err := projectFiles(language)
+		project, err := projectFiles(language, runtime.GOOS)
 		must(t, err)
 		set := drain.FindStringSubmatch(project[name])
 		if set == nil {
@@ -119,7 +120,7 @@ func TestTheDrainEndsBeforeAPlatformKills(t *testing.T) {
 func TestNothingFetchesPawlFromARegistry(t *testing.T) {
 	fetches := regexp.MustCompile(`(?m)npx |(npm i|pip install).* pawl|"pawl":|^pawl(-sdk)?([=>~]|$)|pawl[\w-]*</artifactId>\s*<version>\d`)
 	for _, language := range languages {
-		project, err := projectFiles(language)
+		project, err := projectFiles(language, runtime.GOOS)
 		must(t, err)
 		for name, text := range project {
 			if fetches.MatchString(text) || name == "go.mod" && !strings.Contains(text, "replace github.com/pawl-go/pawl => /") {

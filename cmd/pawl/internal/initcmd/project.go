@@ -21,10 +21,11 @@ var embedded embed.FS
 // files are the texts of a project, by their paths with slashes.
 type files map[string]string
 
-func projectFiles(language string) (files, error) {
+// projectFiles returns a project whose pages have the commands for an operating system, which goos names as runtime.GOOS does.
+func projectFiles(language, goos string) (files, error) {
 	project := files{}
 	for _, name := range []string{"README.md", "AGENTS.md", "Dockerfile", ".dockerignore", ".gitignore"} {
-		text, err := render(language, strings.TrimPrefix(name, "."), nil)
+		text, err := render(language, goos, strings.TrimPrefix(name, "."), nil)
 		if err != nil {
 			return nil, err
 		}
@@ -45,16 +46,20 @@ func (f files) addFolder(folder string) error {
 	})
 }
 
-// render executes templates/NAME.tmpl with the definitions of a language.
-func render(language, name string, data any) (string, error) {
+// render executes templates/NAME.tmpl with the definitions of a language. On Windows, those in the folder powershell replace the commands for a POSIX shell.
+func render(language, goos, name string, data any) (string, error) {
 	file := "templates/" + name + ".tmpl"
+	sources := []string{file, "templates/" + language + ".tmpl", "templates/posix.tmpl"}
+	if goos == "windows" {
+		sources = append(sources, "templates/powershell/common.tmpl", "templates/powershell/"+language+".tmpl")
+	}
 	parsed, err := template.New(path.Base(file)).Funcs(template.FuncMap{
 		"language": func() string { return language },
 		"code":     func(spellings ...string) string { return "`" + spellings[slices.Index(languages, language)] + "`" },
 		"page": func(page string) string {
 			return "[" + page + "](https://github.com/pawl-go/pawl/blob/main/" + page + ")"
 		},
-	}).ParseFS(embedded, file, "templates/"+language+".tmpl")
+	}).ParseFS(embedded, sources...)
 	if err != nil {
 		return "", err
 	}
