@@ -297,7 +297,7 @@ func (s *session) Finish(by engine.Attempt, e *engine.Effects, o *engine.Outcome
 func finishing(by engine.Attempt, e *engine.Effects, o *engine.Outcome) wire.Call {
 	c := wire.Call{Op: wire.OpFinish, By: by, Effects: e, Outcome: o}
 	if !e.Began.IsZero() {
-		c.Ran = int64(time.Since(e.Began)) // the server has another clock
+		c.Ran = max(1, int64(time.Since(e.Began))) // the server has another clock; 0 would mean that no code has run
 	}
 	return c
 }
