@@ -2,7 +2,6 @@ package remote_test
 
 import (
 	"fmt"
-	"os"
 	"path/filepath"
 	"testing"
 	"time"
@@ -12,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine/enginetest"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 var lossScenes = []scene{
@@ -143,7 +143,7 @@ func TestResumeAfterLostRecords(t *testing.T) {
 			dir, earlier := t.TempDir(), filepath.Join(t.TempDir(), "earlier")
 			keep := func(when string) {
 				if when == lost {
-					if err := os.CopyFS(earlier, os.DirFS(dir)); err != nil {
+					if err := platform.CopyData(earlier, dir); err != nil {
 						t.Fatal(err)
 					}
 				}

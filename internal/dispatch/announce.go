@@ -120,6 +120,14 @@ func (attempt *Attempt) hasLazyResults() bool {
 	return g != nil && len(g.unsure) > 0 || attempt.run != nil && attempt.run.replay.Unsaved()
 }
 
+// hasLazyActions is hasLazyResults for the results of actions alone, without the notes of a run.
+func (attempt *Attempt) hasLazyActions() bool {
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	g := attempt.progress.Load()
+	return g != nil && slices.ContainsFunc(g.unsure, func(r engine.Result) bool { return r.Note == 0 })
+}
+
 // RecordResults returns when the engine has the results of the attempt's actions so far, or has refused them. A host whose
 // code has died calls it before Component.Fail, which would lose the results that were sent lazily.
 func (attempt *Attempt) RecordResults() {

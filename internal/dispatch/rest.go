@@ -189,14 +189,23 @@ func (attempt *Attempt) repeat() error {
 	return attempt.Check()
 }
 
-// recordRest ends a resting attempt whose code has returned.
-func (c *Component) recordRest(attempt *Attempt) *entry {
-	e := attempt.e
+// endToRest ends an attempt that rests or is suspended. Only a living attempt can end an action, so the results that were sent lazily
+// are recorded first, as before a retry. If the connection has been down since, they would otherwise arrive with the record of the rest.
+func (attempt *Attempt) endToRest() {
 	attempt.discard()
-	if c.trace != nil {
+	if attempt.hasLazyActions() {
+		_ = attempt.note(engine.Progress{}) // if it is refused, so is the record of the rest
+	}
+	if attempt.c.trace != nil {
 		attempt.traceKind(trace.Rest)
 		attempt.traceKind(trace.Gone)
 	}
+}
+
+// recordRest ends a resting attempt whose code has returned.
+func (c *Component) recordRest(attempt *Attempt) *entry {
+	e := attempt.e
+	attempt.endToRest()
 	_ = attempt.note(engine.Progress{Idle: engine.Rests}) // if it is refused, so is the beginning of the next attempt
 	attempt.noteProgress()                                // a replay that begins again may have cut an action off
 	c.mu.Lock()

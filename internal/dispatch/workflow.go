@@ -110,6 +110,9 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 		return m == nil || m.ID != id || m.Renewed || !m.Failed && !m.Join
 	})
 	r.replay.RenewDelegates(func(name string) bool { return r.renewalOf(name) != nil })
+	// Labels and waivers are the notes that belong to no step. They are reached first, so that only a step's result counts as inherited.
+	r.loadLabels()
+	r.loadWaivers()
 	if r.hasRecord = !r.replay.Fresh(); !r.hasRecord && !r.replay.HasAwaitedUndos() {
 		if r.inherited = e.history.newestResult(); r.inherited == nil && attempt.Edition().Has(edition.ExactReplay) {
 			r.replay.MakeExact()
@@ -125,8 +128,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	if c.rehearsal != nil {
 		c.rehearsal.Begin(rehearsedRun{r}, r.replay, r.inherited != nil)
 	}
-	r.loadLabels()
-	r.loadWaivers()
+	r.accepts = r.replay.AcceptsRecorded() // a rehearsal may have set it
 	r.prepareToGoBack()
 	attempt.progressing()
 	attempt.run = r

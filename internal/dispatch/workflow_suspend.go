@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -199,11 +198,7 @@ func (r *Run) beginSuspension() {
 // recordSuspension tells the engine to move the run to disk. The code has returned.
 func (c *Component) recordSuspension(attempt *Attempt) *entry {
 	e := attempt.e
-	attempt.discard()
-	if c.trace != nil {
-		attempt.traceKind(trace.Rest)
-		attempt.traceKind(trace.Gone)
-	}
+	attempt.endToRest()
 	r := attempt.run
 	err := attempt.note(engine.Progress{Idle: engine.Suspends, Awaits: r.suspendedFor, Shielded: r.suspendedShielded, AwaitsUndo: r.suspendedUndo, WakeAt: r.suspendedUntil})
 	switch {

@@ -2,9 +2,9 @@ package dispatch
 
 import (
 	"slices"
-	"strconv"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // An SDK finds some differences that the trail does not show, such as a recorded member that a type lacks. It names each by its
@@ -22,11 +22,11 @@ const (
 	mostCauseBytes = 2 << 10
 )
 
-func (r *Run) waiverID(n int) engine.ID { return r.idOf("waiver", strconv.Itoa(n)) }
+func (r *Run) waiverID(n int) engine.ID { return replay.WaiverID(r.attempt.req, n) }
 
 // loadWaivers is called with Component.mu held.
 func (r *Run) loadWaivers() {
-	for r.accepts = r.replay.AcceptsRecorded(); ; {
+	for {
 		m := r.attempt.e.history.reach(r.waiverID(len(r.waived)))
 		if m == nil || m.Result == nil {
 			return

@@ -223,9 +223,13 @@ func (r *Record) Reuse(earlier *Record) {
 // hasTrail is false for a method, and for a run of format 42.
 func (r *Record) hasTrail() bool { return r.result(replay.PageID(0)) != nil }
 
-// hasResults reports whether a run has recorded more than its trail and its labels.
+// hasResults reports whether a run has recorded more than its trail, its labels and its waivers.
 func (r *Record) hasResults() bool {
-	return slices.ContainsFunc(r.Results, func(k Result) bool { return !replay.IsPage(k.ID) && !engine.IsLabelNote(k.ID) })
+	waivers := map[engine.ID]bool{}
+	for n := 0; r.result(replay.WaiverID(r.Request, n)) != nil; n++ {
+		waivers[replay.WaiverID(r.Request, n)] = true
+	}
+	return slices.ContainsFunc(r.Results, func(k Result) bool { return !replay.IsPage(k.ID) && !engine.IsLabelNote(k.ID) && !waivers[k.ID] })
 }
 
 // LacksOrder reports whether a run of format 42 has left results, but not the order of its steps.

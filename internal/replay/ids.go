@@ -15,6 +15,9 @@ func NoteID(run *engine.Request, what, unique string) engine.ID {
 	return engine.Derive(what, run.Scope().String(), strconv.Itoa(int(run.Step)), unique)
 }
 
+// WaiverID returns the id of a run's waiver with a number. The waivers are numbered from 0 without a gap, and belong to no step.
+func WaiverID(run *engine.Request, n int) engine.ID { return NoteID(run, "waiver", strconv.Itoa(n)) }
+
 // FirstID returns the id under which the engine keeps the first try of a step.
 func (s *Step) FirstID(origin engine.Origin, run *engine.Request) engine.ID {
 	switch s.Kind {
