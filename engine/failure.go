@@ -91,19 +91,33 @@ func Parked(r *Request, cause *Failure) *Failure {
 	if cause != nil && cause.IsRejectedStart() && r.IsRun() {
 		return cause
 	}
-	// stored text: the engine builds it again for a calling workflow, which may have passed it to a step
-	f := Fail(ErrParked, "given up: an operator can resume, answer, skip or cancel it")
+	f := Fail(ErrParked, storedParkedMessage(cause))
 	f.Invocation, f.Actor, f.Method = r.ID.String(), r.Actor.String(), r.Method
 	if cause != nil {
-		f.Message = cmp.Or(explainParked(r, cause), strings.TrimPrefix(cause.Text(), string(ErrParked)+": ")+"; "+f.Message)
+		f.Message = cmp.Or(explainParked(r, cause), f.Message)
 		f.Causes = []*Failure{cause}
 	}
 	return f
 }
 
+// storedParkedMessage returns the message for a method or a workflow. The cause may be nil.
+func storedParkedMessage(cause *Failure) string {
+	// stored text: the engine builds it again for a calling workflow, which may have passed it to a step
+	const givenUp = "given up: an operator can resume, answer, skip or cancel it"
+	if cause == nil {
+		return givenUp
+	}
+	return strings.TrimPrefix(cause.Text(), string(ErrParked)+": ") + "; " + givenUp
+}
+
+// hintIndex returns the index of the hint among the causes, or -1.
+func (f *Failure) hintIndex() int {
+	return slices.IndexFunc(f.Causes, func(c *Failure) bool { return c.Is(wording.CodeHint) })
+}
+
 // explainParked returns the message for a client. It is "" if the caller is a method or a workflow, or if the cause has no hint.
 func explainParked(r *Request, cause *Failure) string {
-	i := slices.IndexFunc(cause.Causes, func(c *Failure) bool { return c.Is(wording.CodeHint) })
+	i := cause.hintIndex()
 	if i < 0 || r.Nested() || r.Delegation != nil {
 		return ""
 	}

@@ -61,10 +61,19 @@ func (o *Outcome) Trace(e *trace.Event) {
 	case o.Failure != nil:
 		f := o.Failure
 		e.End, e.Code = trace.EndError, trace.Text(f.Code)
-		e.Hash = trace.Hash([]byte{byte(f.Kind)}, []byte(f.Code), []byte(f.Message), f.Detail)
+		e.Hash = trace.Hash([]byte{byte(f.Kind)}, []byte(f.Code), []byte(f.tracedMessage()), f.Detail)
 	default:
 		e.End, e.Hash = trace.EndValue, trace.Hash(o.Value)
 	}
+}
+
+// tracedMessage returns the message that the hash covers. [Parked] words one park differently for a client and for a
+// calling method, and the trace must show both of them the same outcome.
+func (f *Failure) tracedMessage() string {
+	if f.Is(ErrParked) && len(f.Causes) == 1 && f.Causes[0].hintIndex() >= 0 {
+		return storedParkedMessage(f.Causes[0])
+	}
+	return f.Message
 }
 
 // TraceCells returns recorded state in the form of package trace.
