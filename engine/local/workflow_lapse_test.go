@@ -1,6 +1,7 @@
 package local_test
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"log/slog"
@@ -29,9 +30,10 @@ type agedEngine struct {
 func init() {
 	engine.Register("aged", func(ctx context.Context, u *url.URL, o engine.Options) (_ engine.Engine, err error) {
 		e := &agedEngine{}
-		aged.Store(u.Path, e)
+		dir := cmp.Or(u.Opaque, u.Path) // C:\data is opaque
+		aged.Store(dir, e)
 		o.Now = func() time.Time { return time.Now().Add(time.Duration(e.ahead.Load())) } //nolint:forbidigo // the component has the real clock
-		e.Engine, err = engine.Open(ctx, "local:"+u.Path+"?durability=process&"+u.RawQuery, o)
+		e.Engine, err = engine.Open(ctx, "local:"+dir+"?durability=process&"+u.RawQuery, o)
 		return e.Engine, err
 	})
 }

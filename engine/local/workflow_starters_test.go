@@ -7,6 +7,7 @@ import (
 	"log/slog"
 	"strconv"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -91,5 +92,73 @@ func TestAnOpenRunKeepsTheResultsOfRunsThatItHasStarted(t *testing.T) {
 		if strings.Contains(name, heldResults) || strings.Contains(name, starters) {
 			t.Errorf("the store still has entries of %s", name)
 		}
+	}
+}
+
+var errOrderRejected = errors.New("the order is rejected")
+
+func init() { pawl.RegisterError("order_rejected", errOrderRejected) }
+
+// An order fails before it has asked for its parcel. An operator redoes the order after the parcel's Keep.
+func TestAFailedRunKeepsTheResultsOfRunsThatItHasStarted(t *testing.T) {
+	dir := t.TempDir()
+	app, err := pawl.Open(t.Context(), "aged:"+dir+"?cycle=64KiB&checkpoint=64KiB&retain=0s", pawl.Config{App: "shop", Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	var isFixed atomic.Bool
+	pawl.Register[filler](app)
+	pawl.RegisterWorkflow(app, parcel, func(_ context.Context, n int) (string, error) { return "shipped " + strconv.Itoa(n), nil }, pawl.Checked(), pawl.Keep(time.Hour))
+	pawl.RegisterWorkflow(app, order, func(ctx context.Context, n int) (string, error) {
+		started := parcel.Start(ctx, "of the order", n)
+		if !isFixed.Load() {
+			return "", errOrderRejected
+		}
+		return started.Wait(ctx)
+	}, pawl.Checked())
+	if err := app.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	defer app.Close()
+	found, _ := aged.Load(dir)
+	e, ctx := found.(*agedEngine), app.Context(t.Context())
+	pass := func(d time.Duration) string {
+		local.KeysAtRest(t, e.Engine)
+		e.ahead.Add(int64(d))
+		return fmt.Sprint(local.KeysAtRest(t, e.Engine))
+	}
+	fail := func(id string) {
+		if _, err := order.Start(ctx, id, 1).Wait(ctx); err == nil {
+			t.Fatal("the order has succeeded")
+		}
+		if _, err := parcel.Attach(ctx, "of the order").Wait(ctx); err != nil {
+			t.Fatal(err)
+		}
+	}
+
+	fail("a")
+	failed := order.Attach(ctx, "a")
+	if _, err := parcel.Start(ctx, "alone", 1).Wait(ctx); err != nil {
+		t.Fatal(err)
+	}
+	pass(2 * time.Hour)
+	for err == nil { // until the journal has forgotten the parcels too
+		if _, err = pawl.Call(ctx, pawl.Actor[*filler]("f"), (*filler).Fill, strings.Repeat("x", 8<<10)); err == nil {
+			_, err = parcel.Attach(ctx, "alone").Wait(ctx)
+		}
+	}
+	isFixed.Store(true)
+	if err := app.Admin().Redo(ctx, failed.ID(), "", nil); err != nil {
+		t.Fatal(err)
+	}
+	if got, err := order.Attach(ctx, "a").Wait(ctx); got != "shipped 1" || err != nil {
+		t.Errorf("the redone order gives %q, %v", got, err)
+	}
+
+	isFixed.Store(false)
+	fail("never redone")
+	pass(engine.DefaultKeep + time.Hour)
+	if keys := pass(48 * time.Hour); strings.Contains(keys, heldResults) || strings.Contains(keys, starters) {
+		t.Errorf("the store has the keys %s after the Keep of all orders", keys)
 	}
 }
