@@ -238,3 +238,49 @@ func TestOfferBesideADelegateAtATakeOver(t *testing.T) {
 		t.Errorf("%v, in %d lives", r.Err, r.Lives)
 	}
 }
+
+// A firing panics while a second firing keeps its actor busy, so the other component gets it only at the engine's next look for an
+// idle moment. The program has not drained before that.
+func TestFailedFiringAwaitsAnIdleActor(t *testing.T) {
+	p := calm([]Request{{Verb: Tell}}, nil,
+		Script{Acts: []Act{{Verb: Remind, Script: 1, After: time.Second}, {Verb: Remind, Script: 2, After: time.Second}}, End: Value},
+		Script{End: Panic}, Script{End: Value})
+	p.Bank, p.Components, p.Editions = false, [][]int{{0}, {0}}, [builds]engine.Edition{3, 3, 3}
+	p.Scripts[1].Actor, p.Scripts[2].Actor = 0, 0
+	r := Record(t, p)
+	if run := strings.Join(r.Points, "\n"); r.Err != nil || !strings.Contains(run, "attempt 2") {
+		t.Errorf("%v\n%s", r.Err, run)
+	}
+}
+
+// A release removes a step that the bank has refused, and a redo drops the sleep behind it. The new sleep then stands before a record that
+// the code has not reached, as if the release had added it. So a cancel skips that sleep and the charge, and the run ends as canceled.
+// In edition 3 that replay differs.
+func TestCancelSkipsALateSleep(t *testing.T) {
+	first, second := Line{Name: "e0.1", Debt: "e0.1"}, Line{Name: "e0.2", Debt: "e0.2"}
+	p := calm([]Request{{Verb: Tell}},
+		[]Moment{{At: time.Minute, Trouble: Deploy}, {At: 2 * time.Minute, Trouble: Redo}, {At: 3 * time.Minute, Trouble: Stop}},
+		Script{Acts: []Act{{Verb: Stretch, Lines: &[builds][]Line{{first, second}, {first}, {first}}}, {Verb: Sleep, After: longWait}, {Verb: Charge}}, End: Value})
+	withRuns(p, 0)
+	p.Walk, p.Calm = []int{0, 1}, false
+	for _, edition := range []engine.Edition{1, 2, 3} {
+		p.Editions = [builds]engine.Edition{edition, edition, edition}
+		skipped := 0
+		for p.Seed = range uint64(24) { // the seed decides on the bank's answer, and on the step of the redo
+			r := Record(t, p)
+			if r.Err != nil {
+				t.Fatalf("edition %d, seed %d: %v", edition, p.Seed, r.Err)
+			}
+			if skipped += r.SkippedSleeps; r.SkippedSleeps == 0 {
+				continue
+			}
+			_, afterCancel, _ := strings.Cut(strings.Join(r.Points, "\n"), "the application cancels")
+			if seen := strings.Join(r.seen, "\n"); strings.Contains(afterCancel, "the bank gets") || !strings.Contains(seen, "script 0, canceled") {
+				t.Errorf("edition %d, seed %d: the canceled run continues:%s\n%s", edition, p.Seed, afterCancel, seen)
+			}
+		}
+		if skips := skipped > 0; skips != (edition < 3) {
+			t.Errorf("edition %d: %d sleeps were skipped", edition, skipped)
+		}
+	}
+}

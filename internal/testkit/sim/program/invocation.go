@@ -112,7 +112,7 @@ func (w *world) invocation(id engine.ID) *invocation {
 	v := w.invocations[id.String()]
 	if v == nil {
 		v = &invocation{id: id.String(), failures: map[int]int{}, way: map[string]*sight{}, delegatedAt: map[string]uint32{}}
-		v.passed, v.waived = map[string]time.Time{}, map[string]bool{}
+		v.passed, v.begunIn, v.waived, v.refusals = map[string]time.Time{}, map[string]string{}, map[string]bool{}, map[Line]bool{}
 		w.invocations[v.id] = v
 	}
 	return v

@@ -449,7 +449,12 @@ func (w *world) tryNow() error {
 	w.invocation(id).hurried++
 	w.mu.Unlock()
 	err = w.life.checker.Operator().TryNow(context.Background(), id)
-	w.note("an operator ends the wait of %v: %v", id, err) // it is refused if the run waits for no time
+	w.note("an operator ends the wait of %v: %v", id, err)  // it is refused if the run waits for no time
+	if errors.Is(err, engine.ErrNotFound) && !w.p.Keepers { // another keeper may refuse the repetition of an act that has succeeded
+		w.mu.Lock()
+		defer w.mu.Unlock()
+		w.invocation(id).hurried--
+	}
 	return nil
 }
 

@@ -304,6 +304,7 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 		p := withEdition(random(*seed))
 		r := run(t, p)
 		if r.Err != nil {
+			t.Log(r.Log) // of the processes of a cluster
 			report(t, name, p, r, run)
 			return c
 		}

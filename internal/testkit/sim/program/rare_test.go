@@ -57,6 +57,11 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"an operator repeats a cleanup that is a call":  {randomBooks(7578), program.Record},
 		"a request waits for an event that is reported": {program.RandomDeskLives(2), program.Record},
 		"a cancel overtakes a park":                     {randomBooks(8706), program.Record},
+		"a canceled run skips a sleep as a late step":   {randomReads(1577), program.Record},
+		"a validation follows a step that has moved up": {randomReads(411), program.Record},
+		"a client asks for a delegate that is parked":   {randomReads(772), program.Record},
+		"an operator redoes a firing that has expired":  {randomTurns(305), program.Record},
+		"a redone run asks for a run that has lapsed":   {randomNextRuns(502), program.Record},
 		"a resumed firing fails on the host it is on":   {randomMeters(59), recordInEdition3},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {

@@ -86,8 +86,9 @@ func (w *world) redoAsPlanned(ctx context.Context, id engine.ID, from string, pl
 	err := w.life.checker.Operator().Redo(ctx, id, from, plan.Digest)
 	if w.note("an operator redoes %+v: %v", *plan, err); err == nil {
 		w.mu.Lock()
-		defer w.mu.Unlock()
 		w.noteRedo(plan, plan.Choices.Repeat)
+		w.mu.Unlock()
+		w.noteRedoneRequests(plan)
 	}
 	return err == nil
 }
@@ -127,12 +128,6 @@ func (w *world) noteRedo(plan *engine.RedoPlan, repeats []string) {
 	}
 	v.redone, v.wentBack, v.unfit, v.repeats = true, true, [builds]bool{}, append(v.repeats, repeats...)
 	v.returnedAt, v.retries, v.failures, v.rejected = time.Time{}, false, map[int]int{}, ""
-	if in, err := w.life.checker.Operator().Invocation(context.Background(), id); err == nil {
-		v.deadline = in.Request.Deadline()                                             // that of a failed run has ended with it
-		if r := in.Request; v.above != nil && r.Caller == nil && r.Delegation == nil { // it has answered, as before a resume
-			v.parked, v.above = true, nil
-		}
-	}
 	for _, s := range plan.Steps {
 		if s.Kind != "action" && (s.Fate == engine.RedoReport || s.Fate == engine.RedoRepeat || s.Fate == engine.RedoUndo || s.Fate == engine.RedoWasUndone) {
 			w.resends++
@@ -159,4 +154,22 @@ func (c *checker) inReportedCall(x *charge) bool {
 		}
 	}
 	return false
+}
+
+// noteRedoneRequests reads the requests of the runs that a redo has changed. It asks the engine without holding mu: in a cluster the
+// answer takes time, and virtual time stops while a goroutine waits for a mutex.
+func (w *world) noteRedoneRequests(plan *engine.RedoPlan) {
+	id, _ := engine.ParseID(plan.ID) // the engine has written it
+	if in, err := w.life.checker.Operator().Invocation(context.Background(), id); err == nil {
+		w.mu.Lock()
+		v := w.invocation(id)
+		v.deadline = in.Request.Deadline()                                             // that of a failed run has ended with it
+		if r := in.Request; v.above != nil && r.Caller == nil && r.Delegation == nil { // it has answered, as before a resume
+			v.parked, v.above = true, nil
+		}
+		w.mu.Unlock()
+	}
+	for i := range plan.Children {
+		w.noteRedoneRequests(&plan.Children[i])
+	}
 }

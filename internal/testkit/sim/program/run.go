@@ -43,6 +43,8 @@ type run struct {
 	released []*hold         // that it had received before
 	undoing  bool            // its present act has an undo
 	waives   []string        // the fees that it has left out
+	place    string          // of its last stretch
+	isAhead  bool            // see noteMovedLine
 	offers   []string        // that have answered its questions
 }
 

@@ -109,6 +109,9 @@ func (w *world) step(h *sim.Held) error {
 
 // sleep lets time pass until a goroutine comes to a gate, or the next moment is there.
 func (w *world) sleep() error {
+	if !w.p.Bank && len(w.life.gates.Held()) > 0 { // it has come while drained waited for the sweeps, and only a bank bounds this sleep
+		return nil
+	}
 	until := mostTime
 	if len(w.moments) > 0 {
 		until = w.moments[0].At
@@ -171,8 +174,11 @@ func (w *world) settle(idle bool) (did bool, err error) {
 
 // drained reports whether there is nothing left to do.
 func (w *world) drained() (bool, error) {
-	if idle, err := w.isIdle(); !idle || err != nil || !w.p.Bank {
+	if idle, err := w.isIdle(); !idle || err != nil {
 		return idle, err
+	}
+	if awaits, err := w.awaitsSweeps(); !awaits || err != nil {
+		return err == nil, err
 	}
 	switch quiet, err := w.sweepsAreOver(); {
 	case err != nil:
@@ -181,6 +187,20 @@ func (w *world) drained() (bool, error) {
 		return w.isIdle()
 	case w.p.Calm && len(w.life.gates.Held()) == 0: // a sleep would last until the next moment, which is another one in each twin
 		return w.drained()
+	}
+	return false, nil
+}
+
+// awaitsSweeps reports whether the engine may still give an idle program work. If a firing has failed while its actor was busy, the engine
+// looks every five seconds whether another host can have it.
+func (w *world) awaitsSweeps() (bool, error) {
+	if w.p.Bank {
+		return true, nil
+	}
+	for in, err := range w.life.checker.Operator().Invocations(context.Background(), engine.Query{Status: engine.StatusParked, WithoutValues: true}) {
+		if err != nil || in.Request.Reminder != "" {
+			return err == nil, err
+		}
 	}
 	return false, nil
 }

@@ -69,7 +69,7 @@ type stay struct {
 	*turn
 	first, last int
 	shards      int  // of the engine at its beginning
-	isAgain     bool // the run has had a stay before
+	isAgain     bool // the run has had a stay before, or a redo may have sent it to the end of the queue
 	inPause     bool // it has begun while turn.isPaused was true
 	// isBound is false if the run may have begun before its limit. Such a run counts against the others until its code ends.
 	isBound bool
@@ -132,7 +132,7 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *component) {
 		t.ran, t.returned, t.isAlone = true, s == signReturn, r.Delegation == nil
 	}
 	if s == signAction && t.stay == nil {
-		t.stay = &stay{turn: t, first: x.signs, shards: host.shards(), isAgain: t.acted, inPause: t.isPaused, isBound: host.binds(r)}
+		t.stay = &stay{turn: t, first: x.signs, shards: host.shards(), isAgain: t.acted || t.redone, inPause: t.isPaused, isBound: host.binds(r)}
 		t.acted, x.stays = true, append(x.stays, t.stay)
 	}
 	for above := t; above != nil; above = above.parent {

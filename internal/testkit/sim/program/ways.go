@@ -92,7 +92,7 @@ func (w *world) sleepBegins(r *run, name string, d time.Duration) {
 	}
 }
 
-// waitEnded checks that a sleep ends early only for an operator, and that no offer answers two questions.
+// waitEnded checks that a sleep ends early only for an operator or as a late step of a canceled run, and that no offer answers two questions.
 func (w *world) waitEnded(r *run, answers []engine.Answered) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -105,7 +105,9 @@ func (w *world) waitEnded(r *run, answers []engine.Answered) {
 	}
 	for _, a := range answers {
 		if v, place := r.invocation, r.placeOf(a.Name); time.Until(w.sleeps[place]) > 0 {
-			if v.woken++; v.woken > v.hurried {
+			if r.skipsLateSteps() {
+				w.res.SkippedSleeps++
+			} else if v.woken++; v.woken > v.hurried {
 				w.failLocked("a run: the sleep %s of %s ends %v early", a.Name, r.text(), time.Until(w.sleeps[place]))
 			}
 			w.sleeps[place] = time.Now()

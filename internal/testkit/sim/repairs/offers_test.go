@@ -68,7 +68,8 @@ func (l *life) takesDetour(detour string) bool {
 func withRemedies(f *engine.Failure) string {
 	text := f.Message
 	for _, c := range f.Causes {
-		if c.Is(wording.CodeHint) || c.Is(wording.CodeRemedy) {
+		needsPatch := strings.HasPrefix(c.Message, "If a patch leads") // the operator knows that no patch is the cause
+		if c.Is(wording.CodeHint) || c.Is(wording.CodeRemedy) && !needsPatch {
 			text += " " + c.Message
 		}
 	}
