@@ -40,7 +40,7 @@ func warnsOnlyIn(t *testing.T, other string, pinned frameworks, framework, teste
 	if got := run(t, pinned.dir, pinned.env(t), command...); got != "" {
 		t.Errorf("with a tested version the adapter logs %s", got)
 	}
-	want := fmt.Sprintf("is tested with %s %s, and finds 99.0.0", framework, tested)
+	want := fmt.Sprintf("is tested with %s %s, but you have 99.0.0", framework, tested)
 	if got := run(t, other, pinned.env(t), command...); strings.Count(got, want) != 1 {
 		t.Errorf("the adapter logs %q, want once %q", got, want)
 	}

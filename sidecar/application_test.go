@@ -29,7 +29,7 @@ type app struct {
 
 // application serves until it is killed. It prints the runtime's port when it
 // listens.
-func application() {
+func application(isLate bool) {
 	a := &app{
 		runtime: "http://127.0.0.1:" + os.Getenv("KAR_RUNTIME_PORT"),
 		live:    map[string]bool{}, grown: map[string]int{}, release: make(chan struct{}), holds: make(chan struct{}),
@@ -39,7 +39,7 @@ func application() {
 	protocols.SetUnencryptedHTTP2(true)
 	s := http.Server{Addr: "127.0.0.1:" + os.Getenv("KAR_APP_PORT"), Handler: a, Protocols: &protocols} //nolint:gosec // a test
 	fmt.Fprintln(os.Stdout, os.Getenv("KAR_RUNTIME_PORT"))
-	if os.Getenv("LATE") != "" {
+	if isLate {
 		a.listenLate()
 	}
 	fmt.Fprintln(os.Stderr, s.ListenAndServe())

@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/sidecar"
 )
 
@@ -206,6 +207,7 @@ func TestStreamsAreBounded(t *testing.T) {
 
 // TestLoopbackOnly: nobody else on the network reaches the runtime.
 func TestLoopbackOnly(t *testing.T) {
+	platform.SkipUnderWine(t, "lists no network adapters without its mount manager")
 	p := start(t)
 	_, port, err := net.SplitHostPort(strings.TrimPrefix(p.base, "http://"))
 	if err != nil {

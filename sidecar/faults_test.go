@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net/url"
-	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -16,7 +16,7 @@ import (
 // An application that starts slowly gets what was asked of it meanwhile.
 func TestLateApplication(t *testing.T) {
 	p := start(t, func(c *sidecar.Config) {
-		c.Command = []string{"/usr/bin/env", "PAWL_TEST_ROLE=app", "LATE=1", os.Args[0]}
+		c.Command = self("app", "late")
 	})
 	var ids []string
 	for i := range 10 {
@@ -35,7 +35,7 @@ func TestLateApplication(t *testing.T) {
 // One that never listens is said to, when the patience with it has ended.
 func TestApplicationThatNeverListens(t *testing.T) {
 	p := start(t, func(c *sidecar.Config) {
-		c.Command = []string{"/usr/bin/env", "PAWL_TEST_ROLE=app", "LATE=1", os.Args[0]}
+		c.Command = self("app", "late")
 		c.MissingTimeout = 100 * time.Millisecond
 	})
 	if s, b := p.do("POST", thing+"a/call/self", ``); s != 503 || !strings.Contains(b, "does not listen at 127.0.0.1:") {
@@ -107,7 +107,7 @@ func TestStoppedApplicationIsEnded(t *testing.T) {
 	p.want("GET", "/kar/v1/system/health", ``, 200, `Peachy Keen!`)
 	p.stop()
 	<-p.ended
-	if p.code != 128+9 || p.err != nil {
+	if p.code != endedBy(syscall.SIGKILL) || p.err != nil {
 		t.Errorf("exit code %d, %v; want that of kill -9", p.code, p.err)
 	}
 }

@@ -7,6 +7,8 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"os/exec"
+	"runtime"
 	"slices"
 	"strings"
 	"syscall"
@@ -14,20 +16,38 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/sidecar"
 )
 
-// lone is a pair as a process of its own, whose command is the grandchild of a
-// shell.
+// lone is a pair as a process of its own, whose application is the child of its command.
 func lone(args []string) error {
 	_, err := sidecar.Run(context.Background(), sidecar.Config{
 		App: "test", Engine: args[0], Actors: []string{"Thing"},
-		Command: []string{"/bin/sh", "-c", `PAWL_TEST_ROLE=app "$0" & wait`, os.Args[0]},
-		Watcher: []string{"/usr/bin/env", "PAWL_TEST_ROLE=", os.Args[0], "watch"},
+		Command: self("launcher"),
+		Watcher: self("watch"),
 		Stdout:  os.Stdout, Stderr: os.Stderr,
 	})
 	return err
+}
+
+// launch runs a command as a shell does, which passes no signal on.
+func launch(command []string) error {
+	cmd := exec.CommandContext(context.Background(), command[0], command[1:]...)
+	cmd.Stdout, cmd.Stderr = os.Stdout, os.Stderr
+	return cmd.Run()
+}
+
+// endedBy returns the exit code of a pair whose command a signal has ended, or the code that Windows gives instead.
+func endedBy(signal syscall.Signal) int {
+	switch {
+	case runtime.GOOS != "windows":
+		return 128 + int(signal)
+	case signal == syscall.SIGKILL:
+		return 1
+	}
+	return 0xc000013a // STATUS_CONTROL_C_EXIT
 }
 
 // soon bounds how long the one outlives the other: a second, and far more where
@@ -76,7 +96,7 @@ func TestKilledCommandEndsRuntime(t *testing.T) {
 	if err := system.Kill(pid); err != nil {
 		t.Fatal(err)
 	}
-	p.ends(128 + int(syscall.SIGKILL))
+	p.ends(endedBy(syscall.SIGKILL))
 }
 
 func TestExitCodePasses(t *testing.T) {
@@ -113,7 +133,7 @@ func TestDrainGivesBack(t *testing.T) {
 	first.want("POST", thing+"b/call/self", ``, 200, `{"value":"b"}`)
 	first.stop()
 	// On a busy machine SIGTERM may not have ended it within the grace.
-	first.ends(128+int(syscall.SIGTERM), 128+int(syscall.SIGKILL))
+	first.ends(endedBy(syscall.SIGTERM), endedBy(syscall.SIGKILL))
 	second := start(t, same)
 	second.want("POST", thing+"b/call/release", ``, 204, ``)
 	second.want("POST", "/kar/v1/await", id, 200, `{"value":"released"}`)
@@ -121,6 +141,7 @@ func TestDrainGivesBack(t *testing.T) {
 
 // An attempt that runs at the end may end, with all that it calls; new work is refused.
 func TestDrainFinishes(t *testing.T) {
+	platform.NeedCtrlBreak(t)
 	p := start(t, func(c *sidecar.Config) { c.Grace = time.Minute })
 	held := make(chan string, 1)
 	go func() {
@@ -169,10 +190,10 @@ func TestBadConfig(t *testing.T) {
 		"negative":         func(c *sidecar.Config) { c.Grace = -1 },
 		"cannot both":      func(c *sidecar.Config) { c.AppPort, c.RuntimePort = 9, 9 },
 		"unknown scheme":   func(c *sidecar.Config) { c.Engine = "nothing:x" },
-		"no such file":     func(c *sidecar.Config) { c.Command = []string{"/no/such/program"} },
+		"start /no/such":   func(c *sidecar.Config) { c.Command = []string{"/no/such/program"} },
 		"the limit is 128": func(c *sidecar.Config) { c.Service = strings.Repeat("s", 129) },
 	} {
-		cfg := config(t, "")
+		cfg := config(t)
 		change(&cfg)
 		if _, err := sidecar.Run(t.Context(), cfg); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("got %v, want an error with %q", err, want)

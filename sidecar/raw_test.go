@@ -136,6 +136,6 @@ func TestSilentApplication(t *testing.T) {
 // role makes the application another one.
 func role(name string) func(*sidecar.Config) {
 	return func(c *sidecar.Config) {
-		c.Command = []string{"/usr/bin/env", "PAWL_TEST_ROLE=" + name, os.Args[0]}
+		c.Command = self(name)
 	}
 }

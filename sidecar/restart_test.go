@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/sidecar"
 )
 
@@ -19,6 +20,7 @@ import (
 // the session was given up, the pair ends: the sidecar could not tell the requests of the lost attempt
 // from others. A pair without a running method joins again.
 func TestServerRestarts(t *testing.T) {
+	platform.NeedUnixSockets(t)
 	t.Run("resumed", func(t *testing.T) {
 		p, restart := servedPair(t)
 		answered := make(chan string, 1)

@@ -9,12 +9,14 @@ import (
 	"log/slog"
 	"net/http"
 	"os"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
 	"time"
 
 	_ "github.com/pawl-go/pawl/engine/local" // scheme local:
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 	"github.com/pawl-go/pawl/sidecar"
 	"github.com/pawl-go/pawl/sidecar/pair"
@@ -22,21 +24,19 @@ import (
 
 // TestMain lets the test program be the application, and a watcher.
 func TestMain(m *testing.M) {
-	spawn.Main(spawn.Roles{"runtime": lone})
-	switch os.Getenv("PAWL_TEST_ROLE") {
-	case "app":
-		application()
-	case "raw":
-		raw()
-	}
-	if len(os.Args) > 1 && os.Args[1] == "watch" {
-		if err := pair.Watch(os.Stdin); err != nil {
-			fmt.Fprintln(os.Stderr, err)
-			os.Exit(1)
-		}
-		os.Exit(0)
-	}
+	spawn.Main(spawn.Roles{
+		"runtime":  lone,
+		"launcher": func([]string) error { return launch(self("app")) },
+		"app":      func(args []string) error { application(slices.Contains(args, "late")); return nil },
+		"raw":      func([]string) error { raw(); return nil },
+		"watch":    func([]string) error { return pair.Watch(os.Stdin) },
+	})
 	os.Exit(m.Run())
+}
+
+// self returns the command that runs the test program in a role.
+func self(role string, args ...string) []string {
+	return append([]string{os.Args[0]}, spawn.Arguments(role, args...)...)
 }
 
 // running is a pair whose application is this program.
@@ -50,11 +50,15 @@ type running struct {
 	scratch *http.Client
 }
 
-func config(t *testing.T, ready string) sidecar.Config {
+func config(t *testing.T) sidecar.Config {
+	var grace time.Duration // the default
+	if platform.IsWine() {
+		grace = time.Second // Wine sends no Ctrl-Break, so each test would wait for the whole default
+	}
 	return sidecar.Config{
-		App: "test", Actors: []string{"Thing"}, Service: "echo", Engine: "local:" + t.TempDir(),
-		Command: []string{"/usr/bin/env", "PAWL_TEST_ROLE=app", "READY=" + ready, os.Args[0]},
-		Watcher: []string{os.Args[0], "watch"},
+		App: "test", Actors: []string{"Thing"}, Service: "echo", Engine: "local:" + t.TempDir(), Grace: grace,
+		Command: self("app"),
+		Watcher: self("watch"),
 		Stderr:  os.Stderr, Stdout: os.Stderr,
 		Logger: slog.New(slog.DiscardHandler),
 	}
@@ -67,7 +71,7 @@ func start(t *testing.T, changes ...func(*sidecar.Config)) *running {
 	if err != nil {
 		t.Fatal(err)
 	}
-	cfg := config(t, "stdout")
+	cfg := config(t)
 	cfg.Stdout = w
 	for _, change := range changes {
 		change(&cfg)
@@ -306,6 +310,7 @@ func TestServices(t *testing.T) {
 }
 
 func TestSystem(t *testing.T) {
+	platform.NeedCtrlBreak(t)
 	p := start(t, func(c *sidecar.Config) { c.Grace = 100 * time.Millisecond })
 	p.want("GET", "/kar/v1/system/health", ``, 200, `Peachy Keen!`)
 	if s, b := p.do("GET", "/kar/v1/system/information/sidecars", ``); s != 200 || !strings.Contains(b, `{"actors":["Thing"],"services":["echo"]}`) {
@@ -316,7 +321,7 @@ func TestSystem(t *testing.T) {
 	}
 	p.want("POST", "/kar/v1/system/shutdown", ``, 200, `OK`)
 	<-p.ended
-	if p.err != nil || p.code != 128+int(syscall.SIGTERM) {
+	if p.err != nil || p.code != endedBy(syscall.SIGTERM) {
 		t.Errorf("an application that goes on after its grace: exit code %d, %v", p.code, p.err)
 	}
 }

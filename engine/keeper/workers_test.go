@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/keeper/internal/duty"
 	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/engine/shelf"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 )
@@ -102,6 +103,22 @@ func TestKeeperLeavesWithoutStandbys(t *testing.T) {
 		c.fail(c.workers[:1], func(w *worker) { w.Close() })
 		c.join(1, Config{})
 		c.awaitKeeper()
+	})
+}
+
+// Other processes, also those of released builds, look for these two files under their full names.
+func TestShelfHasTheAddressAndTheMarkOfTheKeeper(t *testing.T) {
+	inCrowd(t, func(t *testing.T, c *crowd) {
+		c.start(1, Config{})
+		if err := c.workers[0].Close(); err != nil { // a keeper that resigns makes a checkpoint
+			t.Fatal(err)
+		}
+		files, err := c.state.Open().Files(t.Context())
+		for _, name := range []string{"/home", "/mark"} {
+			if !slices.ContainsFunc(files, func(f shelf.File) bool { return f.Name == name && f.Size > 0 }) {
+				t.Errorf("the shelf lacks %s: files %v, error %v", name, files, err)
+			}
+		}
 	})
 }
 

@@ -134,5 +134,5 @@ func TestFailOverWithLoss(t *testing.T) {
 	s.Keeper().Kill() // the record outlasts the keeper that made it
 	s.Counts("a", 3)
 	s.ReportsLoss()
-	keepertest.Finds(t, url, "losses", engine.Warning, "fail-over")
+	keepertest.Finds(t, url, "losses", engine.Warning, "failover")
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // harness is a local engine behind a server: enginetest.Harness.
@@ -65,8 +66,12 @@ func (h *harness) connect(t *testing.T, eng engine.Engine) engine.Engine {
 // serve offers an engine until the test ends, and gives the URL.
 func serve(t *testing.T, eng engine.Engine, network string, cfg remote.ServerConfig) (*remote.Server, string) {
 	t.Helper()
+	token := "secret"
 	if network == "unix" {
-		return serveIn(t, t.TempDir(), eng, cfg)
+		if !platform.IsWine() {
+			return serveIn(t, t.TempDir(), eng, cfg)
+		}
+		token = "long enough for no warning" // Wine has no Unix sockets, so there the test uses TCP
 	}
 	s, err := remote.NewServer(eng.(remote.Host), cfg)
 	if err != nil {
@@ -78,9 +83,9 @@ func serve(t *testing.T, eng engine.Engine, network string, cfg remote.ServerCon
 	if err != nil {
 		t.Fatal(err)
 	}
-	s.Serve(l, "secret")
+	s.Serve(l, token)
 	file := filepath.Join(t.TempDir(), "token")
-	if err := os.WriteFile(file, []byte("secret\n"), 0o600); err != nil {
+	if err := os.WriteFile(file, []byte(token+"\n"), 0o600); err != nil {
 		t.Fatal(err)
 	}
 	return s, "pawl://" + l.Addr().String() + "?token_file=" + file
@@ -99,6 +104,7 @@ func serveIn(t *testing.T, dir string, eng engine.Engine, cfg remote.ServerConfi
 
 func listen(t *testing.T, s *remote.Server, dir string) (url string) {
 	t.Helper()
+	platform.NeedUnixSockets(t)
 	l, err := socket.Listen(t.Context(), filepath.Join(dir, remote.SocketName))
 	if err != nil {
 		t.Fatal(err)

@@ -22,6 +22,7 @@ import (
 	"github.com/pawl-go/pawl/engine/remote"
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
@@ -129,6 +130,7 @@ func countVisitors(t *testing.T, r io.Reader, full chan<- struct{}) {
 // Three components and their server are killed. The bank never has too many visitors, and is full
 // again after each kill, so no permit has leaked.
 func TestLimitOverKills(t *testing.T) {
+	platform.NeedUnixSockets(t)
 	r, w, err := os.Pipe()
 	check(t, err)
 	dir, full := t.TempDir(), make(chan struct{}, 1)

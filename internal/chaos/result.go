@@ -5,9 +5,11 @@ import (
 	"encoding/json"
 	"fmt"
 	"io/fs"
-	"os"
+	"path/filepath"
 	"slices"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/durable"
 )
 
 // Invariant is a statement about the application, with a number that was counted from two sides.
@@ -129,10 +131,8 @@ func (r *Result) Write(path string) error {
 	if err != nil {
 		return err
 	}
-	if err := os.WriteFile(path+".new", append(b, '\n'), 0o644); err != nil {
-		return err
-	}
-	return os.Rename(path+".new", path)
+	name := filepath.Base(path)
+	return durable.Put(durable.OS(filepath.Dir(path), 0o644), name+".new", name, durable.Bytes(append(b, '\n')))
 }
 
 // Read reads the files of Write that match a pattern, sorted by seed.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -236,6 +237,7 @@ func TestARemovedFieldParksOnlyEdition3UnderAnotherCodec(t *testing.T) {
 }
 
 func TestTheRecordOfARunHasOnlyWhatItsCodecWrites(t *testing.T) {
+	platform.NeedQuickFiles(t)
 	synctest.Test(t, func(t *testing.T) {
 		const secret = "a note that nobody may read without the key of the application's codec"
 		dir := t.TempDir()

@@ -15,6 +15,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 const signer pawl.Workflow[[]byte, []byte] = "signer"
@@ -89,6 +90,7 @@ func (d *damagedRuns) faults() string {
 
 // The time for the signatures ends during the damage. They have come in time, so they count, each once and in their order.
 func TestPostponedEventsArriveAfterARepair(t *testing.T) {
+	platform.NeedQuickFiles(t)
 	synctest.Test(t, func(t *testing.T) {
 		d := newDamagedRuns(t)
 		d.flip("ann")
@@ -115,6 +117,7 @@ func TestPostponedEventsArriveAfterARepair(t *testing.T) {
 }
 
 func TestTheFaultForAnEndedRunEndsWithThatRun(t *testing.T) {
+	platform.NeedQuickFiles(t)
 	for name, end := range map[string]func(*damagedRuns){
 		"Keep":  func(*damagedRuns) { <-time.After(3 * time.Hour) },
 		"purge": func(d *damagedRuns) { d.must(d.app.Admin().Purge(d.ctx, "signer", "ann")) },

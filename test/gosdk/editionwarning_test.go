@@ -6,9 +6,11 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 func TestWorkflowsWithoutAnEditionGetOneWarning(t *testing.T) {
+	platform.NeedUnixSockets(t) // the missing socket is a further warning
 	for name, c := range map[string]struct {
 		register func(*pawl.App)
 		warnings int

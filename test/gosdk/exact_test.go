@@ -98,6 +98,28 @@ func TestARunIsExactFromItsBeginningOrItsTailCall(t *testing.T) {
 	})
 }
 
+// A record without steps must not look like that of a run of format 42, which is never exact.
+func TestARunIsExactAfterACrashBehindItsFirstLabel(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		crashing := deploy(w, "v1", withCode(3, func(ctx context.Context, _ int) (string, error) {
+			err := pawl.SetLabel(ctx, "customer", "ada")
+			<-ctx.Done()
+			return "", err
+		}))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Second)
+		crashing.Kill()
+		old := deploy(w, "v1", inEdition(3, o, "a:x ?go"))
+		w.Advance(time.Hour)
+		old.Drain()
+		deploy(w, "v2", inEdition(3, o, "b:y a:x ?go"))
+		offerTo(w, "a", "go")
+		wantParked(w, run, `expected step "a", got "b"`)
+		o.want(w, "x")
+	})
+}
+
 // The other branch has continued behind the bug, so the corrected branch comes to its next step in the middle of the record.
 func TestACorrectedBranchGoesOnBesideTheOthers(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -126,6 +127,7 @@ func TestTheTextOfAnActionThatOutlivesItsMethodIsNotFinal(t *testing.T) {
 }
 
 func TestASwallowedMisuseIsLogged(t *testing.T) {
+	platform.NeedUnixSockets(t) // the missing socket is a further warning
 	t.Parallel()
 	log := make(logLines, 100)
 	cfg := pawl.Config{Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))}

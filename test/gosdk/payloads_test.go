@@ -15,6 +15,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 const pageReader pawl.Workflow[[]int, string] = "reader"
@@ -37,6 +38,7 @@ func readPages(ctx context.Context, sizes []int) (all string, err error) {
 
 // The history has no third copy of a result, and still tells what the journal has told.
 func TestHistoryShowsTheResultsOfActions(t *testing.T) {
+	platform.NeedQuickFiles(t)
 	for name, keep := range map[string]time.Duration{"from the store": 48 * time.Hour, "after a shorter Keep": 3 * time.Hour} {
 		t.Run(name, func(t *testing.T) {
 			synctest.Test(t, func(t *testing.T) {
@@ -84,6 +86,7 @@ func TestHistoryShowsTheResultsOfActions(t *testing.T) {
 
 // The steps of a run share a blob file with those of other runs.
 func TestErasureReachesLargeResults(t *testing.T) {
+	platform.NeedQuickFiles(t)
 	synctest.Test(t, func(t *testing.T) {
 		const scanner pawl.Workflow[pawl.None, pawl.None] = "scanner"
 		dir, scans := t.TempDir(), map[string][]byte{}

@@ -134,7 +134,7 @@ func TestRunAtTheLimitOfSteps(t *testing.T) {
 			}
 			return fmt.Sprint(inserted), err
 		})
-		wantParked(w, run, "under Patched")
+		wantParked(w, run, "under pawl.Patched")
 		wantSum(w, 1)
 		pages = true
 		resumeRun(w, run)

@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 // Banquet has one of each thing that a story shows.
@@ -61,6 +62,7 @@ func postTo[T any](k kitchen, path, body string) (v T) {
 }
 
 func TestStoryLinksBothWays(t *testing.T) {
+	platform.NeedQuickFiles(t)
 	synctest.Test(t, func(t *testing.T) {
 		k := openBanquet(t)
 		pawl.Tell(k.Context(t.Context()), pawl.Actor[*Banquet]("june"), (*Banquet).Plan, 0)

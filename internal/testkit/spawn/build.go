@@ -11,6 +11,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"runtime"
 	"slices"
 	"strings"
 	"sync"
@@ -44,8 +45,16 @@ func Build(ctx context.Context, dir, pkg string, flags ...string) (string, error
 	if err != nil {
 		return "", err
 	}
-	name := filepath.Join(dir, filepath.Base(pkg))
+	name := filepath.Join(dir, Program(pkg))
 	return name, run(ctx, root, "go", slices.Concat([]string{"build", "-o", name}, flags, []string{pkg})...)
+}
+
+// Program returns the name of the file that go build makes of a command.
+func Program(pkg string) string {
+	if runtime.GOOS == "windows" {
+		return filepath.Base(pkg) + ".exe"
+	}
+	return filepath.Base(pkg)
 }
 
 // Pawl builds the command pawl into dir and returns its path.

@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/testkit/platform"
 )
 
 func TestMain(m *testing.M) {
@@ -84,7 +85,7 @@ func TestKill(t *testing.T) {
 		t.Errorf("after its death: %q", line)
 	}
 	p.Kill()
-	if err := p.Wait(); err == nil || err.Error() != "signal: killed" {
+	if err := p.Wait(); err == nil || err.Error() != platform.Killed() {
 		t.Error(err)
 	}
 	if system.Alive(p.PID()) {

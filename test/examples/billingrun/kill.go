@@ -85,6 +85,9 @@ func (o *Ordeal) Run(ctx context.Context) (r Report, err error) {
 
 // failOver kills the source of a queue, and lets it return when each queue has a source again.
 func (s *Shop) failOver(ctx context.Context, name string, hosts []*crash.Member) error {
+	if err := s.awaitVoters(ctx); err != nil {
+		return err
+	}
 	source, err := s.source(ctx, name)
 	if err != nil {
 		return err

@@ -9,12 +9,14 @@ import (
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/examples/billing"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/queue"
+	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/config"
 	"github.com/pawl-go/pawl/queue/replica/control"
 	"github.com/pawl-go/pawl/service"
@@ -88,6 +90,26 @@ func (s *Shop) source(ctx context.Context, name string) (config.Host, error) {
 			return config.Host{}, fmt.Errorf("the queue %s has no source; it needs two hosts, and all three at first: %w", name, context.Cause(ctx))
 		}
 	}
+}
+
+// awaitVoters waits until each host may vote on each queue. A new host may not before it has caught up with a source, so without that
+// source the queue would wait.
+func (s *Shop) awaitVoters(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	isBehind := func(q replica.Stats) bool { return q.Trust != "whole" }
+	for _, h := range s.file.Hosts {
+		for {
+			status, _ := control.NewClient(s.file.ControlPath(h)).Status(ctx) // the host may be down
+			if len(status.Queues) == len(s.file.Queues) && !slices.ContainsFunc(status.Queues, isBehind) {
+				break
+			}
+			if !crash.Pause(ctx, askAgainAfter) {
+				return fmt.Errorf("the host %s has not caught up, and has the queues %+v: %w", h.Name, status.Queues, context.Cause(ctx))
+			}
+		}
+	}
+	return nil
 }
 
 // placed returns the source of the orders, and the id of the last order there.
