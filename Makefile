@@ -111,6 +111,22 @@ cross/%:
 	GOOS=$(*D) GOARCH=$(*F) $(GO) vet $(UNOPTIMIZED) -tags systems,packages ./...
 	GOOS=$(*D) GOARCH=$(*F) $(GO) build $(UNOPTIMIZED) -ldflags=-w -o /dev/null ./cmd/pawl
 
+.PHONY: test-windows test-arm64
+test-windows: smoke/windows quick/windows ## under Wine: hello, the demo, a backup, the Python SDK and quick tests; downloads Wine and Python
+test-arm64: smoke/arm64 quick/arm64 ## the same under QEMU, which it downloads
+FOREIGN_TEST = test/foreign/on $* $(GO) test -vet=off -count=1 -timeout 45m
+smoke/%:
+	$(if $(filter windows,$*),GOOS,GOARCH)=$* $(GO) build -ldflags=-w -o bin/test/$*/ ./cmd/pawl ./examples/hello ./examples/flights/cmd/airline ./sdk/conform
+	PAWL_TEST_PROGRAMS=bin/test/$* $(FOREIGN_TEST) -tags packages ./test/foreign
+
+# All of make test would take too long there. These packages meet the system: test/foreign/README.md gives the rules.
+quick/windows: PACKAGES = test/gosdk engine/local engine/remote mesh sidecar pawltest queue queue/replica queue/replica/config queue/replica/core \
+	queue/replica/soak service . engine/trace engine/local/internal/completed engine/local/internal/divide engine/local/internal/store \
+	internal/sys/... internal/audit internal/cron internal/encryption internal/shell internal/topics
+quick/arm64: PACKAGES = internal/dispatch queue internal/sys/...
+quick/%:
+	GOGC=400 $(FOREIGN_TEST) -short -p 3 -parallel 4 $(PACKAGES:%=./%)
+
 .PHONY: lint-go lint-packages
 lint: lint-go lint-packages ## the linters and type checkers of all languages
 

@@ -36,6 +36,37 @@ jobs:
       # The runner is not root: tools/needs installs the missing servers with sudo.
       - run: bash .ci/run
 
+  # The release tests reach Windows and arm64 only through Wine and QEMU, and macOS not at all.
+  systems:
+    if: github.event_name != 'schedule'
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        runner: [macos-15, windows-2025, ubuntu-24.04-arm]
+    env:
+      CGO_ENABLED: "0"
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-go@v6
+        with:
+          go-version: ${{ env.GO_VERSION }}
+          check-latest: true
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.12"
+      - if: runner.os != 'Windows'
+        run: make test
+      - if: runner.os == 'Windows'
+        name: make test, without make
+        run: go run ./internal/testkit/suites gate core
+      - if: ${{ !cancelled() }}
+        name: hello, the demo, a backup and the Python SDK
+        run: go test -tags packages -count=1 -timeout 30m ./test/foreign
+
   govulncheck:
     runs-on: ubuntu-24.04
     timeout-minutes: 15

@@ -57,7 +57,8 @@ var release = []part{
 	{name: "deploy", tests: modules("deploy/test")},
 	{name: "tools", tests: modules("tools/release", "tools/site")},
 	{name: "macos", make: "cross/darwin/arm64"},
-	{name: "windows", make: "cross/windows/amd64"},
+	{name: "windows", make: "cross/windows/amd64 test-windows"},
+	{name: "arm64", make: "cross/linux/arm64 test-arm64"},
 }
 
 func in(folders string) []selection { return []selection{{folders: folders}} }
