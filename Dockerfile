@@ -4,7 +4,7 @@
 #
 # Other containers reach it through the volume, as pawl:/data. To listen beyond the container give
 # it a token: -e PAWL_TOKEN=... -p 7070:7070 pawl serve --data /data --listen 0.0.0.0:7070
-FROM golang:1.26 AS build
+FROM golang:1.27 AS build
 WORKDIR /src
 COPY go.mod go.sum ./
 RUN go mod download

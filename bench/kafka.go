@@ -75,7 +75,7 @@ func (o *KafkaOptions) onCluster(ctx context.Context, brokers int) (*rounds.Repo
 	defer r.Kill()
 	k, err := servers.StartKafka(ctx, dir, brokers)
 	if err != nil {
-		return nil, fmt.Errorf("%w: install Java 17 or newer and Maven, or name servers of your own", err)
+		return nil, fmt.Errorf("%w: install Java 25 or newer and Maven, or name servers of your own", err)
 	}
 	defer k.Close()
 	q := url.Values{"redis": {r.URL()}}

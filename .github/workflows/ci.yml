@@ -16,7 +16,7 @@ concurrency:
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
 env:
-  GO_VERSION: "1.26" # its newest patch; go.mod names the oldest, which lacks security fixes
+  GO_VERSION: "1.27" # its newest patch; go.mod names the oldest, which lacks security fixes
 
 jobs:
   gate:
@@ -33,6 +33,16 @@ jobs:
           go-version: ${{ env.GO_VERSION }}
           check-latest: true
           cache-dependency-path: "**/go.sum"
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.15"
+      - uses: actions/setup-node@v6
+        with:
+          node-version: "26"
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "25"
       # The runner is not root: tools/needs installs the missing servers with sudo.
       - run: bash .ci/run
 
@@ -57,7 +67,7 @@ jobs:
           check-latest: true
       - uses: actions/setup-python@v6
         with:
-          python-version: "3.12"
+          python-version: "3.15"
       - if: runner.os != 'Windows'
         run: make test
       - if: runner.os == 'Windows'

@@ -1,6 +1,6 @@
 module github.com/pawl-go/pawl/bench/restate
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/pawl-go/pawl v0.0.0

@@ -1,10 +1,10 @@
 module github.com/pawl-go/pawl/bench/temporal
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/pawl-go/pawl v0.0.0
-	go.temporal.io/api v1.64.4
+	go.temporal.io/api v1.64.6
 	go.temporal.io/sdk v1.53.0
 	google.golang.org/protobuf v1.36.12
 )

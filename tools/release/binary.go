@@ -18,7 +18,7 @@ func (r *release) binaries() error {
 		return err
 	}
 	for name, text := range map[string]string{
-		"go.mod": "module release\n\ngo 1.26.0\n\nrequire " + modulePath + " " + r.version + "\n",
+		"go.mod": "module release\n\ngo 1.27.0\n\nrequire " + modulePath + " " + r.version + "\n",
 		"go.sum": sum + "\n",
 	} {
 		if err := os.WriteFile(filepath.Join(r.work, name), []byte(text), 0o644); err != nil {

@@ -1,7 +1,7 @@
 // What makes a release, apart from the module and the other tools: make release VERSION=v0.1.0
 module github.com/pawl-go/pawl/tools/release
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/google/rpmpack v0.7.1

@@ -1,6 +1,6 @@
 module github.com/pawl-go/pawl/bench/temporal/server
 
-go 1.26.2
+go 1.27.0
 
 require go.temporal.io/server v1.31.0
 

@@ -63,7 +63,7 @@ func Pawl(ctx context.Context, dir string) (string, error) { return Build(ctx, d
 // Node says whether there is a node.
 func Node(ctx context.Context) error {
 	if err := run(ctx, "", "node", "--version"); err != nil {
-		return fmt.Errorf("node 18 or newer is needed: %w", err)
+		return fmt.Errorf("node 26 or newer is needed: %w", err)
 	}
 	return nil
 }

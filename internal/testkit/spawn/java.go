@@ -61,9 +61,9 @@ func javac(ctx context.Context, dir string, further []string, flags ...string) e
 	for _, option := range QuickJVM {
 		flags = append(flags, "-J"+option)
 	}
-	flags = append(flags, "--release", "17", "-encoding", "UTF-8", "-g", "-d", Classes)
+	flags = append(flags, "--release", "25", "-encoding", "UTF-8", "-g", "-d", Classes)
 	if err := remake(ctx, dir, append(further, sources...), Classes, "javac", append(flags, sources...)...); err != nil {
-		return fmt.Errorf("compile %s with a JDK 17 or newer: %w", dir, err)
+		return fmt.Errorf("compile %s with a JDK 25 or newer: %w", dir, err)
 	}
 	return nil
 }

@@ -19,7 +19,7 @@ func (c *commands) benchKafka() *cobra.Command {
 		Use: "kafka [URL]", Short: "Measure calls and failures on Kafka and Redis, compared with bare Kafka and direct HTTP", Args: cli.Args(0, 1),
 		Long: `Measures calls and failures on Kafka and Redis, compared with bare Kafka and direct HTTP.
 
-Without a URL the command starts brokers and a Redis on this machine, which needs Java 17,
+Without a URL the command starts brokers and a Redis on this machine, which needs Java 25,
 Maven and redis-server. With the URL of an engine it uses those servers: it creates topics
 and keys whose names begin with pawl.bench., and deletes them at the end.`,
 		Example: "  pawl bench kafka --brokers 1\n  pawl bench kafka 'kafka://b1:9092,b2:9092?redis=redis://r1:6379' --json",

@@ -1,5 +1,5 @@
 // Command philosophers runs the evening of package philosophers and prints whether the
-// result is correct. It needs go, node 18 or newer, and npm.
+// result is correct. It needs go, node 26 or newer, and npm.
 package main
 
 import (

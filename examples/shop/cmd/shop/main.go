@@ -1,5 +1,5 @@
 // Command shop runs the shop of package shop for a day, and prints whether its books
-// are correct. It needs go, node 18 or newer, python3, and a JDK.
+// are correct. It needs go, node 26 or newer, python3, and a JDK.
 package main
 
 import (
