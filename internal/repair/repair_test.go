@@ -85,10 +85,22 @@ func showResume(p *Plan) string {
 	return inWords(parts)
 }
 
+// strayRenewals returns the errors that a redo does not renew, and that the resume behind the redo would renew.
+func strayRenewals(p *Plan) (names []string) {
+	for _, s := range p.Record.Steps() {
+		if f, k := s.Failure(); f != nil && k != nil && !p.Renewed[k.ID] && !p.Dropped[k.ID] && !slices.Contains(p.Stay, k.ID) {
+			names = append(names, s.Unique)
+		}
+	}
+	return names
+}
+
 func decide(r *Record, act Act) string {
 	switch p, err := Decide(r, act); {
 	case err != nil:
 		return "refused: " + err.Error()
+	case act.Verb == Redo && p.Shown.Redone.IsZero() && strayRenewals(p) != nil:
+		return fmt.Sprintf("%s; renews %q without a plan", showRedo(p.Shown), strayRenewals(p))
 	case act.Verb == Redo && p.FailsAgain(act.Others):
 		return showRedo(p.Shown) + "; fails again"
 	case act.Verb == Redo:

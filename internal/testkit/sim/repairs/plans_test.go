@@ -45,6 +45,7 @@ func TestRareSeeds(t *testing.T) {
 	for seed, fault := range map[uint64]string{
 		181:  "a dry pass stands at the repeated step of another branch",
 		276:  "a dry pass ends at the question about an outer clean-up",
+		428:  "a redo renews a canceled child behind a clean-up",
 		474:  "a canceled branch does not clean up",
 		487:  "a repeated method compares the bytes of a codec with nonces",
 		564:  "a step is refused while its branch goes back",
