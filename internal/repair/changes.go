@@ -60,8 +60,12 @@ func (x *redo) listChanges(fates []engine.RedoStep, resumes bool) {
 	}
 	x.addChildren()
 	x.forgetDelegates()
-	p.Stay = x.selectResults(func(k *Result) bool {
-		isUnchanged := !p.Renewed[k.ID] && !p.Dropped[k.ID]
+}
+
+// unchangedErrors returns Plan.Stay of the finished plan. The engine resumes a stopped run behind each redo, and renews all other errors.
+func (x *redo) unchangedErrors() []engine.ID {
+	return x.selectResults(func(k *Result) bool {
+		isUnchanged := !x.plan.Renewed[k.ID] && !x.plan.Dropped[k.ID]
 		return isUnchanged && (k.failed() || k.is(OfJoin))
 	})
 }

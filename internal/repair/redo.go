@@ -72,31 +72,39 @@ func planRedo(r *Record, act Act) (*Plan, error) {
 // planRun plans the redo of a run or a child from a step, which may be empty.
 func (o *order) planRun(r *Record, from string) (*Plan, error) {
 	x := &redo{order: o, Record: r, plan: newPlan(r), steps: r.Steps(), children: map[*delegate]child{}}
+	x.first, x.named = len(x.steps), len(x.steps)
 	if err := cmp.Or(r.checkRedo(from), x.readChildren(from)); err != nil {
 		return nil, err
 	}
 	if question, isDoubted := r.doubtedQuestion(); isDoubted && from == "" {
 		x.decideOnAnswers(question)
-		return x.plan, nil
-	}
-	if err := x.beginAtName(from); err != nil {
+	} else if err := x.decideOnSteps(from); err != nil {
 		return nil, err
 	}
-	resumes := !x.goesBack() && r.hasStopped()
+	x.plan.Stay = x.unchangedErrors()
+	return x.plan, nil
+}
+
+// decideOnSteps plans the redo of a run that is not parked at an old answer.
+func (x *redo) decideOnSteps(from string) error {
+	if err := x.beginAtName(from); err != nil {
+		return err
+	}
+	resumes := !x.goesBack() && x.hasStopped()
 	if x.beginEarlier(from); x.goesBack() {
 		x.plan.Shown.From = x.steps[x.first].Unique
 		x.askCode()
 	}
 	fates, err := x.fates()
 	if err != nil {
-		return nil, err
+		return err
 	}
 	x.showPossibleCauses(fates)
 	x.listChanges(fates, resumes)
 	x.showFinalChild()
 	err = x.askAboutCalls()
 	x.plan.onlyReplays = x.repeatsNoStep()
-	return x.plan, err
+	return err
 }
 
 // goesBack is false if the run continues where it is.
