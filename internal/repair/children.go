@@ -57,12 +57,26 @@ func (x *redo) isEndedByOperator(s Step, r *Record) bool {
 	return g.Join.IsZero() && g.For == x.Request.ID && g.Name == s.Unique
 }
 
-// showFinalChild names a delegate that the redo of a stopped run renews in vain, since only a redo from that step starts the delegate anew.
-func (x *redo) showFinalChild() {
-	keepsError := func(s Step) bool { return x.children[s.delegate].isFinal && x.renewsJoinOf(s) }
-	if i := slices.IndexFunc(x.steps, keepsError); i >= 0 && x.hasStopped() {
-		x.plan.Shown.KeptRefusal = cmp.Or(x.plan.Shown.KeptRefusal, x.steps[i].Numbered())
+// keepFinalErrors names a delegate that the redo of a stopped run would renew in vain, since only a redo from that step starts the delegate
+// anew. Its error stays, like a final refusal. A renewal would count as new work, and so park a run that has cleaned up after that error.
+func (x *redo) keepFinalErrors() {
+	for i, s := range x.steps {
+		if !x.children[s.delegate].isFinal || !x.renewsJoinOf(s) || !x.hasStopped() {
+			continue
+		}
+		x.plan.Shown.KeptRefusal = cmp.Or(x.plan.Shown.KeptRefusal, s.Numbered())
+		if join := s.delegate.join; i < x.first && !x.hasRenewableDelegate(join) {
+			x.plan.Renewed[join.ID] = false
+		}
 	}
+}
+
+// hasRenewableDelegate reports whether a renewal of a join may change the outcome of one of its delegates. A failed join has no outcomes yet.
+func (x *redo) hasRenewableDelegate(join *Result) bool {
+	return join.failed() || slices.ContainsFunc(x.steps, func(s Step) bool {
+		f, holder := s.Failure()
+		return holder == join && f != nil && !x.children[s.delegate].isFinal
+	})
 }
 
 // owns reports whether a record, which may be nil, is that of the delegate. A stranger's run may have the same id.

@@ -101,7 +101,7 @@ func (x *redo) decideOnSteps(from string) error {
 	}
 	x.showPossibleCauses(fates)
 	x.listChanges(fates, resumes)
-	x.showFinalChild()
+	x.keepFinalErrors()
 	err = x.askAboutCalls()
 	x.plan.onlyReplays = x.repeatsNoStep()
 	return err
