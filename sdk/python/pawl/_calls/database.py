@@ -17,6 +17,7 @@ from .._running.pruned import check_not_pruned
 from .._running.readings import lost_by
 from .._running.transaction import Transaction, Work, try_transaction
 from .._running.waiting import Done, block, running_loop
+from .._values.annotations import parameters_of
 from .._values.data import Codec, at, codec, hint_in, loose
 from .._values.structure import copy_of
 from .._wire.errors import ActionFault, PawlError
@@ -225,7 +226,7 @@ def _undone_result(what: str, kind: Codec, stored: Any, undo: Message) -> Any:
 
 
 def _second_parameter(code: Callable[..., Any]) -> str:
-    return [*inspect.signature(code).parameters, "", ""][1]
+    return [*(p.name for p in parameters_of(code)), "", ""][1]
 
 
 def _parts(args: tuple[Any, ...]) -> tuple[tuple[Any, ...], str, Callable[..., Any], tuple[Any, ...]]:

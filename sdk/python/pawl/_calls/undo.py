@@ -14,6 +14,7 @@ from .._running.misuse import misuse
 from .._running.readings import check_undo_argument, lost_by
 from .._running.try_input import TryInput
 from .._running.unfinished import finish, finish_async
+from .._values.annotations import parameters_of
 from .._values.data import Mismatch, at, codec, hints_of
 from .._values.hints import classes_with_fields
 from .._wire.messages import text
@@ -30,7 +31,7 @@ class UndoFunction:
     """
 
     def __init__(self, function: Callable[..., object], name: str | None, options: tuple[Backoff | Limit, ...]) -> None:
-        self._parameters = _parameters_of(function)
+        self._parameters = _parameter_names(function)
         functools.update_wrapper(self, function)
         self._function, self._options = function, options
         self.name = function.__name__ if name is None else text("the name of an undo function", name)
@@ -109,13 +110,13 @@ class UndoFunction:
         return f"<undo function {self.name}>"
 
 
-def _parameters_of(function: object) -> list[str]:
+def _parameter_names(function: object) -> list[str]:
     if not inspect.isfunction(function):
         raise TypeError(
             f"@undo_function needs a function, but received {function!r}: to set a name, write "
             '@undo_function(name="...")'
         )
-    parameters = list(inspect.signature(function).parameters.values())
+    parameters = parameters_of(function)
     if len(parameters) > 3 or any(p.kind > p.POSITIONAL_OR_KEYWORD or p.name in ("self", "cls") for p in parameters):
         raise TypeError(
             f"the undo function {function.__name__} may have at most three positional parameters: the input of "

@@ -12,6 +12,7 @@ from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
 from .._running.sessions import watch_sessions
 from .._running.waiting import Work, block, tracked
+from .._values.annotations import parameters_of
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import WorkflowRef
 from .redo import RedoPlan, redo_run
@@ -113,7 +114,7 @@ def _check_function(function: object) -> None:
         raise TypeError(
             f'@workflow needs a function, but received {function!r}: to set a name, write @workflow(name="...")'
         )
-    name, parameters = function.__name__, list(inspect.signature(function).parameters.values())
+    name, parameters = function.__name__, parameters_of(function)
     if parameters and parameters[0].name in ("self", "cls"):
         raise TypeError(
             f"the workflow {name} cannot have {parameters[0].name}: move it out of its class, and {stateless}"

@@ -5,6 +5,7 @@ import logging
 from collections.abc import Callable
 from typing import Any
 
+from .._values.annotations import parameters_of
 from .._values.signature import function_of
 from .misuse import log_once, misuse
 from .run import Run
@@ -18,7 +19,7 @@ def check_key_parameter(run: Run, what: str, code: Callable[..., Any], inputs: i
     if not getattr(function, "__defaults__", None):
         return
     try:
-        parameter = list(inspect.signature(code).parameters.values())[inputs]
+        parameter = parameters_of(code)[inputs]
     except (IndexError, ValueError):  # the call itself reports a function that cannot take its arguments
         return
     name, default = parameter.name, parameter.default

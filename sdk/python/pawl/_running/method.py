@@ -9,6 +9,7 @@ import warnings
 from collections.abc import Callable, Sequence
 from typing import Any, Generic, NoReturn, TypeVar, cast
 
+from .._values.annotations import parameters_of
 from .._values.data import Codec, at, codec, hints_of
 from .._values.decoders import decoder_of
 from .._values.hints import parser_of
@@ -65,7 +66,7 @@ class Method:
         self.function, self.name = function, function.__qualname__
         self.is_async = inspect.iscoroutinefunction(function)
         self.is_workflow = is_workflow  # its function has no self
-        parameters = list(inspect.signature(function).parameters.values())[0 if is_workflow else 1 :]
+        parameters = parameters_of(function)[0 if is_workflow else 1 :]
         if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
             raise TypeError(
                 f"{self.name} may have one positional parameter at most: take a dataclass. If it is only a helper, "

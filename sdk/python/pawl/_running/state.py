@@ -12,6 +12,7 @@ from collections.abc import Callable
 from contextlib import AbstractContextManager
 from typing import Any
 
+from .._values.annotations import annotations_of
 from .._values.codec import as_state, to_record, uncompared
 from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, hints_of, key_codec
 from .._values.former import paths_into, with_former_names
@@ -31,7 +32,7 @@ def public_hints(cls: type) -> dict[str, Any]:
     """Leaves private annotations alone: their types may be imported for the type checker only."""
     hints: dict[str, Any] = {}
     for base in reversed(cls.__mro__):
-        public = {name: hint for name, hint in inspect.get_annotations(base).items() if name[0] != "_" and name != "id"}
+        public = {name: hint for name, hint in annotations_of(base).items() if name[0] != "_" and name != "id"}
         hints |= hints_of(type(base.__name__, (), {"__annotations__": public}), vars(sys.modules[base.__module__]))
     return {name: hint for name, hint in hints.items() if (typing.get_origin(hint) or hint) not in (typing.ClassVar, typing.Final)}
 

@@ -4,7 +4,6 @@ import base64
 import collections
 import dataclasses
 import enum
-import inspect
 import math
 import threading
 import types
@@ -18,6 +17,7 @@ from uuid import UUID
 from .._wire.marks import Marked
 from .._wire.messages import dumps
 from . import containers
+from .annotations import type_hints
 from .codec import FAULTS, Convert, expect, placed
 from .codec import Codec as Codec
 from .codec import Mismatch as Mismatch
@@ -200,10 +200,10 @@ class UndefinedType(NameError):
     """An annotation names a type that does not exist at run time."""
 
 
-def hints_of(owner: Any, names: dict[str, Any] | None = None) -> dict[str, Any]:
+def hints_of(owner: Any, names: dict[str, Any] | None = None, only: str = "") -> dict[str, Any]:
     """Returns the annotations of a class or a function. Of the extras in Annotated, only an adapter counts."""
     try:
-        plain, whole = typing.get_type_hints(owner, names), typing.get_type_hints(owner, names, include_extras=True)
+        plain, whole = type_hints(owner, names, only=only), type_hints(owner, names, only=only, include_extras=True)
     except NameError as e:
         advice = "Pawl converts values by their types, so import or define it at the top of the module, outside of `if TYPE_CHECKING:`"
         raise UndefinedType(f"an annotation of {getattr(owner, '__qualname__', owner)} cannot be resolved: {e}. {advice}") from None
@@ -212,12 +212,7 @@ def hints_of(owner: Any, names: dict[str, Any] | None = None) -> dict[str, Any]:
 
 def hint_in(function: Any, name: str) -> Any:
     """Returns one annotation of a function, or Any. The types of the others may be imported for the type checker only."""
-    try:
-        return hints_of(function).get(name, Any)
-    except UndefinedType:
-        own = {name: function.__annotations__.get(name, Any)}
-        alone = types.SimpleNamespace(__annotations__=own, __qualname__=function.__qualname__)
-        return hints_of(alone, inspect.unwrap(function).__globals__)[name]
+    return hints_of(function, only=name).get(name, Any) if name else Any
 
 
 def _has_adapter(hint: Any) -> bool:

@@ -8,6 +8,8 @@ import typing
 from collections import abc
 from typing import Any
 
+from .annotations import type_hints
+
 _JSON: tuple[Any, ...] = (
     Any, object, str, int, float, bool, types.NoneType, list, dict, abc.Sequence, abc.Mapping,
     typing.Union, types.UnionType, typing.Literal,
@@ -19,7 +21,7 @@ def _field_types(kind: Any) -> dict[str, Any]:
         return {name: field.annotation for name, field in kind.model_fields.items()}
     if any(hasattr(kind, mark) for mark in ("__dataclass_fields__", "__required_keys__", "_fields")):
         with contextlib.suppress(NameError):  # pydantic also resolves the local names of a function
-            return typing.get_type_hints(kind)
+            return type_hints(kind)
     return {}
 
 

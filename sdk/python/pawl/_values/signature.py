@@ -7,6 +7,7 @@ import weakref
 from types import FunctionType
 from typing import Any
 
+from .annotations import parameters_of
 from .data import Mismatch, at, codec, hint_in, hints_of, loose
 from .hints import is_json
 
@@ -25,7 +26,7 @@ def function_of(code: Any) -> Any:
 def result_type(code: Any) -> object:
     """Returns the annotation of the result."""
     function = function_of(code)
-    if "return" not in getattr(function, "__annotations__", ()):
+    if not (getattr(function, "__annotate__", None) or getattr(function, "__annotations__", None)):
         return Any
     known, resolve = (_declared, _declared_type) if function is code else (_inferred, _inferred_type)
     function = getattr(function, "__func__", function)
@@ -53,7 +54,7 @@ def encode_input(what: str, code: Any, value: object) -> Any:
     try:
         return loose(what, value)
     except Mismatch:
-        first = next(iter(inspect.signature(code).parameters), "")
+        first = next((p.name for p in parameters_of(code)), "")
         if (hint := hint_in(function_of(code), first)) is Any:
             raise
     return at(what, at(what, codec, hint).encode, value)

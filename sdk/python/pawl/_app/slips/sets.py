@@ -6,6 +6,7 @@ from collections.abc import Callable, Iterator
 from types import FunctionType
 from typing import Any
 
+from ..._values.annotations import annotations_of
 from .source import Source, nodes_in
 
 # Integers have the same hashes in every process.
@@ -83,7 +84,4 @@ def _is_set(source: Source, node: ast.expr, within: tuple[str, ...]) -> bool:
 def _declares_set(owner: Any, name: str) -> bool:
     if not issubclass(type(owner), (type, FunctionType)):
         return False
-    try:
-        return bool(_ANNOTATION.match(str(owner.__annotations__.get(name))))
-    except (AttributeError, NameError):  # a built-in class, or a type that is imported only for the type checker
-        return False
+    return bool(_ANNOTATION.match(str(annotations_of(owner).get(name))))
