@@ -12,7 +12,7 @@ from typing import Any, Generic, NoReturn, TypeVar, cast
 from .._values.annotations import parameters_of
 from .._values.data import Codec, at, codec, hints_of
 from .._values.decoders import decoder_of
-from .._values.hints import parser_of
+from .._values.hints import earlier_parsers_of, parser_of
 from .._values.shape import shape_of
 from .._wire.errors import Failure, Mismatch, PawlError
 from .._wire.marks import restored
@@ -91,6 +91,10 @@ class Method:
         self.result: Codec = at(f"the result of {self.name}", codec, self.result_type)
         if hints.get("return") is types.NoneType:  # its last step may return anything
             self.result = Codec(self.result.encode, lambda _: None)
+
+    def parses_as(self, recorded: str) -> bool:
+        """Reports whether the type of the input is the one whose digest a run has recorded."""
+        return recorded == self.parser or recorded in earlier_parsers_of(self._hint)
 
     def schema(self) -> Message:
         """Returns the JSON Schema of the input, for the forms of the console; empty if it is not known."""

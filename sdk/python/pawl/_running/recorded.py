@@ -77,6 +77,6 @@ async def parsed_arguments(run: Run, method: Method) -> tuple[Any, ...]:
             raise
     else:
         with contextlib.suppress(*FAULTS):  # a class has moved
-            if noted["type"] == method.parser:
+            if method.parses_as(noted["type"]):
                 return tuple(rebuilt(noted["arguments"]))
     return method.arguments(run.message)

@@ -2,6 +2,7 @@
 
 import contextlib
 import dataclasses
+import functools
 import hashlib
 import types
 import typing
@@ -29,14 +30,19 @@ def _aliased(kind: Any) -> list[Any]:
     return [getattr(kind, name) for name in ("__supertype__", "__value__") if hasattr(kind, name)]
 
 
-def _kinds(hint: Any) -> list[Any]:
-    """Returns a type and the types of its items and fields, at any depth, without their arguments."""
+def _parts(hint: Any) -> list[Any]:
+    """Returns a type and the types of its items and fields, at any depth."""
     hints = [hint]
     for each in hints:
         kind = typing.get_origin(each) or each
         arguments = () if kind is typing.Literal else typing.get_args(each)
         hints.extend(part for part in (*arguments, *_aliased(kind), *_field_types(kind).values()) if part not in hints)
-    return [typing.get_origin(each) or each for each in hints]
+    return hints
+
+
+def _kinds(hint: Any) -> list[Any]:
+    """Returns the parts of a type without their arguments."""
+    return [typing.get_origin(each) or each for each in _parts(hint)]
 
 
 def fields_at(hint: Any, path: list[str]) -> set[str]:
@@ -78,13 +84,39 @@ def _runs_code(kind: Any) -> bool:
 
 def parser_of(hint: Any) -> str:
     """Returns a digest of a type's fields if decoding runs a validator or a default factory, and otherwise ""."""
-    kinds = _kinds(hint)
-    if not any(map(_runs_code, kinds)):
-        return ""
-    layout = [(_name(kind), {name: _name(of) for name, of in _field_types(kind).items()}) for kind in kinds]
-    return hashlib.sha256(repr(layout).encode()).hexdigest()[:16]
+    return _digest(hint, lambda _: "Union") if any(map(_runs_code, _kinds(hint))) else ""
 
 
-def _name(hint: Any) -> str:
-    """Unlike repr, the name has no address of a validator."""
-    return f"{getattr(hint, '__name__', '')}[{','.join(map(_name, typing.get_args(hint)))}]"
+@functools.cache
+def earlier_parsers_of(hint: Any) -> set[str]:
+    """Returns the digests that Python 3.13 and older have recorded, if all unions of the type are written in one style.
+
+    There, the name of a union depended on how it was written. The type no longer shows that.
+    """
+    return {_digest(hint, _union_in_words), _digest(hint, _union_with_bars)}
+
+
+def _union_in_words(members: tuple[Any, ...]) -> str:
+    return "Optional" if len(members) == 2 and types.NoneType in members else "Union"
+
+
+def _union_with_bars(members: tuple[Any, ...]) -> str:
+    """A member such as a Literal made a `typing.Union`. Other members made a `types.UnionType`, which had no name."""
+    is_plain = all(isinstance(member, (type, types.GenericAlias, typing.TypeAliasType)) for member in members)
+    return "" if is_plain else _union_in_words(members)
+
+
+def _digest(hint: Any, name_of_union: abc.Callable[[tuple[Any, ...]], str]) -> str:
+    def name(of: Any) -> str:
+        """Unlike repr, the name has no address of a validator."""
+        arguments = typing.get_args(of)
+        own = name_of_union(arguments) if isinstance(of, types.UnionType) else getattr(of, "__name__", "")
+        return f"{own}[{','.join(map(name, arguments))}]"
+
+    def entry(part: Any) -> tuple[str, dict[str, str]]:
+        if isinstance(part, types.UnionType):
+            return "Union[]" if name_of_union(part.__args__) else "UnionType[]", {}
+        kind = typing.get_origin(part) or part
+        return name(kind), {field: name(of) for field, of in _field_types(kind).items()}
+
+    return hashlib.sha256(repr(list(map(entry, _parts(hint)))).encode()).hexdigest()[:16]
