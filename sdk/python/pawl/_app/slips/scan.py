@@ -31,7 +31,7 @@ class Scan:
         return self._takes_steps[function]
 
     def _read(self, function: FunctionType) -> None:
-        source = Source(function)
+        source = Source(function, may_import=True)
 
         def add(node: ast.expr, line: int, kind: Kind) -> None:
             self._findings.add(self._workflow, Place(function.__code__.co_filename, line), kind, ast.unparse(node))

@@ -1,4 +1,4 @@
-"""The syntax of a function, with the objects for which its names stand. It runs none of the application's code."""
+"""The syntax of a function, with the objects for which its names stand. It calls no function of the application."""
 
 import ast
 import builtins
@@ -7,12 +7,15 @@ import functools
 import inspect
 import linecache
 import sys
+import types
 from collections import defaultdict
 from collections.abc import Iterator
 from types import FunctionType
 from typing import Any
 
 Definition = ast.FunctionDef | ast.AsyncFunctionDef
+
+_LAZY_IMPORT = getattr(types, "LazyImportType", None)  # the tests under Wine have Python 3.14
 
 
 def nodes_in(node: ast.AST) -> Iterator[ast.AST]:
@@ -42,9 +45,10 @@ def _definitions(text: str) -> dict[tuple[str, int], Definition]:
 
 
 class Source:
-    """It has no nodes if the function's file is missing."""
+    """It has no nodes if the function's file is missing. Unless it may import, a pending lazy import stays unknown."""
 
-    def __init__(self, function: FunctionType) -> None:
+    def __init__(self, function: FunctionType, *, may_import: bool = False) -> None:
+        self._may_import = may_import
         code = function.__code__
         text = "".join(linecache.getlines(code.co_filename, function.__globals__))
         definition = _definitions(text).get((code.co_name, code.co_firstlineno))
@@ -78,8 +82,14 @@ class Source:
     def value_of(self, node: ast.AST | None) -> Any:
         """Returns the object for a name such as `partners.client.post`, or None."""
         if isinstance(node, ast.Attribute):
-            return _member(self.value_of(node.value), node.attr)
-        return self._names.get(node.id) if isinstance(node, ast.Name) else None
+            return self._imported(_member(self.value_of(node.value), node.attr))
+        return self._imported(self._names.get(node.id)) if isinstance(node, ast.Name) else None
+
+    def _imported(self, value: Any) -> Any:
+        if self._may_import and type(value) is _LAZY_IMPORT:
+            with contextlib.suppress(Exception):  # the code that needs the module reports its failure
+                return value.resolve()
+        return value
 
 
 def _member(owner: object, name: str) -> Any:
