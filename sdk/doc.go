@@ -6,6 +6,6 @@
 // The packages for TypeScript and Python have six layers, each a folder that imports only those before it: wire,
 // values, running (the method that runs), calls, app, agents (the adapters for agent frameworks) and django.
 //
-// The tests use node, ruby, a JDK with Maven, python3, and the other versions of Python from 3.10 on that pyenv or the
+// The tests use node, ruby, a JDK with Maven, python3, and the other versions of Python from 3.15 on that pyenv or the
 // system has. PAWL_NODES lists further programs node, in the form of PATH.
 package sdk

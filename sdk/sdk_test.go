@@ -96,8 +96,10 @@ func TestPython(t *testing.T) {
 	t.Parallel()
 	env, pythons := sources(t), []string{rig.Python(t)}
 	for _, dir := range []string{os.ExpandEnv("$HOME/.pyenv/versions/*/bin"), "/usr/bin", "/usr/local/bin", "/opt/homebrew/bin"} {
-		found, _ := filepath.Glob(dir + "/python3.[1-9][0-9]")
-		pythons = append(pythons, found...)
+		for _, minor := range []string{"1[5-9]", "[2-9][0-9]"} {
+			found, _ := filepath.Glob(dir + "/python3." + minor)
+			pythons = append(pythons, found...)
+		}
 	}
 	eachVersion(t, pythons, func(t *testing.T, python string) {
 		for _, methods := range []string{"plain", "async"} {

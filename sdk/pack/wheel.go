@@ -20,8 +20,9 @@ Version: %s
 Summary: Objects that survive crashes: durable actors with plain fields, typed calls and no server to set up
 Project-URL: Source, https://github.com/pawl-go/pawl
 License: Apache-2.0
+Classifier: Programming Language :: Python :: 3.15
 Classifier: Typing :: Typed
-Requires-Python: >=3.10
+Requires-Python: >=3.15
 Description-Content-Type: text/markdown
 
 %s`
