@@ -57,8 +57,8 @@ def cards(how: str) -> None:
             raise Rejected("the review has declined it")  # the context of an exception is not its cause
     if how == "second":
         raise second
-    if sys.version_info >= (3, 11) and how == "group":
-        raise ExceptionGroup("both", [Rejected("no"), first])  # noqa: F821
+    if how == "group":
+        raise ExceptionGroup("both", [Rejected("no"), first])
     if how == "equal":
         raise Declined("declined")
     raise Rejected("no") from first

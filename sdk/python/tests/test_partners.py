@@ -131,11 +131,8 @@ class NotDone(Posting):
         self.assertEqual(self.begin(self.posting(QUICK)).result(), "unconfirmed")
 
     def test_a_group_with_another_error_is_in_doubt(self) -> None:
-        if sys.version_info < (3, 11):
-            self.skipTest("groups need Python 3.11")
-
         def post(what: str, key: str) -> str:
-            raise ExceptionGroup("two requests", [pawl.NotDone("429"), ConnectionError()])  # noqa: F821
+            raise ExceptionGroup("two requests", [pawl.NotDone("429"), ConnectionError()])
 
         self.post = post
         self.assertEqual(self.begin(self.posting(pawl.AT_MOST_ONCE)).result(), "unconfirmed")

@@ -4,7 +4,6 @@ import asyncio
 import contextvars
 import itertools
 import logging
-import sys
 import unittest
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
@@ -105,7 +104,6 @@ class Branches(Explored):
 
         self.play(flow, self.effects(1, 2, 3), checked=False)
 
-    @unittest.skipIf(sys.version_info < (3, 11), "there is no TaskGroup")
     def test_a_cancelled_branch_does_not_go_on_in_a_replay(self):
         async def ship():
             await sleep("pack", "2h")
@@ -115,7 +113,7 @@ class Branches(Explored):
             raise Declined
 
         async def flow():
-            with self.assertRaises(ExceptionGroup):  # noqa: F821
+            with self.assertRaises(ExceptionGroup):
                 async with asyncio.TaskGroup() as group:
                     group.create_task(ship())
                     await sleep("bank", "1h")

@@ -3,6 +3,7 @@
 import asyncio
 import contextlib
 import importlib.util
+import inspect
 import socket
 import tempfile
 import threading
@@ -47,7 +48,7 @@ class Case(pawl.Actor):
 
 def inside(id, script):
     scripts[repr(script)] = script
-    if asyncio.iscoroutinefunction(script):
+    if inspect.iscoroutinefunction(script):
         return asyncio.run(Case.ref(id).arun(repr(script)))
     return Case.ref(id).run(repr(script))
 

@@ -1,9 +1,9 @@
 """A step owns the actions that it has begun. On the real engine, which PAWL_BIN names."""
 
 import asyncio
-import builtins
 import contextlib
 import contextvars
+import inspect
 import os
 import subprocess
 import sys
@@ -18,7 +18,6 @@ from pawl.testing import explore
 
 scripts, books = [], []
 pool = ThreadPoolExecutor(2)
-Group = getattr(builtins, "BaseExceptionGroup", None)
 
 
 class OutOfStock(pawl.Failure):
@@ -44,14 +43,14 @@ class Purchase(pawl.Actor):
 def begin(script, id="a"):
     scripts.append(script)
     order = Purchase.ref(id)
-    return pawl.start(order.arun if asyncio.iscoroutinefunction(script) else order.run, len(scripts) - 1)
+    return pawl.start(order.arun if inspect.iscoroutinefunction(script) else order.run, len(scripts) - 1)
 
 
 def inside(script, id="a"):
     """Returns the outcome of a script, after the undos."""
     scripts.append(script)
     order = Purchase.ref(id)
-    method = order.arun if asyncio.iscoroutinefunction(script) else order.run
+    method = order.arun if inspect.iscoroutinefunction(script) else order.run
     try:
         return asyncio.run(call(method, len(scripts) - 1))
     except pawl.Failure as e:
@@ -282,10 +281,9 @@ class Steps(unittest.TestCase):
         self.assertIn("write act(self", str(error))
         self.assertEqual(books, [])
 
-    @unittest.skipUnless(Group, "Python 3.10 has no groups")
     def test_a_failure_a_retry_and_a_cancel_mean_the_same_in_a_group(self):
         def group(*errors):
-            return Group("outer", [Group("inner", errors)])
+            return BaseExceptionGroup("outer", [BaseExceptionGroup("inner", errors)])
 
         async def in_task_group(order, code):
             async with asyncio.TaskGroup() as tasks:

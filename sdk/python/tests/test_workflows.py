@@ -4,7 +4,6 @@ import asyncio
 import contextvars
 import gc
 import os
-import sys
 import tempfile
 import unittest
 import warnings
@@ -264,7 +263,7 @@ class Workflows(unittest.TestCase):
                 group.create_task(sleep("d", "2d"))
             return list(done.values())
 
-        for function in (gathered, grouped) if sys.version_info >= (3, 11) else (gathered,):
+        for function in gathered, grouped:
             self.assertEqual(self.outcome(function), [1, 3, 5])
 
     def test_a_pool_of_threads_sleeps(self):

@@ -353,7 +353,7 @@ class Action:
             self._try, own.ended = None, True
             if limit:
                 limit.close()
-            while self._task and getattr(self._task, "uncancel", int)():  # from Python 3.11
+            while self._task and self._task.uncancel():
                 pass
         if self._must_stop(own) and ((own.stopped and self._unwanted()) or self._abandoned()):
             raise self._error()

@@ -9,7 +9,6 @@ import sys
 from types import CodeType, FrameType
 
 _OWN_FILES = os.path.dirname(os.path.dirname(__file__)) + os.sep
-_COMPREHENSIONS = "<listcomp>", "<setcomp>", "<dictcomp>", "<genexpr>"
 _ASYNC = inspect.CO_COROUTINE | inspect.CO_ITERABLE_COROUTINE | inspect.CO_ASYNC_GENERATOR
 _AWAIT = "GET_AWAITABLE"
 _VARIABLES = "LOAD_FAST", "LOAD_DEREF", "STORE_FAST_LOAD_FAST"
@@ -28,8 +27,8 @@ def place_of(frame: FrameType) -> str:
 
 
 def can_await(frame: FrameType) -> bool:
-    """Reports whether a frame is that of an `async def`, or of a comprehension in one."""
-    while frame.f_back and frame.f_code.co_name in _COMPREHENSIONS and not frame.f_code.co_flags & _ASYNC:
+    """Reports whether a frame is that of an `async def`, or of a generator expression in one."""
+    while frame.f_back and frame.f_code.co_name == "<genexpr>" and not frame.f_code.co_flags & _ASYNC:
         frame = frame.f_back
     return bool(frame.f_code.co_flags & _ASYNC)
 
@@ -62,6 +61,6 @@ def _use_of_result(code: CodeType, call: int) -> str:
 
 
 def _names(step: dis.Instruction) -> tuple[str, ...]:
-    """Since Python 3.13 one instruction may store or load two variables."""
+    """One instruction may store or load two variables."""
     names: str | tuple[str, ...] = step.argval
     return names if isinstance(names, tuple) else (names,)

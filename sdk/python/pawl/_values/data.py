@@ -168,7 +168,7 @@ def _build(hint: Any) -> Codec:
     args = typing.get_args(hint)
     if (inner := unwrapped(hint)) is not hint:
         return codec(inner)
-    if kind is typing.Union or kind is types.UnionType:
+    if kind is types.UnionType:
         return containers.union(hint, [codec(a) for a in args if a is not types.NoneType])
     if kind is typing.Literal:
         return _choice(args, [_loose(a) for a in args])

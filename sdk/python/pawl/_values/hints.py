@@ -13,7 +13,7 @@ from .annotations import type_hints
 
 _JSON: tuple[Any, ...] = (
     Any, object, str, int, float, bool, types.NoneType, list, dict, abc.Sequence, abc.Mapping,
-    typing.Union, types.UnionType, typing.Literal,
+    types.UnionType, typing.Literal,
 )  # fmt: skip
 
 

@@ -56,7 +56,7 @@ class _Schemas:
             return _SCALARS[hint]
         if (inner := unwrapped(hint)) is not hint:
             return self.of(inner)
-        if kind is typing.Union or kind is types.UnionType:
+        if kind is types.UnionType:
             return {"anyOf": [self.of(a) for a in args]}
         if enum.Flag in getattr(hint, "__mro__", ()):
             return _SCALARS[int]

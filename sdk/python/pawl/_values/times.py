@@ -1,6 +1,5 @@
 """The codecs of times."""
 
-import re
 from datetime import date, datetime, time, timedelta, timezone
 from typing import Any
 from zoneinfo import ZoneInfo
@@ -21,13 +20,8 @@ def zoned(text: str, t: datetime) -> str:
     return marked(text, f"t{(offset or timedelta()) // timedelta(seconds=1)} {zone}") if offset or zone else text
 
 
-def _iso(text: str) -> str:
-    """Python 3.10 reads neither Z nor fractions of any length."""
-    return re.sub(r"\.\d+", lambda m: m[0][:7].ljust(7, "0"), expect(text, str)).replace("Z", "+00:00")
-
-
 def read_datetime(text: str) -> datetime:
-    t = datetime.fromisoformat(_iso(text))
+    t = datetime.fromisoformat(expect(text, str))
     if not isinstance(text, Marked) or text.note[0] != "t":
         return t
     offset, _, name = text.note[1:].partition(" ")
@@ -66,7 +60,7 @@ def _timedelta(value: Any) -> float:
 TIMES: dict[Any, Codec] = {
     datetime: Codec(lambda v: zoned(stamp(expect(v, datetime)), v), read_datetime),
     date: Codec(_date, lambda v: date.fromisoformat(expect(v, str))),
-    time: Codec(_time, lambda v: time.fromisoformat(_iso(v))),
+    time: Codec(_time, lambda v: time.fromisoformat(expect(v, str))),
     timedelta: Codec(_timedelta, lambda v: timedelta(seconds=expect(v, float, int))),
     ZoneInfo: Codec(lambda v: expect(expect(v, ZoneInfo).key, str), lambda v: ZoneInfo(expect(v, str))),
 }

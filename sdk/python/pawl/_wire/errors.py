@@ -144,9 +144,9 @@ def _has_code(e: BaseException, *codes: str) -> bool:
 
 def members_of(e: BaseException) -> list[BaseException]:
     """Returns the exceptions in a group, at any depth. Any other exception is its own only member."""
-    if not any(c.__name__ == "BaseExceptionGroup" for c in type(e).__mro__):  # Python 3.10 has only a backport
+    if not isinstance(e, BaseExceptionGroup):
         return [e]
-    return [member for part in getattr(e, "exceptions", ()) for member in members_of(part)]
+    return [member for part in e.exceptions for member in members_of(part)]
 
 
 def meaning_of(e: BaseException) -> BaseException:

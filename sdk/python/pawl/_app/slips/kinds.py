@@ -25,7 +25,7 @@ class Kind(enum.Enum):
         return self in (Kind.NETWORK, Kind.DATABASE)
 
 
-# A function has the name module.function, without its class: that is all which a frame of Python 3.10 tells.
+# A function has the name module.function, without its class.
 _FUNCTIONS = {
     Kind.CLOCK: (
         r"time\.(time|monotonic|perf_counter|process_time|thread_time|clock_gettime)(_ns)?",

@@ -26,19 +26,11 @@ def nodes_in(node: ast.AST) -> Iterator[ast.AST]:
             yield from nodes_in(child)
 
 
-def _parse(text: str) -> ast.Module:
-    """Python 3.11 fails a parse if another thread parses meanwhile, as a thread that logs a traceback does."""
-    for _ in range(10):
-        with contextlib.suppress(SystemError):
-            return ast.parse(text)
-    return ast.parse(text)
-
-
 @functools.lru_cache(maxsize=64)
 def _definitions(text: str) -> dict[tuple[str, int], Definition]:
     """Returns the functions of a file by their names and first lines."""
     try:
-        functions = [node for node in ast.walk(_parse(text)) if isinstance(node, Definition)]
+        functions = [node for node in ast.walk(ast.parse(text)) if isinstance(node, Definition)]
     except (SyntaxError, ValueError):  # the file has changed since its import
         return {}
     return {(f.name, min([f.lineno, *(d.lineno for d in f.decorator_list)])): f for f in functions}
