@@ -8,7 +8,7 @@ import os
 import threading
 import time
 import traceback
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 from dbos import DBOS, SetWorkflowID
 from shape import KEEP, URL, page, serve
@@ -40,7 +40,7 @@ def keep_deleting() -> None:
     try:
         while True:
             time.sleep(KEEP / 10)
-            before = (datetime.now(timezone.utc) - timedelta(seconds=KEEP)).isoformat()
+            before = (datetime.now(UTC) - timedelta(seconds=KEEP)).isoformat()
             if ended := DBOS.list_workflows(completed_before=before, load_input=False, load_output=False):
                 DBOS.delete_workflows([run.workflow_id for run in ended])
     finally:

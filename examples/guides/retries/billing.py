@@ -1,6 +1,6 @@
 """Bills three missed months under a retry policy and two limits. The bank is down for February."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from queue import Queue
 
 from pawl import (
@@ -56,8 +56,6 @@ class Customer(Actor):
 
 
 serve(Customer)
-schedule(
-    "bill", months(1, start=datetime(2026, 1, 31, 9, tzinfo=timezone.utc)), Customer.ref("ann").bill, 20, misfire="all"
-)
+schedule("bill", months(1, start=datetime(2026, 1, 31, 9, tzinfo=UTC)), Customer.ref("ann").bill, 20, misfire="all")
 for _ in range(3):
     print(billed.get())

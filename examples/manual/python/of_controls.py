@@ -1,6 +1,6 @@
 """The snippets of the guides to cancellation, limits, schedules and testing."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pawl
 from pawl.testing import advance, explore
@@ -156,7 +156,7 @@ def tend_schedules() -> None:
     run = pawl.trigger_schedule("nightly", acme, key="click-17")
     # end of snippet
     report.steps(run)
-    friday, monday = datetime(1999, 4, 30, tzinfo=timezone.utc), datetime(1999, 5, 3, tzinfo=timezone.utc)
+    friday, monday = datetime(1999, 4, 30, tzinfo=UTC), datetime(1999, 5, 3, tzinfo=UTC)
     # snippet: backfill
     done = pawl.backfill_schedule("nightly", acme, friday, monday)  # the result has the fields started and found
     # end of snippet

@@ -1,6 +1,6 @@
 """The snippets for jobs, which run on a real engine."""
 
-from datetime import datetime, timedelta, timezone
+from datetime import UTC, datetime, timedelta
 
 import pawl
 from of_workflows import trial
@@ -52,8 +52,8 @@ def main() -> None:
     print("# every-run")
     pawl.serve(invoice)
     second = timedelta(seconds=1)
-    since = datetime.now(timezone.utc) - second
+    since = datetime.now(UTC) - second
     for id in range(60):
         pawl.start(invoice.ref(str(id)))
-    reconcile(since, datetime.now(timezone.utc) + second, 20)
+    reconcile(since, datetime.now(UTC) + second, 20)
     print(len(compared), "comparisons of", len(set(compared)), "runs")

@@ -77,7 +77,7 @@ async def notify(retry_after: str) -> str:
     return "sent after an hour or more" if pawl.now() - began >= timedelta(hours=1) else "sent"
 
 
-def answer(flow: "pawl.Workflow[[str], Any]", text: str, *statuses: int) -> None:
+def answer(flow: pawl.Workflow[[str], Any], text: str, *statuses: int) -> None:
     name = " ".join(map(str, statuses))
     network.script = list(statuses)
     try:

@@ -21,7 +21,7 @@ def pytest_addoption() -> None:
 
 
 @pytest.fixture(autouse=True)
-def _pawl_engine(request: pytest.FixtureRequest) -> Generator[None, None, None]:
+def _pawl_engine(request: pytest.FixtureRequest) -> Generator[None]:
     """Chooses the engine before other fixtures put data into it."""
     with testing.virtual_time() if "virtual_time" in request.fixturenames else new_engine():
         yield

@@ -4,13 +4,12 @@ lazy import uuid
 lazy from datetime import date, datetime
 lazy from decimal import Decimal
 
-lazy from not_installed import report
-
 import pawl
+lazy from not_installed import report
 
 
 class Till(pawl.Actor):
-    day: "date | None" = None
+    day: "date | None" = None  # noqa: UP037 - Python evaluates a quoted type in another way
 
     def open(self, total: Decimal) -> Decimal:
         return total * 2
@@ -18,4 +17,4 @@ class Till(pawl.Actor):
 
 def order() -> None:
     if pawl.workflow_id() == "rare":
-        report(uuid.uuid4(), datetime.now())  # noqa: DTZ005
+        report(uuid.uuid4(), datetime.now())

@@ -15,7 +15,7 @@ import uuid
 from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, field
-from datetime import datetime, timezone
+from datetime import datetime
 from datetime import datetime as Moment
 from time import monotonic
 
@@ -47,7 +47,7 @@ def unseen(function: Callable[..., object]) -> Callable[..., object]:
 
 
 def stamp() -> str:
-    return Moment.now(timezone.utc).isoformat()  # clock
+    return Moment.now(dates.UTC).isoformat()  # clock
 
 
 def post() -> None:
@@ -61,7 +61,7 @@ def clock_in_an_input() -> None:
 def clock_by_other_imports() -> None:
     from time import time_ns as nanos
 
-    dates.datetime.now(timezone.utc)  # clock
+    dates.datetime.now(dates.UTC)  # clock
     monotonic()  # clock
     nanos()  # clock
     time.gmtime()  # clock

@@ -30,7 +30,7 @@ class Undos(WithPartner):
     def charge(self, *actor: pawl.Actor, code: Any = None, policy: pawl.Backoff = LONG) -> Any:
         return pawl.act_on(*actor, "charge", code or self.partner.asend, "charge", pawl.undo(self.refund), policy)
 
-    async def charging(self, *actor: pawl.Actor) -> "asyncio.Task[str]":
+    async def charging(self, *actor: pawl.Actor) -> asyncio.Task[str]:
         """Returns the task of a charge that has reached the bank."""
         task = asyncio.ensure_future(self.charge(*actor))
         await pawl.act(*actor, "look", lambda _: self.eventually(lambda: self.partner.arrived))

@@ -112,7 +112,7 @@ class Timeouts(Replayed):
         async def code() -> str:
             try:
                 return await asyncio.wait_for(pawl.receive("paid", str), seconds[-1])
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 return "late"
 
         wake = self.suspended(code)
@@ -129,7 +129,7 @@ class Timeouts(Replayed):
             for name in "paid", "signed":
                 try:
                     await asyncio.wait_for(pawl.receive(name, str), seconds[-1])
-                except asyncio.TimeoutError:
+                except TimeoutError:
                     late.append(await pawl.act_on("remind", lambda name, key: name, name))
             return late
 

@@ -136,7 +136,7 @@ class OpenRuns(unittest.TestCase):
         async def flow():
             try:
                 await asyncio.wait_for(receive("paid", int), 0.2)
-            except asyncio.TimeoutError:
+            except TimeoutError:
                 await act_on("remind", do, "remind")
             with self.suspension():
                 return await receive("go", bool)

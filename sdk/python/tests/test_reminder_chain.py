@@ -1,6 +1,6 @@
 """A fixed release resumes a chain of reminders, on the real engine."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pawl
 from editions import Program, restart
@@ -20,13 +20,13 @@ class ReminderChain(Program):
                     raise TypeError("a typo")
                 self.ticks += 1
                 if self.ticks < 3:
-                    pawl.schedule("tick", datetime.now(timezone.utc), Meter.ref("m").tick)
+                    pawl.schedule("tick", datetime.now(UTC), Meter.ref("m").tick)
 
             def count(self) -> int:
                 return self.ticks
 
         self.deploy(Meter, version="v1")
-        pawl.schedule("tick", datetime.now(timezone.utc), Meter.ref("m").tick)
+        pawl.schedule("tick", datetime.now(UTC), Meter.ref("m").tick)
         self.eventually(lambda: effects)
         self.assertEqual(Meter.ref("m").count(), 0)  # it runs after the failure is recorded
 

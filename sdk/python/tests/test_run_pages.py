@@ -4,7 +4,7 @@ import contextlib
 import tempfile
 import unittest
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 from unittest import mock
 
 import pawl
@@ -47,7 +47,7 @@ class Pages(unittest.TestCase):
         self.addCleanup(pawl.close)
         pawl.serve(buy, total)
         for items in range(3):
-            self.before_last = datetime.now(timezone.utc)
+            self.before_last = datetime.now(UTC)
             with pawl.with_label("customer", "ann"), contextlib.suppress(EmptyBasket):
                 pawl.start(buy.ref(str(items)), Basket(items)).result()
 

@@ -2,14 +2,14 @@
 
 import unittest
 from dataclasses import dataclass
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pawl
 from pawl import act_on, finally_, start, undo, undo_function, workflow
 from pawl.testing import advance, explore
 
 done = {}  # the outside world, by idempotency key
-NOON = datetime(2030, 1, 1, 12, tzinfo=timezone.utc)
+NOON = datetime(2030, 1, 1, 12, tzinfo=UTC)
 
 
 @dataclass

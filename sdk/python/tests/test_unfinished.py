@@ -103,7 +103,7 @@ class Unfinished(Program):
                 self.outlast_time_out(lambda: [pool.submit(self.long_job), pool.submit(lambda: None)], edition)
 
     def test_before_edition_3_a_time_out_spares_a_task(self) -> None:
-        async def refund() -> "asyncio.Task[None]":
+        async def refund() -> asyncio.Task[None]:
             return asyncio.create_task(asyncio.to_thread(self.long_job))
 
         self.outlast_time_out(refund)

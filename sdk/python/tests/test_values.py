@@ -10,7 +10,7 @@ import threading
 import unittest
 from collections import Counter, deque
 from dataclasses import dataclass, field
-from datetime import date, datetime, time, timedelta, timezone
+from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from typing import Any, Literal, NamedTuple
 from unittest import mock
@@ -37,7 +37,7 @@ class Point(NamedTuple):
 @dataclass
 class Seat:
     n: int = 0
-    below: "Seat | None" = None
+    below: "Seat | None" = None  # noqa: UP037 - existing programs have the quotes
 
 
 @dataclass
@@ -91,7 +91,7 @@ def inside(id, script):
 
 
 def moment(r):
-    zone = r.choice([VIENNA, ZoneInfo("America/St_Johns"), timezone.utc, timezone(timedelta(hours=-3))])
+    zone = r.choice([VIENNA, ZoneInfo("America/St_Johns"), UTC, timezone(timedelta(hours=-3))])
     day = r.choice([(2026, 3, 29), (2026, 10, 25), (r.randint(1800, 2200), 7, 1)])  # Vienna skips and repeats an hour
     return datetime(*day, r.randint(1, 3), 30, 0, r.choice([0, 1]), zone)
 
@@ -184,7 +184,7 @@ class Values(OnEngine):
         self.cli("state", "set", "Store/old", "at", '"2026-01-02T08:00:00Z"')
         self.cli("state", "set", "Store/old", "prices", '{"10":"0.10"}')
         self.cli("state", "set", "Store/old", "seats", "10", '{"n":1,"below":null}')
-        want = datetime(2026, 1, 2, 8, tzinfo=timezone.utc), {10: Decimal("0.10")}, Seat(1)
+        want = datetime(2026, 1, 2, 8, tzinfo=UTC), {10: Decimal("0.10")}, Seat(1)
         self.assertEqual(inside("old", lambda s: (s.at, s.prices, s.seats[10])), want)
 
     def test_a_value_that_would_come_back_changed_is_refused(self):
@@ -258,7 +258,7 @@ class Values(OnEngine):
         at = datetime(2026, 1, 2, 9, tzinfo=VIENNA)
         echo = Store.ref("keyed").echo
         for key, after in ("ended", None), ("pending", 3600):
-            first = pawl.start(echo, Point(1, at.astimezone(timezone.utc)), key=key, after=after)  # it has no marks
+            first = pawl.start(echo, Point(1, at.astimezone(UTC)), key=key, after=after)  # it has no marks
             if not after:
                 first.result()
             self.assertEqual(pawl.start(echo, Point(1, at), key=key).id, first.id)

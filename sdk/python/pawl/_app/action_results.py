@@ -24,7 +24,7 @@ def log_undefined_results(hosted: list[Type]) -> None:
             codec(result_type(code))
         except UndefinedType as e:
             log_once(logging.ERROR, f"{place}: each run that reaches this action will stop: {e}")
-        except (Mismatch, TypeError, AttributeError):  # the run that reaches the action names these
+        except Mismatch, TypeError, AttributeError:  # the run that reaches the action names these
             continue
 
 

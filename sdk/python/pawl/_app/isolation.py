@@ -48,7 +48,7 @@ def disconnect() -> None:
 
 
 @contextlib.contextmanager
-def new_engine(virtual: LinkMaker | None = None) -> Generator[None, None, None]:
+def new_engine(virtual: LinkMaker | None = None) -> Generator[None]:
     """Lets a block use empty data. The engine starts at the first use of Pawl, so other tests cost nothing."""
     directory = os.path.join(isolate_process(), uuid.uuid4().hex[:12])
     outer, outer_virtual = engine_of_tests(), Process.virtual

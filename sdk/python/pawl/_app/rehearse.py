@@ -57,9 +57,9 @@ class Rehearsal:
 
 
 def rehearse(
-    *classes: "type[Actor] | Workflow[..., Any] | UndoFunction",
+    *classes: type[Actor] | Workflow[..., Any] | UndoFunction,
     sample: int = 0,
-    file: "str | os.PathLike[str] | None" = None,
+    file: str | os.PathLike[str] | None = None,
     ignore: Sequence[str] = (),
 ) -> Rehearsal:
     """Shows what your open and parked runs would do on this code, before you deploy it.
@@ -110,7 +110,7 @@ def reading_link() -> contextlib.AbstractContextManager[Link]:
 
 
 @contextlib.contextmanager
-def _temporary_link() -> Generator[Link, None, None]:
+def _temporary_link() -> Generator[Link]:
     """Yields a link to an empty engine."""
     with tempfile.TemporaryDirectory(prefix="pawl-", ignore_cleanup_errors=True) as directory:
         own = Link(lambda: child([], PAWL_ENGINE=directory, PAWL_OUTBOX="", PAWL_EMBED_TEMPORARY="1"))

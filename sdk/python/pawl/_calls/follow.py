@@ -68,7 +68,7 @@ class Stream(Generic[T]):
             m["cursor"] = updates[-1]["cursor"]
         return self._values(updates)
 
-    def __iter__(self) -> Generator[T, None, None]:
+    def __iter__(self) -> Generator[T]:
         own, m = self._open()
         try:
             while True:
@@ -76,7 +76,7 @@ class Stream(Generic[T]):
         finally:
             own.send({"op": "forget", "reader": m["reader"]})
 
-    async def __aiter__(self) -> AsyncGenerator[T, None]:
+    async def __aiter__(self) -> AsyncGenerator[T]:
         own, m = self._open()
         try:
             while True:
@@ -151,7 +151,7 @@ def _end(e: Failure) -> str:
     return f"event: end\ndata: {dumps({'code': e.code})}\n\n"
 
 
-async def _merged(streams: list[Stream[str]]) -> AsyncGenerator[str, None]:
+async def _merged(streams: list[Stream[str]]) -> AsyncGenerator[str]:
     """Yields the texts of all streams as they come. Each stream is at most one text ahead of the reader."""
     waits = {asyncio.ensure_future(anext(texts)): texts for texts in (s.__aiter__() for s in streams)}
     try:
@@ -179,7 +179,7 @@ class Events:
     def __init__(self, texts: Stream[str], *others: Stream[str]) -> None:
         self._texts, self._others = texts, others
 
-    def __iter__(self) -> Generator[str, None, None]:
+    def __iter__(self) -> Generator[str]:
         if self._others:
             raise TypeError("events of several streams need `async for`")
         yield self._BEGIN
@@ -188,7 +188,7 @@ class Events:
         except Failure as e:
             yield _end(e)
 
-    async def __aiter__(self) -> AsyncGenerator[str, None]:
+    async def __aiter__(self) -> AsyncGenerator[str]:
         yield self._BEGIN
         texts = _merged([self._texts, *self._others]) if self._others else self._texts.__aiter__()
         try:

@@ -16,7 +16,7 @@ class RedoStep:
     kind: str
     fate: str
     """One of again, was_undone, undo, report, repeat, keeps_result, same_key, keeps_answer and goes_on."""
-    below: tuple["RedoStep", ...] = ()
+    below: tuple[RedoStep, ...] = ()
     """The steps that happen again inside this call or child."""
 
 
@@ -33,7 +33,7 @@ class RedoPlan:
     why: str
     """If `from_step` is not the step that you named, this says why."""
     steps: list[RedoStep]
-    children: list["RedoPlan"]
+    children: list[RedoPlan]
     digest: str
     keep: tuple[str, ...] = ()
     """The steps that you passed to `Workflow.plan_redo` as `keep`. Likewise for `repeat`."""

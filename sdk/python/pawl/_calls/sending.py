@@ -27,7 +27,7 @@ _ORDERED = "start", "offer", "publish"
 class Sender:
     """Sends the requests of plain functions in the order of their calls."""
 
-    current: ClassVar["Sender"]
+    current: ClassVar[Sender]
 
     def __init__(self) -> None:
         self.workers = Workers()
@@ -115,7 +115,7 @@ class _Sent(Pending):
     def __del__(self) -> None:
         what, place = self._what, self._place
 
-        def log_error(future: "concurrent.futures.Future[Any]") -> None:
+        def log_error(future: concurrent.futures.Future[Any]) -> None:
             if not future.cancelled() and (error := future.exception()):
                 log.error("%s: %s failed, and nothing awaits its result: %s", place, what, error)
 

@@ -31,7 +31,7 @@ from .run import Run
 from .timelimit import TimeLimit
 from .try_input import TryInput
 
-_tasks: set["asyncio.Task[None]"] = set()  # a loop refers to its tasks only weakly
+_tasks: set[asyncio.Task[None]] = set()  # a loop refers to its tasks only weakly
 
 
 class Action:
@@ -93,7 +93,7 @@ class Action:
             self._react()
             raise
 
-    async def _deliver(self, outcome: "asyncio.Future[Any]") -> None:
+    async def _deliver(self, outcome: asyncio.Future[Any]) -> None:
         try:
             value = await self._tries()
         except Exception as e:  # noqa: BLE001 - it is passed on
@@ -106,7 +106,7 @@ class Action:
             self._task.remove_done_callback(self._finished)
             self._finished(self._task)
 
-    def _finished(self, task: "asyncio.Task[None]") -> None:
+    def _finished(self, task: asyncio.Task[None]) -> None:
         assert self._outcome
         _tasks.discard(task)
         self._outcome.cancel()  # unless it is done

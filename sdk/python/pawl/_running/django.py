@@ -39,7 +39,7 @@ def close_if_idle(connection: Any) -> None:
 
 
 @contextlib.contextmanager
-def outermost_atomic(alias: str) -> Generator[Any, None, None]:
+def outermost_atomic(alias: str) -> Generator[Any]:
     """Yields the connection of this thread, in a transaction that commits at the end of the block."""
     transaction = importlib.import_module("django.db.transaction")
     connection = transaction.get_connection(alias)

@@ -21,13 +21,13 @@ from .state import State
 _BUDGET = 0.02  # seconds for the comparisons of one attempt, which may take thousands of steps
 _SCALARS = {int, float, str, bool, type(None)}  # they change only by an assignment, and need no comparison
 
-_guards: "weakref.WeakValueDictionary[int, Guard]" = weakref.WeakValueDictionary()  # by the id of the object
+_guards: weakref.WeakValueDictionary[int, Guard] = weakref.WeakValueDictionary()  # by the id of the object
 
 
 class Guard:
     """Guards the fields of an actor in memory."""
 
-    def __init__(self, type: str, state: "State") -> None:
+    def __init__(self, type: str, state: State) -> None:
         self._type, self._state = type, state
         self.runs: list[Run] = []
         self.begun = 0
@@ -36,7 +36,7 @@ class Guard:
     def close(self) -> None:
         _guards.pop(id(self._state.actor), None)
 
-    def enter(self, run: "Run") -> None:
+    def enter(self, run: Run) -> None:
         """Notes that a method begins. It drops the changes since the last one has ended."""
         fields: dict[str, object] = self._state.actor.__dict__
         if self.begun and not self.runs and not _SCALARS.issuperset(map(type, fields.values())):
@@ -64,7 +64,7 @@ class Guard:
         advice = "Such changes are dropped: change it in a method. For a timer, use pawl.later"
         return misuse("not_in_method", f"{self._type}.{name} is changed {when}. {advice}")
 
-    def in_action(self, run: "Run", action: str, name: str) -> None:
+    def in_action(self, run: Run, action: str, name: str) -> None:
         advice = "return the value from the action, and assign it after act returns"
         change = (
             f"changes {self._type}.{name}, but an action is skipped once its result is recorded, so a retry of the "
@@ -109,7 +109,7 @@ class Watch:
     Each step of the code runs in a `with` of the watch.
     """
 
-    def __init__(self, run: "Run", action: str, on_change: Callable[[], object] | None = None) -> None:
+    def __init__(self, run: Run, action: str, on_change: Callable[[], object] | None = None) -> None:
         self._run, self._action, self._spent = run, action, 0.0
         self._on_change = on_change  # in place of the complaint
         self._guard = None if run.is_workflow else _guards.get(id(run.actor))  # a workflow has no fields
@@ -135,7 +135,7 @@ class Watch:
         self.work = work
         return _Steps(self, work)
 
-    def awaited_thread(self) -> "asyncio.Future[Any] | None":
+    def awaited_thread(self) -> asyncio.Future[Any] | None:
         """Returns the future of `asyncio.to_thread` or `run_in_executor` for which the code waits.
 
         Only the callback that passes a cancellation on to the executor tells such a future from others.
@@ -146,7 +146,7 @@ class Watch:
                 return cast("asyncio.Future[Any]", future)
         return None
 
-    def blocking_call(self) -> "asyncio.Future[Any] | None":
+    def blocking_call(self) -> asyncio.Future[Any] | None:
         """Is `awaited_thread`, and also finds a thread of anyio, in which Pydantic AI runs a plain tool."""
         inner: Any = self.work
         while inspect.iscoroutine(inner):

@@ -20,7 +20,7 @@ def check_key_parameter(run: Run, what: str, code: Callable[..., Any], inputs: i
         return
     try:
         parameter = parameters_of(code)[inputs]
-    except (IndexError, ValueError):  # the call itself reports a function that cannot take its arguments
+    except IndexError, ValueError:  # the call itself reports a function that cannot take its arguments
         return
     name, default = parameter.name, parameter.default
     if default is parameter.empty or parameter.kind is parameter.KEYWORD_ONLY or name in _NAMES or name[0] == "_":

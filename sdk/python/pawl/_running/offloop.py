@@ -20,7 +20,7 @@ after_function: list[Callable[[], None]] = []
 Outcome = tuple[Any, BaseException | None]
 
 
-def start_in_thread(workers: Workers, function: Callable[[], Any]) -> "asyncio.Future[Outcome]":
+def start_in_thread(workers: Workers, function: Callable[[], Any]) -> asyncio.Future[Outcome]:
     """Runs a function in a copy of the caller's context. Pass the result of the future to `value_of`.
 
     The loop's own executor has a few threads, so slow functions would hold up each other and the resolution of names.

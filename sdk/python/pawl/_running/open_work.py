@@ -62,7 +62,7 @@ class OpenWork:
             for _ in range(_TURNS):
                 await asyncio.sleep(0)
 
-    def _next_end(self) -> "concurrent.futures.Future[None] | None":
+    def _next_end(self) -> concurrent.futures.Future[None] | None:
         with self._lock:
             self._empty = concurrent.futures.Future() if self._holds_step() else None
             return self._empty

@@ -11,7 +11,7 @@ _UNCONFIRMED = "no synchronous replica has confirmed the commit: start the repli
 
 
 @contextlib.contextmanager
-def confirmed_by_replica(native: Any) -> Generator[None, None, None]:
+def confirmed_by_replica(native: Any) -> Generator[None]:
     """Raises Retry if PostgreSQL warns of such a commit during the block. It takes a connection of psycopg, psycopg2 or asyncpg."""
     sources: list[str] = []
     earlier = list(getattr(native, "notices", ()))  # psycopg2 keeps the texts of the last 50

@@ -10,8 +10,8 @@ import weakref
 from contextvars import ContextVar
 from typing import Any
 
-_used: ContextVar[tuple["weakref.ref[Any]", ...]] = ContextVar("pawl sessions", default=())  # by this thread or task
-_written: "weakref.WeakSet[Any]" = weakref.WeakSet()  # the sessions that have sent a write in their present transaction
+_used: ContextVar[tuple[weakref.ref[Any], ...]] = ContextVar("pawl sessions", default=())  # by this thread or task
+_written: weakref.WeakSet[Any] = weakref.WeakSet()  # the sessions that have sent a write in their present transaction
 _watching = threading.Lock()  # it is never released
 
 

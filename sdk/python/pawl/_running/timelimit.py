@@ -21,7 +21,7 @@ class TimeLimit:
         self._put_off()
 
     @classmethod
-    def of(cls, policy: Backoff, own: Try) -> "TimeLimit | None":
+    def of(cls, policy: Backoff, own: Try) -> TimeLimit | None:
         timeout = policy.members.get("timeout")
         if not timeout and not policy.progress_timeout:
             return None

@@ -71,7 +71,7 @@ class Transaction:
             finally:
                 loan.ended = True
 
-    async def claim(self, key: str) -> "Transaction":
+    async def claim(self, key: str) -> Transaction:
         """Claims another key in the same transaction."""
         return await _claim(self.driver, self.connection, key)
 

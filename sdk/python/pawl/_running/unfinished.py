@@ -45,7 +45,7 @@ async def finish_async(result: Any) -> None:
             await finish_async(part)
 
 
-def _wait_for(future: "futures.Future[Any]") -> Any:
+def _wait_for(future: futures.Future[Any]) -> Any:
     while not future.done():
         if not future.running() and cancelled() and future.cancel():
             raise asyncio.CancelledError

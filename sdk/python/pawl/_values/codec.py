@@ -16,7 +16,7 @@ SIMPLE = frozenset((str, int, float, bool, bytes, type(None)))
 class Codec:
     encode: Convert
     decode: Convert
-    whole: "Codec | None" = None  # see as_state
+    whole: Codec | None = None  # see as_state
 
 
 FAULTS = (ValueError, TypeError, ArithmeticError, RecursionError, LookupError)

@@ -77,5 +77,5 @@ def _seconds_of(header: str) -> float | None:
     try:
         date = email.utils.parsedate_tz(header)
         return date and email.utils.mktime_tz(date) - time.time()
-    except (ValueError, OverflowError):
+    except ValueError, OverflowError:
         return None

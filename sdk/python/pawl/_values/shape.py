@@ -104,7 +104,7 @@ class _Schemas:
     def _model(self, json_schema: Any, name: str) -> Message:
         try:
             schema: Message = _with_local_times(json_schema(ref_template=f"#/$defs/{name}_{{model}}"))
-        except (TypeError, RuntimeError):  # pydantic has no schema for one of its fields
+        except TypeError, RuntimeError:  # pydantic has no schema for one of its fields
             return {}
         self.definitions |= {f"{name}_{inner}": part for inner, part in schema.pop("$defs", {}).items()}
         return schema

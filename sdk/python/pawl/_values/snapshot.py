@@ -33,7 +33,7 @@ def class_named(name: str) -> Any:
     module, _, path = name.partition(":")
     try:
         found: object = functools.reduce(getattr, path.split("."), importlib.import_module(module))
-    except (ImportError, AttributeError):
+    except ImportError, AttributeError:
         return None
     return found if isinstance(found, type) else None
 

@@ -28,7 +28,7 @@ def read_datetime(text: str) -> datetime:
     t = t.astimezone(timezone(timedelta(seconds=int(offset))))
     try:
         zone = ZoneInfo(name) if name else None
-    except (LookupError, ValueError, OSError):  # another language or host has named it
+    except LookupError, ValueError, OSError:  # another language or host has named it
         zone = None
     if zone is None:
         return t

@@ -29,7 +29,7 @@ def messages_of(lines: bytes) -> list[Message]:
     """Parses whole lines, without the last line's end."""
     try:
         batch: list[Message] = json.loads((b"[%b]" % lines.replace(b"\n", b",")).decode())
-    except (RecursionError, ValueError):
+    except RecursionError, ValueError:
         batch = [_message_of(line) for line in lines.split(b"\n")]
     return [restored(m) if "marks" in m else m for m in batch]
 

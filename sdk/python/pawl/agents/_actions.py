@@ -106,7 +106,7 @@ class AgentActions:
         self.fault: PawlError | None = None  # any other error of Pawl, which a framework may have shown to the model
 
     @classmethod
-    def inside(cls, adapter: Options, step: Step, prompt: str) -> "AgentActions":
+    def inside(cls, adapter: Options, step: Step, prompt: str) -> AgentActions:
         """Begins a run inside a step. No order is recorded there, so the run finds its records by its prompt."""
         digest = digest_of(prompt)
         step.runs[digest] += 1

@@ -70,7 +70,7 @@ class View(NamedTuple):
     """A value, and its fields at one moment."""
 
     value: Any
-    members: "dict[Any, View] | None" = None
+    members: dict[Any, View] | None = None
 
     def digest(self) -> int:
         """Leaves out what differs between attempts: addresses and times."""
@@ -191,7 +191,7 @@ class Memory:
         self._tracked: dict[int, Tracked] = {}
 
     @contextlib.contextmanager
-    def tracking(self, roots: Sequence[object]) -> Generator[list[Tracked], None, None]:
+    def tracking(self, roots: Sequence[object]) -> Generator[list[Tracked]]:
         objects = [self._tracked.setdefault(id(root), Tracked(root)) for root in roots]
         for tracked in objects:
             tracked.steps += 1

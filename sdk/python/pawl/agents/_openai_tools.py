@@ -109,7 +109,7 @@ async def _within(seconds: float | None, work: Awaitable[Any]) -> Any:
     task = asyncio.ensure_future(work)
     try:
         return await asyncio.wait_for(task, seconds)
-    except asyncio.TimeoutError:
+    except TimeoutError:
         return _TIMED_OUT if task.cancelled() else task.result()
 
 

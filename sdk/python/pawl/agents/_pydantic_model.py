@@ -79,7 +79,7 @@ class DurableModel(WrapperModel):
         model_settings: ModelSettings | None,
         model_request_parameters: ModelRequestParameters,
         run_context: RunContext[Any] | None = None,
-    ) -> AsyncGenerator[StreamedResponse, None]:
+    ) -> AsyncGenerator[StreamedResponse]:
         """Gives the framework an answer only once it is recorded, since a stream cannot retract a failed attempt."""
         response = await self.request(messages, model_settings, model_request_parameters, streams=True)
         yield CompletedStreamedResponse(response, model_request_parameters=model_request_parameters, replay_events=True)

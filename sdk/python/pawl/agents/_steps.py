@@ -20,7 +20,7 @@ _RESULT_ROOM = 1 << 20  # characters, roughly
 
 
 @contextlib.contextmanager
-def setting(variable: ContextVar[T], value: T) -> Generator[None, None, None]:
+def setting(variable: ContextVar[T], value: T) -> Generator[None]:
     token = variable.set(value)
     try:
         yield
@@ -49,7 +49,7 @@ class Step:
         self.runs = Counter[int]()  # of nested agents, by the digests of their prompts
         self._spent: list[Any] = []
 
-    def place(self, owner: Any, parent: "Step | None", journal: Journal, path: str) -> None:
+    def place(self, owner: Any, parent: Step | None, journal: Journal, path: str) -> None:
         """The owner is the run of the agent. The path is empty unless the step is nested."""
         self.owner, self.parent, self.journal, self.path = owner, parent, journal, path
 

@@ -95,7 +95,7 @@ class Durable(Recording):
     def get_ordering(self) -> CapabilityOrdering:
         return CapabilityOrdering(position="innermost")
 
-    async def for_run(self, ctx: RunContext[Any]) -> "Durable":
+    async def for_run(self, ctx: RunContext[Any]) -> Durable:
         own, prompt = copy.copy(self), _text_of(ctx.prompt)
         if self._parent:
             own._actions = AgentActions.inside(self._adapter, self._parent, prompt)

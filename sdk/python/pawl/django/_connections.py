@@ -21,7 +21,7 @@ from .._wire.errors import Retry
 
 
 @contextlib.contextmanager
-def manage_connections(operation: Operation) -> Generator[None, None, None]:
+def manage_connections(operation: Operation) -> Generator[None]:
     """Closes the connections at the end of a method, and retries a method or an action that has lost its connection."""
     try:
         yield

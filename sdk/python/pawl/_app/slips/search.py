@@ -40,7 +40,7 @@ class Search:
         return self._watch.over(run)
 
     @contextlib.contextmanager
-    def exploring(self) -> Generator[None, None, None]:
+    def exploring(self) -> Generator[None]:
         """Fails an exploration that has findings. They explain its own failure, which becomes their context."""
         self._fail_for_findings()  # before any request goes out
         try:

@@ -31,7 +31,7 @@ def _definitions(text: str) -> dict[tuple[str, int], Definition]:
     """Returns the functions of a file by their names and first lines."""
     try:
         functions = [node for node in ast.walk(ast.parse(text)) if isinstance(node, Definition)]
-    except (SyntaxError, ValueError):  # the file has changed since its import
+    except SyntaxError, ValueError:  # the file has changed since its import
         return {}
     return {(f.name, min([f.lineno, *(d.lineno for d in f.decorator_list)])): f for f in functions}
 

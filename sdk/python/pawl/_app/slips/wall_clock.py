@@ -33,7 +33,7 @@ class WallClock:
         self._attempts[run.message["inv"]] += 1
 
     @contextlib.contextmanager
-    def installed(self) -> Generator[None, None, None]:
+    def installed(self) -> Generator[None]:
         seconds, nanoseconds = time.time, time.time_ns
         time.__dict__.update(time=self._moved(seconds, 1), time_ns=self._moved(nanoseconds, 10**9))
         try:

@@ -30,7 +30,7 @@ class Watch:
         self._stacks, self._findings = stacks, findings
 
     @contextlib.contextmanager
-    def over(self, run: Run) -> Generator[None, None, None]:
+    def over(self, run: Run) -> Generator[None]:
         """Observes an attempt on the calling thread, which it may share with others."""
         present: Any = sys.getprofile()
         if present is not None and not callable(present):  # cProfile could not get its hook back
