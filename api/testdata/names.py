@@ -1,5 +1,6 @@
 """Prints the public names of the package for Python, with the parameters of its functions."""
 
+import annotationlib
 import inspect
 from types import ModuleType
 
@@ -14,7 +15,7 @@ def show(path: str, value: object) -> None:
     if inspect.isclass(value):
         for base in value.__mro__:
             if base.__module__.startswith("pawl"):
-                for name in {*vars(base), *vars(base).get("__annotations__", ())}:
+                for name in {*vars(base), *annotationlib.get_annotations(base, format=annotationlib.Format.STRING)}:
                     if not name.startswith("_"):
                         show(f"{path}.{name}", inspect.getattr_static(value, name, None))
         value = value.__init__
