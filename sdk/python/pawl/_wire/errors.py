@@ -146,7 +146,8 @@ def members_of(e: BaseException) -> list[BaseException]:
     """Returns the exceptions in a group, at any depth. Any other exception is its own only member."""
     if not isinstance(e, BaseExceptionGroup):
         return [e]
-    return [member for part in e.exceptions for member in members_of(part)]
+    group = cast(BaseExceptionGroup[BaseException], e)
+    return [member for part in group.exceptions for member in members_of(part)]
 
 
 def meaning_of(e: BaseException) -> BaseException:
