@@ -12,7 +12,7 @@ from collections.abc import Callable
 from types import CellType, FunctionType, SimpleNamespace
 from typing import Any
 
-_CLASS_SCOPE = "__classdict__"  # the variable through which annotations see the members of their class
+_CLASS_SCOPE = "__classdict__"  # the variable through which annotations see the names in their class
 _METHODS = FunctionType, staticmethod, classmethod, property
 
 

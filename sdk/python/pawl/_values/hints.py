@@ -101,7 +101,7 @@ def _union_in_words(members: tuple[Any, ...]) -> str:
 
 
 def _union_with_bars(members: tuple[Any, ...]) -> str:
-    """A member such as a Literal made a `typing.Union`. Other members made a `types.UnionType`, which had no name."""
+    """With a type such as a Literal, `|` made a `typing.Union`. Else it made a `types.UnionType`, without a name."""
     is_plain = all(isinstance(member, (type, types.GenericAlias, typing.TypeAliasType)) for member in members)
     return "" if is_plain else _union_in_words(members)
 
