@@ -5,6 +5,7 @@ import logging
 from collections.abc import Callable
 from typing import Any
 
+from .._values.annotations import parameters_of
 from .._values.signature import function_of
 from .misuse import log_once, misuse
 from .run import Run
@@ -18,8 +19,8 @@ def check_key_parameter(run: Run, what: str, code: Callable[..., Any], inputs: i
     if not getattr(function, "__defaults__", None):
         return
     try:
-        parameter = list(inspect.signature(code).parameters.values())[inputs]
-    except (IndexError, ValueError):  # the call itself reports a function that cannot take its arguments
+        parameter = parameters_of(code)[inputs]
+    except IndexError, ValueError:  # the call itself reports a function that cannot take its arguments
         return
     name, default = parameter.name, parameter.default
     if default is parameter.empty or parameter.kind is parameter.KEYWORD_ONLY or name in _NAMES or name[0] == "_":

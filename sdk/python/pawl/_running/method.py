@@ -9,9 +9,10 @@ import warnings
 from collections.abc import Callable, Sequence
 from typing import Any, Generic, NoReturn, TypeVar, cast
 
+from .._values.annotations import parameters_of
 from .._values.data import Codec, at, codec, hints_of
 from .._values.decoders import decoder_of
-from .._values.hints import parser_of
+from .._values.hints import earlier_parsers_of, parser_of
 from .._values.shape import shape_of
 from .._wire.errors import Failure, Mismatch, PawlError
 from .._wire.marks import restored
@@ -65,7 +66,7 @@ class Method:
         self.function, self.name = function, function.__qualname__
         self.is_async = inspect.iscoroutinefunction(function)
         self.is_workflow = is_workflow  # its function has no self
-        parameters = list(inspect.signature(function).parameters.values())[0 if is_workflow else 1 :]
+        parameters = parameters_of(function)[0 if is_workflow else 1 :]
         if len(parameters) > 1 or any(p.kind > p.POSITIONAL_OR_KEYWORD for p in parameters):
             raise TypeError(
                 f"{self.name} may have one positional parameter at most: take a dataclass. If it is only a helper, "
@@ -90,6 +91,10 @@ class Method:
         self.result: Codec = at(f"the result of {self.name}", codec, self.result_type)
         if hints.get("return") is types.NoneType:  # its last step may return anything
             self.result = Codec(self.result.encode, lambda _: None)
+
+    def parses_as(self, recorded: str) -> bool:
+        """Reports whether the type of the input is the one whose digest a run has recorded."""
+        return recorded == self.parser or recorded in earlier_parsers_of(self._hint)
 
     def schema(self) -> Message:
         """Returns the JSON Schema of the input, for the forms of the console; empty if it is not known."""

@@ -1,4 +1,4 @@
-"""The syntax of a function, with the objects for which its names stand. It runs none of the application's code."""
+"""The syntax of a function, with the objects for which its names stand. It calls no function of the application."""
 
 import ast
 import builtins
@@ -7,12 +7,15 @@ import functools
 import inspect
 import linecache
 import sys
+import types
 from collections import defaultdict
 from collections.abc import Iterator
 from types import FunctionType
 from typing import Any
 
 Definition = ast.FunctionDef | ast.AsyncFunctionDef
+
+_LAZY_IMPORT = getattr(types, "LazyImportType", None)  # the tests under Wine have Python 3.14
 
 
 def nodes_in(node: ast.AST) -> Iterator[ast.AST]:
@@ -23,28 +26,21 @@ def nodes_in(node: ast.AST) -> Iterator[ast.AST]:
             yield from nodes_in(child)
 
 
-def _parse(text: str) -> ast.Module:
-    """Python 3.11 fails a parse if another thread parses meanwhile, as a thread that logs a traceback does."""
-    for _ in range(10):
-        with contextlib.suppress(SystemError):
-            return ast.parse(text)
-    return ast.parse(text)
-
-
 @functools.lru_cache(maxsize=64)
 def _definitions(text: str) -> dict[tuple[str, int], Definition]:
     """Returns the functions of a file by their names and first lines."""
     try:
-        functions = [node for node in ast.walk(_parse(text)) if isinstance(node, Definition)]
-    except (SyntaxError, ValueError):  # the file has changed since its import
+        functions = [node for node in ast.walk(ast.parse(text)) if isinstance(node, Definition)]
+    except SyntaxError, ValueError:  # the file has changed since its import
         return {}
     return {(f.name, min([f.lineno, *(d.lineno for d in f.decorator_list)])): f for f in functions}
 
 
 class Source:
-    """It has no nodes if the function's file is missing."""
+    """It has no nodes if the function's file is missing. Unless it may import, a pending lazy import stays unknown."""
 
-    def __init__(self, function: FunctionType) -> None:
+    def __init__(self, function: FunctionType, *, may_import: bool = False) -> None:
+        self._may_import = may_import
         code = function.__code__
         text = "".join(linecache.getlines(code.co_filename, function.__globals__))
         definition = _definitions(text).get((code.co_name, code.co_firstlineno))
@@ -78,8 +74,14 @@ class Source:
     def value_of(self, node: ast.AST | None) -> Any:
         """Returns the object for a name such as `partners.client.post`, or None."""
         if isinstance(node, ast.Attribute):
-            return _member(self.value_of(node.value), node.attr)
-        return self._names.get(node.id) if isinstance(node, ast.Name) else None
+            return self._imported(_member(self.value_of(node.value), node.attr))
+        return self._imported(self._names.get(node.id)) if isinstance(node, ast.Name) else None
+
+    def _imported(self, value: Any) -> Any:
+        if self._may_import and type(value) is _LAZY_IMPORT:
+            with contextlib.suppress(Exception):  # the code that needs the module reports its failure
+                return value.resolve()
+        return value
 
 
 def _member(owner: object, name: str) -> Any:
