@@ -162,7 +162,7 @@ func (x *redo) drop(s Step, fate engine.RedoFate) {
 	if recordedUndo == nil { // the sweep sends the undo of a success that comes too late
 		p.edits.awaited = append(p.edits.awaited, replay.UndoID(s.ID))
 	}
-	if x.childOf(s) != nil || !s.delegate.hasFailed() { // else the id may be that of a stranger's run
+	if c := x.children[s.delegate]; c.record != nil || c.holdsID || !s.delegate.hasFailed() { // else the id may be that of a stranger's run
 		p.FreedChildren = append(p.FreedChildren, s.ID)
 	}
 	x.children[s.delegate] = child{isDropped: true}

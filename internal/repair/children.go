@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -21,6 +22,8 @@ type child struct {
 	isDropped bool
 	// isFinal is true for a delegate that keeps its error unless it starts anew.
 	isFinal bool
+	// holdsID is true, without a record, for such a delegate whose ended run has to free its id for a new start.
+	holdsID bool
 }
 
 // childOf returns the record of such a delegate, and nil for any other step.
@@ -35,12 +38,12 @@ func (x *redo) readChildren(from string) error {
 		case err != nil:
 			return err
 		case x.isEndedByOperator(s, r):
-			x.children[s.delegate] = child{isFinal: true}
+			x.children[s.delegate] = child{isFinal: true, holdsID: r.Ended}
 		case !s.delegate.owns(r):
 		case s.delegate.join != nil && !r.Ended:
 			return fmt.Errorf("%v is being canceled: try again when it has ended", s.Step)
 		case r.IsCanceledForGood && (s.isCalled(from) || x.repeats(s)): // the operator wants it anew
-			x.children[s.delegate] = child{isFinal: true}
+			x.children[s.delegate] = child{isFinal: true, holdsID: true}
 		default:
 			x.children[s.delegate] = child{record: r, isFinal: r.IsCanceledForGood}
 		}
@@ -59,14 +62,30 @@ func (x *redo) isEndedByOperator(s Step, r *Record) bool {
 
 // keepFinalErrors names a delegate that the redo of a stopped run would renew in vain, since only a redo from that step starts the delegate
 // anew. Its error stays, like a final refusal. A renewal would count as new work, and so park a run that has cleaned up after that error.
-func (x *redo) keepFinalErrors() {
+// It returns the delegates whose joins it has taken out of the renewal.
+func (x *redo) keepFinalErrors() (kept []Step) {
 	for i, s := range x.steps {
 		if !x.children[s.delegate].isFinal || !x.renewsJoinOf(s) || !x.hasStopped() {
 			continue
 		}
 		x.plan.Shown.KeptRefusal = cmp.Or(x.plan.Shown.KeptRefusal, s.Numbered())
-		if join := s.delegate.join; i < x.first && !x.hasRenewableDelegate(join) {
-			x.plan.Renewed[join.ID] = false
+		if i < x.first && !x.hasRenewableDelegate(s.delegate.join) {
+			kept = append(kept, s)
+		}
+	}
+	for _, s := range kept {
+		x.plan.Renewed[s.delegate.join.ID] = false
+	}
+	return kept
+}
+
+// showKeptErrors adds those delegates to a strict plan that does not list them yet.
+func (x *redo) showKeptErrors(kept []Step) {
+	for _, s := range kept {
+		d := engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: engine.RedoKeepsResult}
+		isListed := slices.ContainsFunc(x.plan.Shown.Steps, func(listed engine.RedoStep) bool { return listed.Name == d.Name && listed.Kind == d.Kind })
+		if x.plan.Strict && !isListed {
+			x.show(s, d)
 		}
 	}
 }

@@ -101,9 +101,10 @@ func (x *redo) decideOnSteps(from string) error {
 	}
 	x.showPossibleCauses(fates)
 	x.listChanges(fates, resumes)
-	x.keepFinalErrors()
+	kept := x.keepFinalErrors()
 	err = x.askAboutCalls()
 	x.plan.onlyReplays = x.repeatsNoStep()
+	x.showKeptErrors(kept)
 	return err
 }
 

@@ -102,30 +102,38 @@ func TestARedoAfterTheCancelOfAChild(t *testing.T) {
 		"by an operator": func(w *pawltest.World) error { return w.Admin().Cancel(w.Context(), parkedNow(w)[0].ID, "") },
 		"by a client":    func(w *pawltest.World) error { return cancelAsClient(w, "child") },
 	} {
-		withDownCarrier(t, name, func(w *pawltest.World, c *downCarrier) {
-			run := c.startOrder(w, c.shipInChild)
-			wantNoError(w, cancel(w))
-			w.Advance(time.Hour)
-			c.log.change(func() { c.log.bug = false })
-
-			plan, err := w.Admin().PlanRedo(w.Context(), run.ID(), "")
-			wantNoError(w, err)
-			if len(plan.Steps) != 1 || plan.Steps[0].Fate != "keeps_result" || plan.KeptRefusal != "parcel#1" {
-				w.Errorf("the plan does not say that the child keeps its error: %+v", plan)
-			}
-			wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", plan))
-			w.Advance(time.Hour)
-			c.log.want(w, "recall", 2) // the parent, and the report of the action in doubt
-
-			plan, err = w.Admin().PlanRedo(w.Context(), run.ID(), "parcel#1")
-			if wantNoError(w, err); plan.Steps[0].Fate != "asks" {
-				w.Errorf("the plan does not ask before the child begins anew: %+v", plan)
-			}
-			redoRepeating(w, run, "parcel#1", "parcel")
-			c.log.want(w, "recall book", 1)
-			wantScriptDone(w)
-		})
+		for _, triesPlainRedo := range []bool{true, false} {
+			withDownCarrier(t, fmt.Sprintf("%s, plain redo %v", name, triesPlainRedo), func(w *pawltest.World, c *downCarrier) {
+				run := c.startOrder(w, c.shipInChild)
+				wantNoError(w, cancel(w))
+				w.Advance(time.Hour)
+				c.log.change(func() { c.log.bug = false })
+				redoCanceledChild(w, c, run, triesPlainRedo)
+			})
+		}
 	}
+}
+
+// redoCanceledChild follows the advice of the plan of a plain redo, which the operator may carry out first.
+func redoCanceledChild(w *pawltest.World, c *downCarrier, run *pawl.Future[string], triesPlainRedo bool) {
+	plan, err := w.Admin().PlanRedo(w.Context(), run.ID(), "")
+	wantNoError(w, err)
+	if len(plan.Steps) != 1 || plan.Steps[0].Fate != "keeps_result" || plan.KeptRefusal != "parcel#1" {
+		w.Errorf("the plan does not say that the child keeps its error: %+v", plan)
+	}
+	if triesPlainRedo {
+		wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", plan))
+		w.Advance(time.Hour)
+	}
+	c.log.want(w, "recall", 2) // the parent, and the report of the action in doubt
+
+	plan, err = w.Admin().PlanRedo(w.Context(), run.ID(), "parcel#1")
+	if wantNoError(w, err); plan.Steps[0].Fate != "asks" {
+		w.Errorf("the plan does not ask before the child begins anew: %+v", plan)
+	}
+	redoRepeating(w, run, "parcel#1", "parcel")
+	c.log.want(w, "recall book", 1)
+	wantScriptDone(w)
 }
 
 func cancelAsClient(w *pawltest.World, id string) error {
