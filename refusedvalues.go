@@ -18,7 +18,7 @@ type refusedValue struct{ error }
 func (e refusedValue) Unwrap() error { return e.error }
 
 // quotedValue matches quoted texts, and the numbers in the errors of encoding/json. Its first form is the name of a field.
-var quotedValue = regexp.MustCompile(`unknown field "[^"]*"|"(\\.|[^"\\])*"|\bnumber -?\d\S*`)
+var quotedValue = regexp.MustCompile(`unknown field "[^"]*"|"(\\.|[^"\\])*"|\bnumber -?\d\S*|\bnumber (.+? )??into Go\b`)
 
 // withoutValues returns the text of a decoder's error without the values that it quotes.
 func withoutValues(err error) string {
@@ -26,6 +26,8 @@ func withoutValues(err error) string {
 		switch {
 		case strings.HasPrefix(match, "unknown field"):
 			return match
+		case strings.HasSuffix(match, " into Go"): // a key of a map, or a quoted number, may be any text
+			return "number into Go"
 		case strings.HasPrefix(match, "number"):
 			return "number"
 		}

@@ -1,15 +1,8 @@
 package exactjson
 
 import (
-	"encoding"
-	"encoding/json"
 	"fmt"
 	"reflect"
-)
-
-var (
-	jsonMarshaler = reflect.TypeFor[json.Marshaler]()
-	textMarshaler = reflect.TypeFor[encoding.TextMarshaler]()
 )
 
 // jsonCheck finds parts of a type that encoding/json drops silently or rejects at run time:
@@ -91,15 +84,6 @@ func (c *jsonCheck) field(f reflect.StructField, path string) {
 	}
 }
 
-// ownMarshaler reports whether a type encodes itself.
-func ownMarshaler(t reflect.Type) bool {
-	if t.Kind() == reflect.Interface {
-		return false
-	}
-	p := reflect.PointerTo(t)
-	return p.Implements(jsonMarshaler) || p.Implements(textMarshaler)
-}
-
 // keyable reports whether JSON can encode t as the key of a map.
 func keyable(t reflect.Type) bool {
 	switch t.Kind() {
@@ -108,6 +92,6 @@ func keyable(t reflect.Type) bool {
 		reflect.Uint, reflect.Uint8, reflect.Uint16, reflect.Uint32, reflect.Uint64, reflect.Uintptr:
 		return true
 	default:
-		return t.Implements(textMarshaler)
+		return writesText(t)
 	}
 }

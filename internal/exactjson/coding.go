@@ -69,6 +69,7 @@ func ownCoding(t reflect.Type) (c *coding, parts []reflect.Type) {
 			}
 			parts, c.renames = append(parts, f.Type), c.renames || f.was != nil
 			// An embedded pointer may not come back, and the option "string" mixes badly with methods.
+			c.irregular = c.irregular || f.takesOthers // a key may be the name of a field
 			c.irregular = c.irregular || f.behindPointer || f.Anonymous && !f.IsExported() || f.quoted && !codingOf(f.Type).safe
 		}
 	default:
@@ -76,11 +77,6 @@ func ownCoding(t reflect.Type) (c *coding, parts []reflect.Type) {
 	}
 	c.safe = c.safe && !c.irregular
 	return c, parts
-}
-
-// encodesByValue reports whether encoding/json calls the type's own encoder on a value that has no address.
-func encodesByValue(t reflect.Type) bool {
-	return t.Implements(jsonMarshaler) || t.Implements(textMarshaler) && !reflect.PointerTo(t).Implements(jsonMarshaler)
 }
 
 func canBeNull(t reflect.Type) bool {

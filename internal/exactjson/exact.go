@@ -86,21 +86,23 @@ func marshalWhole(v any, x reflect.Value, r Reader) ([]byte, error) {
 	return b, nil
 }
 
-// maxDepth is the deepest nesting that encoding/json decodes. It encodes any.
+// maxDepth is the deepest nesting that encoding/json decodes. With GOEXPERIMENT=nojsonv2 it encodes any.
 const maxDepth = 10000
+
+var errTooDeep = fmt.Errorf("the value is nested more than %d deep", maxDepth)
 
 // marshalText is like json.Marshal, but returns an error for strings that are not valid UTF-8, and
 // for JSON that is too deep to decode.
 func marshalText(v any) ([]byte, error) {
 	b, err := json.Marshal(v)
 	switch {
+	case err != nil && strings.HasSuffix(err.Error(), "exceeded max depth"), len(b) > 2*maxDepth && tooDeep(b): // that error has no type
+		return nil, errTooDeep
 	case err != nil:
 		return nil, err
-	case len(b) > 2*maxDepth && tooDeep(b):
-		return nil, fmt.Errorf("the value is nested more than %d deep", maxDepth)
 	case !utf8.Valid(b): // from a json.RawMessage or a MarshalJSON
 		return nil, errNotUTF8
-	case bytes.Contains(b, []byte(`\ufffd`)): // either replaced bytes or a real U+FFFD
+	case hasReplacement(b): // either replaced bytes or a real U+FFFD
 		switch path := notUTF8(reflect.ValueOf(v), ""); {
 		case path == nil:
 		case *path == "":
@@ -110,6 +112,11 @@ func marshalText(v any) ([]byte, error) {
 		}
 	}
 	return b, nil
+}
+
+// hasReplacement reports whether JSON contains U+FFFD. With GOEXPERIMENT=nojsonv2, encoding/json writes that character as an escape.
+func hasReplacement(b []byte) bool {
+	return bytes.Contains(b, []byte("\ufffd")) || bytes.Contains(b, []byte(`\ufffd`))
 }
 
 // tooDeep reports whether the arrays and objects of JSON are nested deeper than maxDepth.
@@ -168,13 +175,13 @@ func notUTF8(v reflect.Value, path string) *string {
 // json.Number if a float64 would round it.
 func Unmarshal(b []byte, v any) error {
 	if !hasLongNumber(b) || !json.Valid(b) {
-		return json.Unmarshal(b, v)
+		return withoutKeys(json.Unmarshal(b, v), v)
 	}
 	d := json.NewDecoder(bytes.NewReader(b))
 	d.UseNumber()
 	err := d.Decode(v)
 	useFloats(reflect.ValueOf(v))
-	return err
+	return withoutKeys(err, v)
 }
 
 // longNumber is the number of digits from which on an integer may exceed 2^53.

@@ -2,24 +2,11 @@ package exactjson
 
 import (
 	"cmp"
-	"encoding"
-	"encoding/json"
 	"reflect"
 	"regexp"
 	"slices"
 	"strings"
 )
-
-var (
-	jsonUnmarshaler = reflect.TypeFor[json.Unmarshaler]()
-	textUnmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
-)
-
-// ownUnmarshaler reports whether a type decodes itself.
-func ownUnmarshaler(t reflect.Type) bool {
-	p := reflect.PointerTo(t)
-	return p.Implements(jsonUnmarshaler) || p.Implements(textUnmarshaler)
-}
 
 // jsonField is a field of a struct, or of a struct embedded in it, as encoding/json sees it.
 type jsonField struct {
@@ -31,6 +18,7 @@ type jsonField struct {
 	quoted              bool // by the option "string"
 	behindPointer       bool // an embedded pointer is on the way to it
 	dropped             bool // it is unexported, or another field has taken its name
+	takesOthers         bool // by the option "embed", it holds all members that have no field
 }
 
 var memberName = regexp.MustCompile(`^[\pL\p{Nd}!#$%&()*+\-./:;<=>?@\[\]^_{|}~ ]+$`)
@@ -63,7 +51,8 @@ func appendJSONFields(fields []jsonField, chain []reflect.Type, index []int, beh
 		if inner.Kind() == reflect.Pointer && inner.Name() == "" {
 			inner = inner.Elem()
 		}
-		embedded := f.Anonymous && inner.Kind() == reflect.Struct
+		asksToEmbed := f.IsExported() && name == "" && slices.Contains(options, "embed")
+		embedded := (f.Anonymous || asksToEmbed) && inner.Kind() == reflect.Struct
 		if embedded && name == "" && !slices.Contains(chain, inner) {
 			fields = appendJSONFields(fields, append(slices.Clip(chain), inner), f.Index, behindPointer || inner != f.Type)
 			continue
@@ -72,10 +61,20 @@ func appendJSONFields(fields []jsonField, chain []reflect.Type, index []int, beh
 			StructField: f, member: cmp.Or(name, f.Name), was: formerNames(f.Tag), tagged: name != "", behindPointer: behindPointer,
 			omitEmpty: slices.Contains(options, "omitempty"), omitZero: slices.Contains(options, "omitzero"),
 			quoted:  slices.Contains(options, "string") && isBasic(inner),
-			dropped: embedded && name == "" || !embedded && !f.IsExported(),
+			dropped: embedded && name == "" || !embedded && !f.IsExported(), takesOthers: asksToEmbed && takesAnyMember(inner),
 		})
 	}
 	return fields
+}
+
+// hasPlaceForAll reports whether a struct with these fields keeps the members that have no field of their own.
+func hasPlaceForAll(fields []jsonField) bool {
+	return slices.ContainsFunc(fields, func(f jsonField) bool { return f.takesOthers && !f.dropped })
+}
+
+// takesAnyMember reports whether a field of a type can hold the members that have no field.
+func takesAnyMember(t reflect.Type) bool {
+	return t == rawMessageType || t.Kind() == reflect.Map && t.Key().Kind() == reflect.String
 }
 
 // isBasic reports whether a type is a bool, a real number or a string.

@@ -44,7 +44,7 @@ func (g *gaps) find(path string, value []byte, t reflect.Type) {
 
 func (g *gaps) findInStruct(path string, o object, t reflect.Type) {
 	for _, f := range jsonFields(t) {
-		member, mayBeAbsent := o.get(f.member), f.behindPointer || !g.strict && f.optional()
+		member, mayBeAbsent := o.get(f.member), f.behindPointer || f.takesOthers || !g.strict && f.optional()
 		if !f.dropped && (member != nil || !mayBeAbsent) {
 			g.find(path+"."+f.member, member, f.Type)
 		}

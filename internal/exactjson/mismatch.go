@@ -33,7 +33,7 @@ func (m *Mismatch) add(path string, value []byte, t reflect.Type) {
 	o, fields, found := membersOf(value), jsonFields(t), 0
 	for _, name := range o.names {
 		i := slices.IndexFunc(fields, func(f jsonField) bool { return !f.dropped && strings.EqualFold(f.member, name) })
-		if i < 0 && !isEmptyValue(o.values[name]) {
+		if i < 0 && !isEmptyValue(o.values[name]) && !hasPlaceForAll(fields) {
 			m.Lost = append(m.Lost, path+name)
 		} else if i >= 0 {
 			if found++; mayHaveFields(fields[i].Type) {
@@ -42,7 +42,7 @@ func (m *Mismatch) add(path string, value []byte, t reflect.Type) {
 		}
 	}
 	for _, f := range fields {
-		if !f.dropped {
+		if !f.dropped && !f.takesOthers {
 			found--
 		}
 	}
@@ -110,6 +110,7 @@ func isEmptyValue(value []byte) bool {
 func lostOfStruct(o object, t reflect.Type, onlyRenamed bool, accepted func(string) bool) string {
 	fields := slices.DeleteFunc(slices.Clone(jsonFields(t)), func(f jsonField) bool { return f.dropped })
 	counts := !onlyRenamed || slices.ContainsFunc(fields, func(f jsonField) bool { return o.get(f.member) == nil })
+	counts = counts && !hasPlaceForAll(fields)
 	for _, name := range o.names {
 		i := slices.IndexFunc(fields, func(f jsonField) bool { return strings.EqualFold(f.member, name) })
 		if i >= 0 {

@@ -3,8 +3,6 @@ package exactjson
 import (
 	"bytes"
 	"cmp"
-	"encoding"
-	"encoding/json"
 	"reflect"
 	"regexp"
 	"strconv"
@@ -112,7 +110,7 @@ func flatKeysOf(pointer reflect.Type) [][]byte {
 // findFlatKeys returns `"name":` for each field of a struct, or nil if any special rule of
 // encoding/json applies to it.
 func findFlatKeys(pointer reflect.Type) (keys [][]byte) {
-	if pointer.Implements(reflect.TypeFor[json.Unmarshaler]()) || pointer.Implements(reflect.TypeFor[encoding.TextUnmarshaler]()) {
+	if ownUnmarshaler(pointer.Elem()) {
 		return nil
 	}
 	taken := map[string]bool{}

@@ -48,7 +48,7 @@ func FuzzPlainJSON(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		for _, kind := range kinds {
 			got, want := reflect.New(reflect.TypeOf(kind)).Interface(), reflect.New(reflect.TypeOf(kind)).Interface()
-			err, wantErr := Codec{}.Unmarshal(b, got), json.Unmarshal(b, want)
+			err, wantErr := Codec{}.Unmarshal(b, got), withoutKeys(json.Unmarshal(b, want), want)
 			if fmt.Sprint(err) != fmt.Sprint(wantErr) || err == nil && !reflect.DeepEqual(got, want) {
 				t.Errorf("%s as %T: %+v, %v; want %+v, %v", b, kind, got, err, want, wantErr)
 			}

@@ -59,7 +59,7 @@ func (m *shapeMaker) inline(t reflect.Type) schema {
 		return schema{"type": "integer"}
 	case t == reflect.TypeFor[json.Number]():
 		return schema{"type": []string{"number", "integer", "string"}, "contentSchema": schema{"type": []string{"number", "integer"}}}
-	case p.Implements(jsonUnmarshaler):
+	case readsJSON(p):
 		m.opaque = m.opaque || t != rawMessageType
 		return schema{}
 	case p.Implements(textUnmarshaler):
@@ -125,7 +125,8 @@ func needsMember(t reflect.Type) bool {
 // optional reports whether a field is a pointer or an interface, or is omitted when it is empty.
 func (f *jsonField) optional() bool {
 	k := f.Type.Kind()
-	return f.omitEmpty || f.omitZero || f.behindPointer || k == reflect.Pointer || k == reflect.Interface
+	mayBeOmitted := f.omitEmpty || f.omitZero || f.behindPointer || f.takesOthers
+	return mayBeOmitted || k == reflect.Pointer || k == reflect.Interface
 }
 
 // object returns the schema of a struct. Each member may be absent. It may also be null, unless that
@@ -133,7 +134,7 @@ func (f *jsonField) optional() bool {
 func (m *shapeMaker) object(t reflect.Type) schema {
 	properties := schema{}
 	for _, f := range jsonFields(t) {
-		if f.dropped {
+		if f.dropped || f.takesOthers {
 			continue
 		}
 		s := m.of(f.Type)

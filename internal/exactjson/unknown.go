@@ -42,7 +42,7 @@ func (u *Unknown) searchStruct(o object, fields []jsonField) {
 		case u.Field != "" || isEmptyValue(o.values[name]):
 		case owner >= 0:
 			*u = Unknown{Member: name, Field: fields[owner].member, Both: true}
-		default:
+		case !hasPlaceForAll(fields):
 			*u = Unknown{Member: name, Field: fieldWithoutValue(o, fields)}
 		}
 	}
