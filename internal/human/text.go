@@ -72,8 +72,8 @@ func JSON(b []byte) ([]byte, error) {
 		return nil, fmt.Errorf("not JSON: %w (%s)", err, place(b, len(b)))
 	}
 	at := int(e.Offset) - 1
-	if r, _ := utf8.DecodeRune(b[at:]); r >= utf8.RuneSelf { // encoding/json shows its first byte
-		err = errors.New(strings.Replace(err.Error(), strconv.QuoteRune(rune(b[at])), strconv.QuoteRune(r), 1))
+	for at > 0 && !utf8.RuneStart(b[at]) { // the offset is behind the whole character
+		at--
 	}
 	return nil, fmt.Errorf("not JSON: %w (%s)", err, place(b, at))
 }
