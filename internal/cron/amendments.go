@@ -15,7 +15,7 @@ type amendment struct {
 	like  string
 }
 
-// amendments are the changes of law that the zones of Go 1.26 lack.
+// amendments are the changes of law that the zones of Go 1.27 may lack.
 var amendments = []amendment{
 	{zones: []string{"Europe/Chisinau", "Europe/Tiraspol"}, since: utc(2025, 1, 1, 0), like: "Europe/Bucharest"},
 	{zones: []string{"Africa/Casablanca", "Africa/El_Aaiun"}, since: utc(2026, 9, 20, 1), hours: 0},
