@@ -56,6 +56,9 @@ linters:
     govet:
       enable: [nilness, unusedwrite]
 
+    modernize:
+      disable: [embedlit] # a literal that names its embedded struct shows the part to which each field belongs
+
     nolintlint:
       require-explanation: true
       require-specific: true
