@@ -267,9 +267,8 @@ func first(args []string) string {
 
 // cutAddress cuts ACTOR@NODE. The name of an actor may have an @ too.
 func cutAddress(s string) (actor, node string, ok bool) {
-	i := strings.LastIndexByte(s, '@')
-	if i < 0 {
+	if actor, node, ok = strings.CutLast(s, "@"); !ok {
 		return "", s, false
 	}
-	return s[:i], s[i+1:], true
+	return actor, node, true
 }
