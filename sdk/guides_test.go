@@ -72,7 +72,7 @@ func TestSnippets(t *testing.T) {
 			t.Fatal(err)
 		}
 		p.write("package.json", `{"type": "module"}`)
-		p.sh("cp " + dir + "/typescript/*.ts . && " + sdk + "/node_modules/.bin/tsc --strict --skipLibCheck --module nodenext --target es2022 " +
+		p.sh("cp " + dir + "/typescript/*.ts . && " + sdk + "/node_modules/.bin/tsc --strict --skipLibCheck --module nodenext --target es2026 " +
 			"--typeRoots " + sdk + "/node_modules/@types --types node *.ts")
 		prints(t, p, "node", "main.js")
 	})

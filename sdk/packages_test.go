@@ -29,8 +29,8 @@ func TestPackages(t *testing.T) {
 		p.follow("typescript")
 		p.survives("node", "hello.mjs", "await close()", "")
 		p.copy("../examples/express/app.ts", "typescript/test/types.ts", "typescript/test/database-types.ts")
-		p.sh("tsc --strict --skipLibCheck --module nodenext --target es2022 --types node --outDir out *.ts")
-		p.sh("tsc --strict --noEmit --module nodenext --target es2022 types.ts") // with the package's declarations
+		p.sh("tsc --strict --skipLibCheck --module nodenext --target es2026 --types node --outDir out *.ts")
+		p.sh("tsc --strict --noEmit --module nodenext --target es2022 types.ts") // with the package's declarations, which must not need a newer target
 		p.sells("node out/app.js", 0)
 		p.sh(`node -e 'import("pawl/vercel-ai")'`) // it needs no framework
 	})

@@ -26,7 +26,7 @@ func (p *packer) npmEngine(s system, program []byte) error {
 	})
 }
 
-// compileTypeScript writes sdk/typescript/dist: modules, and in cjs the same for Node before 20.19 and for Jest.
+// compileTypeScript writes sdk/typescript/dist: modules, and in cjs the same for Jest, and for other tools that cannot require a module.
 func (p *packer) compileTypeScript(ctx context.Context) error {
 	defer step("compiling the package for TypeScript")()
 	if err := os.Setenv("npm_config_include", "dev"); err != nil { // also below npm install --omit=dev

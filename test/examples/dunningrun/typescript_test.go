@@ -23,7 +23,7 @@ func typeScriptServer(t *testing.T) (env, command []string) {
 		t.Fatal(err)
 	}
 	tools := filepath.Join(sdk, "node_modules")
-	tsc := exec.CommandContext(t.Context(), filepath.Join(tools, ".bin", "tsc"), "--strict", "--skipLibCheck", "--module", "nodenext", "--target", "es2022",
+	tsc := exec.CommandContext(t.Context(), filepath.Join(tools, ".bin", "tsc"), "--strict", "--skipLibCheck", "--module", "nodenext", "--target", "es2026",
 		"--types", "node", "--typeRoots", filepath.Join(tools, "@types"), "server.ts")
 	tsc.Dir = dir
 	if out, err := tsc.CombinedOutput(); err != nil {

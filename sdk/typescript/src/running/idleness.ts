@@ -1,6 +1,6 @@
 // Tells the engine when the code of a workflow can only continue with the end of a step.
 
-import { createHook, type HookCallbacks } from 'node:async_hooks'
+import { createHook } from 'node:async_hooks'
 import { context } from './context.js'
 import type { Timer } from './replay.js'
 import type { Run } from './run.js'
@@ -15,8 +15,8 @@ export const timerHook = createHook({
     if (!c?.action) c?.run?.replay?.addTimer(resource as Timer)
     if (type === 'Timeout') noteTimer(init)
   },
-  trackPromises: false, // a Node without this option ignores it
-} as HookCallbacks)
+  trackPromises: false,
+})
 
 /** Answers the engine's idle, after the promises of the run have done all that they can. */
 export function confirmIdle(run: Run): void {

@@ -156,7 +156,7 @@ export function moment(when: Duration | Date | undefined): Fields {
 
 /** Returns a name or a key. Plain JavaScript could pass anything, and the engine would end the connection. */
 export function text(what: string, value: string): string {
-  if (typeof value !== 'string' || value === '' || /\p{Surrogate}/u.test(value)) {
+  if (typeof value !== 'string' || value === '' || !value.isWellFormed()) {
     throw new TypeError(`${what} must be a string of Unicode characters that is not empty; it is ${JSON.stringify(value)}`)
   }
   return value

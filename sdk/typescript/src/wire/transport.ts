@@ -2,7 +2,6 @@
 
 import { spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { createRequire } from 'node:module'
 import type { Socket } from 'node:net'
 import { resolve, sep } from 'node:path'
 import { unescape } from 'node:querystring'
@@ -11,9 +10,6 @@ import { installed, pathOfDependency } from './home.js'
 import { logLine } from './logging.js'
 import type { Options } from './messages.js'
 import { setImmediate, setTimeout } from './timers.js'
-
-/** Loads a module of Node when it is first needed, in a module and in a CommonJS bundle alike. */
-const builtIn = createRequire(process.execPath)
 
 export interface Connection {
   write(text: string): void
@@ -133,7 +129,7 @@ function server(address: string, token?: string): Dial {
   const url = new URL(socketPath ? 'http://localhost' : address)
   const files = Object.fromEntries([...url.searchParams].filter(([name]) => ['ca', 'cert', 'key'].includes(name)).map(([name, file]) => [name, readFileSync(file)]))
   const headers = { connection: 'Upgrade', upgrade: 'pawl-lines', ...(token && { authorization: `Bearer ${token}` }) }
-  const http: typeof import('node:http') = builtIn(url.protocol === 'https:' ? 'node:https' : 'node:http')
+  const http = url.protocol === 'https:' ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http')
   return receiver => {
     const request = http.get(new URL('/v1/lines', url), { socketPath, headers, agent: false, timeout: silence, ...files })
     request.on('timeout', () => request.destroy(new Error(`${url.host} does not answer`)))
