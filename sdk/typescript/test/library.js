@@ -11,6 +11,7 @@ mkdirSync(join(dir, 'node_modules'))
 writeFileSync(file, `
   import http from 'node:http'
   export const now = () => Date.now()
+  export const instant = () => Temporal.Now.instant()
   export const post = url => Promise.resolve().then(() => void http.request(url, { method: 'POST' }, answer => answer.resume()).end())
   export const span = () => ({ at: Date.now(), took: performance.now(), id: Math.random(), trace: crypto.randomUUID() })
   export const isDate = value => value.constructor === Date

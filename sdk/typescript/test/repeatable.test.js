@@ -61,6 +61,30 @@ test('the application gets the same values in a replay, and other values in anot
   assert.notEqual((await twice(code))[0][4], first[4])
 })
 
+const readersOfNow = ['instant', 'zonedDateTimeISO', 'plainDateTimeISO', 'plainDateISO', 'plainTimeISO']
+
+test("Temporal.Now has the run's time, in the zone of the machine or in a given one", async () => {
+  const [first, replayed] = await twice(() => ({
+    now: pawl.now().getTime(),
+    texts: [undefined, 'Asia/Kathmandu'].map(zone => readersOfNow.map(name => String(Temporal.Now[name](zone)))),
+  }))
+  assert.deepEqual(replayed, first)
+  const instant = Temporal.Instant.fromEpochMilliseconds(first.now)
+  const times = [Temporal.Now.timeZoneId(), 'Asia/Kathmandu'].map(zone => instant.toZonedDateTimeISO(zone))
+  assert.deepEqual(first.texts, times.map(time => [instant, time, time.toPlainDateTime(), time.toPlainDate(), time.toPlainTime()].map(String)))
+})
+
+test("Temporal.Now rejects a wrong zone, and has the machine's time in a library and in outside", async () => {
+  const [first, replayed] = await twice(() => {
+    assert.throws(() => Temporal.Now.plainDateISO('Nowhere/Land'), RangeError)
+    assert.throws(() => Temporal.Now.plainDateISO(null), TypeError)
+    const later = pawl.outside(() => Date.now()) + 2
+    while (pawl.outside(() => Date.now()) < later);
+    return [library.instant(), pawl.outside(() => Temporal.Now.instant())]
+  })
+  for (const [i, instant] of first.entries()) assert.ok(instant.epochMilliseconds < replayed[i].epochMilliseconds)
+})
+
 test('libraries and hooks get the values of the machine', async () => {
   const [first, replayed] = await twice(() => ({ ...library.span(), isDate: library.isDate(new Date()) }))
   assert.ok(first.id !== replayed.id && first.trace !== replayed.trace && first.isDate)

@@ -23,7 +23,7 @@ class Desk extends pawl.Actor {
 function hasTimeOfRun() {
   const later = pawl.outside(() => Date.now()) + 2
   while (pawl.outside(() => Date.now()) < later);
-  return library.now() === pawl.now().getTime()
+  return [library.now(), library.instant().epochMilliseconds].every(time => time === pawl.now().getTime())
 }
 
 const firstSteps = [

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
-import { randomBytes, randomInt, randomUUID } from 'node:crypto'
+import { randomBytes, randomInt, randomUUID, randomUUIDv7 } from 'node:crypto'
 import { once } from 'node:events'
 import { readFileSync } from 'node:fs'
 import { readFile } from 'node:fs/promises'
@@ -32,7 +32,7 @@ after(async () => {
 })
 
 const slips = {
-  clock: [() => Date.now(), () => new Date(), () => Date()],
+  clock: [() => Date.now(), () => new Date(), () => Date(), () => String(Temporal.Now.instant())],
   random: [() => Math.random(), () => Array.from({ length: 2 }, Math.random)],
   uuid: [() => crypto.randomUUID(), () => randomUUID()],
   order: [() => [...new Set(['b', 'a', 'c']), ...new Map([[{}, 1], [{}, 2]]).values()]],
@@ -63,6 +63,7 @@ const relatives = [
   () => crypto.getRandomValues(new Uint8Array(8)),
   () => randomBytes(8),
   () => randomInt(1000),
+  () => randomUUIDv7(),
   () => readFile(new URL(import.meta.url)).then(() => 0),
 ]
 

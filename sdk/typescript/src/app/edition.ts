@@ -23,7 +23,7 @@ let givenPolicy: Backoff | undefined
  *   release that you deploy retries a parked run once, unless the run has already run a `cleanUp`.
  * - A replay must reach every recorded step before it takes a new step or ends. Otherwise Pawl moves the run to a compatible release, or
  *   parks it with its results and undos.
- * - In your workflow's own code, `Date`, `Math.random` and `crypto.randomUUID` return the same values in each replay, and `fetch` parks the
+ * - In your workflow's own code, `Date`, `Temporal.Now`, `Math.random` and `crypto.randomUUID` return the same values in each replay, and `fetch` parks the
  *   run.
  * - A cancellation does not interrupt an attempt of an action that has an undo and a `timeout`, and no `progressTimeout`.
  * - Each attempt of an action gets its own copy of the input.

@@ -192,7 +192,7 @@ export class Workflow<I = any, O = unknown> {
  * - Use the network only inside actions (`actOn`).
  * - Wait with `sleep`, not with `setTimeout`.
  * - Keep state in local variables.
- * - Take times and random values from `now`, `random` and `uuid`. In edition 3, `Date`, `Math.random` and `crypto.randomUUID` work too.
+ * - Take times and random values from `now`, `random` and `uuid`. In edition 3, `Date`, `Temporal.Now`, `Math.random` and `crypto.randomUUID` work too.
  *
  * When a waiting run leaves memory, its promises never settle, so no `catch` or `finally` runs at that point.
  *

@@ -1,8 +1,8 @@
-// Gives the application's code in an exact run a repeatable Date, Math.random and crypto.randomUUID, and stops its fetch.
+// Gives the application's code in an exact run a repeatable Date, Temporal.Now, Math.random and crypto.randomUUID, and stops its fetch.
 // clocks.ts says which code that is. It follows the run and not the program's edition, so a replay sees the same kind of values on each release.
 
 import nodeCrypto from 'node:crypto'
-import nodeModule, { createRequire } from 'node:module'
+import nodeModule from 'node:module'
 import type { Fn } from '../wire/messages.js'
 import { hasNodeTest } from '../wire/runners.js'
 import { callerOf, type Source } from './caller.js'
@@ -18,6 +18,7 @@ export interface Call {
   run: Run
   caller: Source
   self: unknown
+  args: unknown[]
   callee: Fn
 }
 
@@ -38,7 +39,7 @@ export function intercept(owner: object | undefined, name: string, instead: (cal
   if (typeof original !== 'function' || wrappers.has(original)) return
   function wrapper(this: unknown, ...args: unknown[]): unknown {
     const run = exactRun()
-    return (run && instead({ run, caller: callerOf(wrapper), self: this, callee: wrapper })) ?? Reflect.apply(original as Fn, this, args)
+    return (run && instead({ run, caller: callerOf(wrapper), self: this, args, callee: wrapper })) ?? Reflect.apply(original as Fn, this, args)
   }
   Object.defineProperties(wrapper, { name: { value: original.name }, length: { value: original.length } })
   wrappers.add(Object.setPrototypeOf(wrapper, original)) // a mock keeps its fields
@@ -46,7 +47,7 @@ export function intercept(owner: object | undefined, name: string, instead: (cal
 }
 
 /** Returns the time that a caller gets, or undefined for that of the machine. */
-function timeFor({ run, caller, callee }: Omit<Call, 'self'>): number | undefined {
+function timeFor({ run, caller, callee }: Omit<Call, 'self' | 'args'>): number | undefined {
   if (getsTime(run, caller)) return run.replay!.readClock()
   if (isOwn(caller)) return undefined
   if (run.link.slips) return run.link.slips.machineTime(run, callee)
@@ -91,6 +92,26 @@ function interceptDate(): void {
   Reflect.defineProperty(globalThis, 'Date', { get, set: setDate, configurable: true })
 }
 
+function instantFor(call: Call): Temporal.Instant | undefined {
+  const time = timeFor(call)
+  return time === undefined ? undefined : Temporal.Instant.fromEpochMilliseconds(time)
+}
+
+function zonedTimeFor(call: Call): Temporal.ZonedDateTime | undefined {
+  const [zone = Temporal.Now.timeZoneId()] = call.args
+  return instantFor(call)?.toZonedDateTimeISO(zone as Temporal.TimeZoneLike)
+}
+
+/** Temporal.Now reads the machine's clock without Date. Some runtimes, and some builds of Node, have no Temporal. */
+function interceptTemporal(): void {
+  const now = globalThis.Temporal?.Now
+  intercept(now, 'instant', instantFor)
+  intercept(now, 'zonedDateTimeISO', zonedTimeFor)
+  intercept(now, 'plainDateTimeISO', call => zonedTimeFor(call)?.toPlainDateTime())
+  intercept(now, 'plainDateISO', call => zonedTimeFor(call)?.toPlainDate())
+  intercept(now, 'plainTimeISO', call => zonedTimeFor(call)?.toPlainTime())
+}
+
 /** Each function draws under its own name, so its calls shift no other values. */
 const drawing = (name: string, valueOf: (bytes: Buffer) => unknown) => ({ run, caller }: Call): unknown =>
   getsDraws(run, caller) ? valueOf(run.replay!.draw(name)) : warnOfMachineValue(run, caller)
@@ -104,12 +125,13 @@ const requesting = ({ run, callee }: Call): unknown => (run.link.slips ? run.lin
 const fetching = (call: Call): unknown => (call.caller === 'application' ? stopFetch(call.run) : requesting(call))
 
 function interceptRequests(): void {
-  httpModules ??= ['node:http', 'node:https'].map(name => createRequire(process.execPath)(name) as object)
+  httpModules ??= [process.getBuiltinModule('node:http'), process.getBuiltinModule('node:https')]
   for (const module of httpModules) for (const name of ['request', 'get']) intercept(module, name, requesting)
 }
 
 export function interceptFunctions(): void {
   intercept(Date, 'now', timeFor)
+  interceptTemporal()
   intercept(Math, 'random', random)
   intercept(globalThis.crypto, 'randomUUID', uuid)
   intercept(nodeCrypto, 'randomUUID', uuid)

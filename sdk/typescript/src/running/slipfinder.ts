@@ -59,7 +59,7 @@ export class SlipFinder implements SlipFinding {
       nameCalls(owner, [name], 'reads a clock of the machine', 'use Date.now()')
     }
     nameCalls(globalThis.crypto, ['getRandomValues'], 'draws a secure random value', useAction)
-    nameCalls(nodeCrypto, ['randomBytes', 'randomInt', 'randomFill', 'randomFillSync'], 'draws a secure random value', useAction)
+    nameCalls(nodeCrypto, ['randomBytes', 'randomInt', 'randomFill', 'randomFillSync', 'randomUUIDv7'], 'draws a secure random value', useAction)
     for (const name of ['connect', 'write']) intercept(Socket.prototype, name, noteSocket)
   }
 
