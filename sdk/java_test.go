@@ -18,13 +18,14 @@ import (
 
 var long = flag.Bool("long", false, "also run the test that fetches the compiler of Kotlin, and the whole tutorial of Java")
 
-// TestJava runs on the default JVM, and on each other version that has virtual threads.
+// TestJava runs on the default JVM, and on each other version from 25 on.
 func TestJava(t *testing.T) {
 	t.Parallel()
 	env, options := sources(t), rig.Java(t, "java/test", rig.Maven(t, "java"))[1:]
-	newer, _ := filepath.Glob("/usr/lib/jvm/*-[2-9][0-9]-*/bin/javac")
+	twenties, _ := filepath.Glob("/usr/lib/jvm/*-2[5-9]-*/bin/javac")
+	later, _ := filepath.Glob("/usr/lib/jvm/*-[3-9][0-9]-*/bin/javac")
 	javas := []string{"java"}
-	for _, javac := range newer {
+	for _, javac := range slices.Concat(twenties, later) {
 		javas = append(javas, filepath.Join(filepath.Dir(javac), "java"))
 	}
 	eachVersion(t, javas, func(t *testing.T, java string) {

@@ -116,8 +116,8 @@ class EngineTest {
   }
 
   @Test
-  void threadsAreVirtualIfPossible() throws Exception {
-    assertEquals(Runtime.version().feature() >= 21, inside("a", box -> Thread.currentThread().toString().startsWith("Virtual")).call());
+  void threadsAreVirtual() throws Exception {
+    assertEquals(true, inside("a", box -> Thread.currentThread().isVirtual()).call());
   }
 
   @Test

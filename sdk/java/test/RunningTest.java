@@ -162,7 +162,6 @@ class RunningTest {
       String head = "HTTP/1.1 200 OK\r\nConnection: close\r\n", counted = head + "Content-Length: 9\r\n\r\no", chunked = head + "Transfer-Encoding: chunked\r\n\r\n";
       for (var code : List.of(stream, client)) {
         for (String cut : List.of("", "HTTP/1.1", counted, chunked, chunked + "9\r\no")) {
-          if (code == stream && cut.equals(counted) && Runtime.version().feature() < 25) continue; // it returns the part without an error
           answers.clear();
           answers.addAll(List.of(cut, cut, head + "Content-Length: 2\r\n\r\nok")); // the clients repeat a request once themselves
           assertEquals("ok", inside("client", self -> act("get", String.class, code)).call(), cut);

@@ -69,7 +69,7 @@ final class Branches<I, O> {
       running++;
       run.turns.queue(turn);
     } catch (OutOfMemoryError | RejectedExecutionException noThread) {
-      Misuse.logOnce("branches", "the process cannot start a thread for a branch of " + run + ", which runs again later: pass a limit, or use Java 21 or newer");
+      Misuse.logOnce("branches", "the process cannot start a thread for a branch of " + run + ", which runs again later: pass a limit, or give the JVM more memory");
       run.link.cancel(run, false);
     }
   }

@@ -47,7 +47,6 @@ final class Connection implements AutoCloseable {
     this(socket.getInputStream()::read, socket.getOutputStream()::write, tcp, null);
   }
 
-  /** The streams of a channel are of no use: on Java 17, a read blocks all writes. */
   Connection(SocketChannel channel) {
     this((into, from, length) -> channel.read(ByteBuffer.wrap(into, from, length)), (bytes, from, length) -> {
       for (var rest = ByteBuffer.wrap(bytes, from, length); rest.hasRemaining(); ) channel.write(rest);

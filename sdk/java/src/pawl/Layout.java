@@ -98,7 +98,6 @@ class Layout {
     var names = type.methods.values().stream().map(ActorMethod::name).toList();
     var described = new Message()
         .with("methods", names)
-        .with("threads", Runtime.version().feature() < 21 ? names : null) // later ones have virtual threads
         .with("readonly", methods.stream().filter(m -> m.isAnnotationPresent(ReadOnly.class)).map(Method::getName).toList())
         .with("fields", fields.stream().filter(f -> f.getType() != PawlLog.class).map(Field::getName).toList())
         .with("logs", logs.isEmpty() ? null : logs.stream().map(log -> log.field().getName()).toList())

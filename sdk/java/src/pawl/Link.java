@@ -16,6 +16,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -49,7 +50,7 @@ class Link {
 
   private final Callable<Connection> dial;
   private final Options options;
-  private final ExecutorService threads = Threads.forMethods();
+  private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor(); // the engine limits the number of methods
   private final EngineLog engineLog = new EngineLog();
   private final String keys = UUID.randomUUID() + "-";
   private final AtomicLong numbers = new AtomicLong();
@@ -292,7 +293,7 @@ class Link {
     try {
       threads.execute(run);
     } catch (OutOfMemoryError e) {
-      run.postpone("the process cannot start another thread: use Java 21 or newer for many methods that wait");
+      run.postpone("the process cannot start another thread: give the JVM more memory");
     }
   }
 

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 /**
  * Enforces the timeout and the progressTimeout of a policy on one attempt of an action.
  *
- * <p>Since edition 3 a late ending counts if the code has not learned of its timeout. A {@link WatchedThread} shows that. A virtual thread
- * does not, so each interrupt counts as received, and none is sent during a call that would ignore it.
+ * <p>Since edition 3 a late ending counts if the code has not learned of its timeout. A virtual thread does not show
+ * that, so each interrupt counts as received, and none is sent during a call that would ignore it.
  */
 final class TimeLimit {
   private static final long RECHECK_MILLIS = 20;
@@ -39,7 +39,6 @@ final class TimeLimit {
   }
 
   private <T> T call(Callable<T> code) throws Exception {
-    if (acting instanceof WatchedThread watched) watched.noticed = false;
     own.limit = this;
     late.thenRun(this::interrupt);
     Duration timeout = policy.timeout;
@@ -66,8 +65,7 @@ final class TimeLimit {
     ended = true;
     late.complete(null);
     if (late.join() == null) return true;
-    boolean unnoticed = !interrupted || acting instanceof WatchedThread watched && !watched.noticed && watched.isInterrupted();
-    return countsLate && !own.knowsOfStop && unnoticed;
+    return countsLate && !own.knowsOfStop && !interrupted;
   }
 
   private synchronized void close() {
@@ -81,11 +79,10 @@ final class TimeLimit {
     if (ended || late.join() == null) return;
     own.late = true;
     StackTraceElement[] stack = countsLate ? acting.getStackTrace() : new StackTraceElement[0];
-    if (!(acting instanceof WatchedThread) && ignoresInterrupts(stack)) {
+    if (ignoresInterrupts(stack)) {
       CompletableFuture.delayedExecutor(RECHECK_MILLIS, MILLISECONDS, Runnable::run).execute(this::interrupt);
       return;
     }
-    if (Stream.of(stack).anyMatch(TimeLimit::isOfChannel)) own.knowsOfStop = true;
     interrupted = true;
     acting.interrupt();
   }
@@ -98,11 +95,6 @@ final class TimeLimit {
 
   private static boolean isOfJdk(StackTraceElement frame) {
     return "java.base".equals(frame.getModuleName());
-  }
-
-  /** An interrupt ends the wait of a channel or a selector, and leaves no trace in the thread. */
-  private static boolean isOfChannel(StackTraceElement frame) {
-    return isOfJdk(frame) && (frame.getClassName().endsWith("ChannelImpl") || frame.getClassName().endsWith("SelectorImpl"));
   }
 
   private void watchProgress() {
