@@ -11,6 +11,7 @@
   <version>1</version>
 
   <properties>
+    <java.version>25</java.version>
     <pawl.sdk>0.0.0</pawl.sdk>
     <pawl.repository>${project.basedir}/../../dist/packages/maven</pawl.repository>
   </properties>
