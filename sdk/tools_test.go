@@ -52,7 +52,8 @@ func testTools(t *testing.T, packages string) {
 		own.env = p.env
 		own.write("hello.mjs", p.read(filepath.Join(p.dir, "hello.mjs")))
 		own.sh(`engine=$(ls ` + packages + `/pawl-go-*.tgz) && name=@pawl-go/$(node -p 'process.platform + "-" + process.arch') &&
-			npm pkg set "pnpm.overrides[$name]=file:$engine" && pnpm add --offline --store-dir store --config.update-notifier=false ` + packages + `/pawl-0*.tgz`)
+			printf 'overrides:\n  "%s": file:%s\n' $name $engine >pnpm-workspace.yaml &&
+			pnpm add --offline --store-dir store --config.update-notifier=false ` + packages + `/pawl-0*.tgz`)
 		own.prints(bundle+"hello.mjs && env PATH= $(node -p process.execPath) out/bundle.mjs", "1\n")
 	})
 }

@@ -5,8 +5,10 @@ import { once } from 'node:events'
 import { createServer } from 'node:http'
 import { after, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
+import { context, trace } from '@opentelemetry/api'
+import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-hooks'
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http'
-import { BatchSpanProcessor, NodeTracerProvider } from '@opentelemetry/sdk-trace-node'
+import { BatchSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace'
 import axios from 'axios'
 import { constructNow } from 'date-fns'
 import dayjs from 'dayjs'
@@ -73,8 +75,9 @@ test("with runClock, pino has the run's time outside of actions", async () => {
 })
 
 test('with runClock, spans have their own ids, shift no draws, and are exported without a warning', async () => {
-  const provider = new NodeTracerProvider({ spanProcessors: [new BatchSpanProcessor(new OTLPTraceExporter({ url }), { scheduledDelayMillis: 1 })] })
-  provider.register()
+  const provider = new TracerProvider({ spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter({ url }), scheduledDelayMillis: 1 })] })
+  trace.setGlobalTracerProvider(provider)
+  context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable())
   const exported = once(web, 'posted')
   const [first, replayed] = await twice('tracing', async () => {
     const span = provider.getTracer('test').startSpan('booking')

@@ -3,7 +3,7 @@
 import { versionOf } from '../wire/home.js'
 import { logOnce } from '../wire/logging.js'
 
-const tested: readonly string[] = ['6.0.347', '7.1.21']
+const tested: readonly string[] = ['6.0.347', '7.1.27']
 
 /** @internal */
 export function warnIfUntested(): void {
