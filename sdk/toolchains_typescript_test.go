@@ -15,7 +15,7 @@ func testTypeScriptToolchains(t *testing.T, packages string) {
 	rig.NPM(t, tools)
 	p := newProject(t, "server/node_modules/.bin", tools+"/node_modules/.bin")
 	p.copyBookings("typescript")
-	p.env = append(p.env, "NEXT_TELEMETRY_DISABLED=1", "HOSTNAME=127.0.0.1", "npm_config_update_notifier=false", "npm_config_store_dir="+t.TempDir())
+	p.env = append(p.env, "NEXT_TELEMETRY_DISABLED=1", "HOSTNAME=127.0.0.1", "pnpm_config_update_notifier=false", "pnpm_config_store_dir="+t.TempDir())
 	p.sh(`printf 'overrides:\n  pawl: file:%s\n  "@pawl-go/%s": file:%s\n' ` + packages + `/pawl-0*.tgz $(node -p 'process.platform + "-" + process.arch') ` +
 		packages + `/pawl-go-*.tgz >>pnpm-workspace.yaml && pnpm install --prefer-offline --no-frozen-lockfile`)
 	image := t.TempDir() // as deep as the workspace, since pnpm keeps the paths of the packed files relative

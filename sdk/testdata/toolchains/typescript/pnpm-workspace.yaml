@@ -1,2 +1,3 @@
 packages: [flows, server, web]
 injectWorkspacePackages: true
+allowBuilds: { esbuild: false } # its program comes as an optional dependency
