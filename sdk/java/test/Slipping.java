@@ -8,7 +8,6 @@ import java.util.concurrent.*;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import java.util.stream.Collectors;
-import java.util.stream.Gatherers;
 import javax.sql.DataSource;
 import pawl.*;
 
@@ -57,12 +56,8 @@ class Slipping {
       note(String.join(",", prices.keySet())); // order
       note(Set.copyOf(names).stream().map(String::trim).toList()); // order
       Thread.sleep(1000); // timer
-      ForkJoinPool.commonPool().schedule(() -> {}, 1, TimeUnit.SECONDS); // timer
       new Thread(() -> {}).start(); // thread
       CompletableFuture.runAsync(() -> {}); // thread
-      Thread.ofVirtual().start(() -> {}); // thread
-      Thread.startVirtualThread(() -> {}); // thread
-      note(names.stream().gather(Gatherers.mapConcurrent(2, String::trim)).toList()); // thread
       note(rates.today());
       source.getConnection().close(); // database
     }

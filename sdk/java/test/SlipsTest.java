@@ -7,10 +7,15 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ForkJoinPool;
+import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
+import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import pawl.Edition;
 import pawl.Exploration;
+import pawl.Workflow;
 
 /** An exploration names the usual slips. The tests run in the folder sdk. */
 class SlipsTest {
@@ -28,6 +33,24 @@ class SlipsTest {
       var named = report.lines().filter(line -> line.contains(ADVICE.get(cells[0]))).map(line -> line.split(": ")[0]).toList();
       assertEquals(marked.toList(), named, report);
       assertEquals(cells[4], named.isEmpty() ? "not tried" : "named", row);
+    }
+  }
+
+  /** It is not in Slipping.java, since the tests of earlier releases depend on the line numbers of that file. */
+  @Edition(3)
+  static class Concurrent extends Workflow {
+    public List<String> run(List<String> names) {
+      ForkJoinPool.commonPool().schedule(() -> {}, 1, TimeUnit.SECONDS);
+      Thread.startVirtualThread(() -> {});
+      return names.stream().gather(Gatherers.mapConcurrent(2, String::trim)).toList();
+    }
+  }
+
+  @Test
+  void virtualThreadsAndTheTimersOfAPoolAreNamed() {
+    String report = assertThrows(AssertionError.class, () -> Exploration.of(Concurrent.class).explore(() -> {})).getMessage();
+    for (String slip : List.of("waits with ForkJoinPool.schedule", "thread with Thread.startVirtualThread", "thread with Gatherers.mapConcurrent")) {
+      assertTrue(report.contains(slip), report);
     }
   }
 
