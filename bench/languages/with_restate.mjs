@@ -14,13 +14,6 @@ import { measure, steps } from './load.mjs'
 
 if (Object.keys(networkInterfaces()).join() !== 'lo') throw new Error('this program needs a network namespace with only loopback: run pawl bench languages')
 
-// The SDK needs this function of Node 22.
-Promise.withResolvers ??= () => {
-  const parts = {}
-  parts.promise = new Promise((resolve, reject) => Object.assign(parts, { resolve, reject }))
-  return parts
-}
-
 const counter = restate.object({
   name: 'Counter',
   handlers: {
