@@ -84,7 +84,7 @@ func (r release) reword(p *project) {
 			if len(columns) != 3 {
 				p.Fatalf("%s has the line %q: want three columns", list, line)
 			}
-			if file := columns[0]; exists(p.dir, file) {
+			if file := strings.Replace(columns[0], "test/gosdk", r.goTests, 1); exists(p.dir, file) { // the first releases have those tests elsewhere
 				p.write(file, strings.ReplaceAll(p.read(filepath.Join(p.dir, file)), columns[1], columns[2]))
 			}
 		}
@@ -169,9 +169,8 @@ func testOldTypeScript(t *testing.T, tree string, leftOut []string) {
 	p.followPage(tourOf(tree, "typescript"))
 	dir := filepath.Join(tree, "sdk/typescript")
 	run(t, dir, nil, "sh", "-ec", `rm -rf src bin; cp "$0/package.json" .; ln -s "$0/dist" "$0/node_modules" .`, today)
-	others := "^(?!" + anyOf(append(leftOut, "<root>")) + "$)" // Node runs each test whose parent matches
 	// A test waits until a run goes to disk, which takes two minutes by default.
-	run(t, dir, append(sources(t), "PAWL_SUSPEND_AFTER=1s"), "sh", "-c", `exec node --test --test-name-pattern="$0" test/*.test.js`, others)
+	run(t, dir, append(sources(t), "PAWL_SUSPEND_AFTER=1s"), "sh", "-c", `exec node --test --test-skip-pattern="$0" test/*.test.js`, "^"+anyOf(leftOut)+"$")
 }
 
 func testOldPython(t *testing.T, tree string, leftOut []string) {
