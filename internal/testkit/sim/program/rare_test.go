@@ -63,6 +63,7 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"an operator redoes a firing that has expired":  {randomTurns(305), program.Record},
 		"a redone run asks for a run that has lapsed":   {randomNextRuns(502), program.Record},
 		"a kept answer follows a final refusal":         {program.WithCanaries(randomRollBacks(2409)), program.Record},
+		"a rollback follows the stop at an old answer":  {program.WithCanaries(randomRollBacks(2725)), program.Record},
 		"a resumed firing fails on the host it is on":   {randomMeters(59), recordInEdition3},
 	} {
 		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {

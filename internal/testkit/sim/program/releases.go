@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/errmark"
 )
 
 // This file deploys the releases of a program, and checks their runs. Each violation begins with "a release:".
@@ -112,7 +113,9 @@ func (w *world) checkStops() error {
 			v.unfit = [builds]bool{}
 			continue
 		}
-		if _, differs := in.Outcome.Failure.DiffersAt(); !differs || !w.p.promisesToGoOn() {
+		// At an old answer the build fits, and the run waits for an operator's choice (docs/operate/bad-release.md).
+		_, differs := in.Outcome.Failure.DiffersAt()
+		if !differs || errmark.OldAnswer.IsOn(in.Outcome.Failure) || !w.p.promisesToGoOn() {
 			continue
 		}
 		mayFitAnother := false
