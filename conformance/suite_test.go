@@ -57,7 +57,9 @@ func TestSDK(t *testing.T) {
 	})
 	t.Run("h2c", func(t *testing.T) {
 		_, app := alone(t, rig.NewWitness(t), "--h2c")
-		runCases(t, app)
+		var protocols http.Protocols
+		protocols.SetUnencryptedHTTP2(true)
+		runCasesBy(t, &http.Client{Transport: &http.Transport{Protocols: &protocols}}, app)
 	})
 }
 
@@ -117,14 +119,20 @@ func TestBusyActorIsAnswered(t *testing.T) {
 // runCases runs every case.
 func runCases(t *testing.T, app rig.App) {
 	t.Helper()
+	runCasesBy(t, http.DefaultClient, app)
+}
+
+// runCasesBy is runCases with a client that speaks the application's protocol.
+func runCasesBy(t *testing.T, client *http.Client, app rig.App) {
+	t.Helper()
 	var names []string
-	list := request(t, http.DefaultClient, http.MethodGet, app.URL()+"/cases", "")
+	list := request(t, client, http.MethodGet, app.URL()+"/cases", "")
 	if err := json.Unmarshal([]byte(list.body), &names); err != nil || len(names) == 0 {
 		t.Fatalf("cases: %v: %+v", err, list)
 	}
 	for _, name := range names {
 		t.Run(name, func(t *testing.T) {
-			if got := request(t, http.DefaultClient, http.MethodPost, app.URL()+"/cases/"+name, ""); got.status != http.StatusOK {
+			if got := request(t, client, http.MethodPost, app.URL()+"/cases/"+name, ""); got.status != http.StatusOK {
 				t.Error(got.body)
 			}
 		})
