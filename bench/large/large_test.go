@@ -82,7 +82,7 @@ func TestCostOfActors(t *testing.T) {
 func TestCostOfRuns(t *testing.T) {
 	inMemory(t, 32, func(t *testing.T, s *site, _ *memory) {
 		rows := s.orders(t.Context(), 75_000/32)
-		atMost(t, "bytes written for a start", rows["fill"].Written, 14_000)
+		atMost(t, "bytes written for a start", rows["fill"].Written, 16_000) // 12,000 to 14,500, by the timing of compactions
 		atMost(t, "reads for a start", rows["start"].Reads, 0.2)
 		atMost(t, "ms for a start on a slow shelf", 1000/rows["slow start"].PerS, 1000.0/150)
 		atMost(t, "ms for an offer on a slow shelf", 1000/rows["slow offer"].PerS, 1000.0/150)
