@@ -17,6 +17,13 @@ for dir in usr etc; do
   mount -t overlay -o lowerdir=/$dir,upperdir=.layers/$dir,workdir=.layers/$dir.work overlay $dir
 done
 ln -s usr/bin usr/sbin usr/lib usr/lib64 .
+# The Python of the distribution may be too old for the SDK, so the machine gets the one on the host's PATH.
+python=$(python3 -c 'import sys; print(sys.base_prefix)')
+if [ "$python" != /usr ]; then
+  mkdir -p opt/python
+  mount --bind -o ro "$python" opt/python
+  ln -sf /opt/python/bin/python3 usr/bin/python3
+fi
 mount --bind "$2" root
 mount -t tmpfs -o mode=755,size=4g tmpfs var/lib/pawl
 mount -t proc proc proc
