@@ -9,12 +9,14 @@ import (
 	"os"
 	"os/exec"
 	"path"
+	"path/filepath"
 	"regexp"
 	"strconv"
 	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/testkit/spawn"
 )
 
 // builder follows a Dockerfile without a container engine. Each stage is an overlay on the root of this machine, whose
@@ -100,9 +102,20 @@ func (b *builder) newStage(name string) *stage {
 		mount --bind -o ro /dev root/dev; mount -t proc proc root/proc
 		rm -rf "root$HOME/.m2/repository/io/github/pawl-go"`, dir)
 	s := &stage{builder: b, root: dir + "/root", workdir: "/", args: map[string]string{}}
-	s.env = map[string]string{"PATH": "/usr/local/bin:/usr/bin:/bin:" + os.Getenv("PATH")} // an interpreter in root's home is closed to other users
+	s.env = map[string]string{"PATH": imagePath()}
 	b.stages[name] = s
 	return s
+}
+
+// imagePath returns the PATH of a stage. It begins with the Python of the tests, since that of the distribution may be too old for the SDK.
+// An interpreter in root's home comes last, because it is closed to other users.
+func imagePath() string {
+	dirs := "/usr/local/bin:/usr/bin:/bin:" + os.Getenv("PATH")
+	python, _ := spawn.Python() // without Python, the build of its image fails
+	if file, err := filepath.EvalSymlinks(python); err == nil && !strings.HasPrefix(file, os.Getenv("HOME")+"/") {
+		return filepath.Dir(file) + ":" + dirs
+	}
+	return dirs
 }
 
 func (s *stage) variables() map[string]string {
