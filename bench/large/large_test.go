@@ -133,6 +133,6 @@ func TestWritersDoNotOutrunCheckpoints(t *testing.T) {
 		m.perByte.Store(200) // 5 MB a second
 		s.each(t.Context(), 0, 2500, put)
 		m.perByte.Store(0)
-		atMost(t, "MB of log that a new keeper reads, at full size", s.takeOver(t.Context()).Log*divide/1e6, 150)
+		atMost(t, "MB of log that a new keeper reads, at full size", s.takeOver(t.Context()).Log*divide/1e6, 300) // 60 to 150, and 1,500 without the brake
 	})
 }
