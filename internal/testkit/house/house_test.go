@@ -75,7 +75,7 @@ var arrows = map[string][]string{
 	"internal/testkit/house":    {},
 	"api":                       {},
 	"internal/probe":            {"engine", "internal/dispatch"},
-	"internal/testkit/sim":      {"internal/audit", "internal/bus", "internal/encryption", "internal/testkit/queries", "internal/testkit/tripwire", "internal/sys/goroutine", "internal/fate", "engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/report", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/fit", "internal/rehearsal", "internal/testkit/sim/...", "queue", "spec/check"},
+	"internal/testkit/sim":      {"internal/audit", "internal/bus", "internal/encryption", "internal/testkit/queries", "internal/testkit/tripwire", "internal/sys/goroutine", "internal/fate", "engine", "engine/trace", "engine/keeper", "engine/local/memdisk", "engine/report", "engine/shelf/...", "engine/tape/...", "internal/dispatch", "internal/errmark", "internal/fit", "internal/rehearsal", "internal/testkit/sim/...", "queue", "spec/check"},
 	"internal/sqlstate":         {},
 	"internal/fate":             {"internal/sqlstate", "internal/testkit/mutant"},
 	"internal/release":          {},
