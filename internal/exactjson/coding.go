@@ -68,8 +68,8 @@ func ownCoding(t reflect.Type) (c *coding, parts []reflect.Type) {
 				continue
 			}
 			parts, c.renames = append(parts, f.Type), c.renames || f.was != nil
-			// An embedded pointer may not come back, and the option "string" mixes badly with methods.
 			c.irregular = c.irregular || f.takesOthers // a key may be the name of a field
+			// An embedded pointer may not come back, and the option "string" mixes badly with methods.
 			c.irregular = c.irregular || f.behindPointer || f.Anonymous && !f.IsExported() || f.quoted && !codingOf(f.Type).safe
 		}
 	default:
