@@ -20,7 +20,7 @@ func TestOutboxThatNobodyRelays(t *testing.T) {
 		t.Run(driver, func(t *testing.T) {
 			s := newSite(t, server, driver)
 			rig.Start(t, "server", nil, rig.Pawl(t), "serve", "--data", s.data, "--listen=").Line("serving")
-			for engine, want := range map[string]string{s.data: "relays no outbox", "unix:" + filepath.Join(s.data, "pawl.sock"): "give --outbox to pawl serve"} {
+			for engine, want := range map[string]string{s.data: "relays no outbox", "unix:" + filepath.Join(s.data, "pawl.sock"): "--outbox to pawl serve"} {
 				program := rig.Start(t, "program", append([]string{"ENGINE=" + engine, "OUTBOX=" + s.url}, s.env...), s.command[0], s.command[1:]...)
 				if program.Line(want); program.Wait() == 0 {
 					t.Errorf("with %s the program ends without an error", engine)

@@ -75,7 +75,7 @@ func (r *Release) Complete(part bool) {
 // mostStepsNamed bounds the steps in a summary.
 const mostStepsNamed = 3
 
-// Summarize sets Summary: `v41 is still needed by 12 runs, which differ at "charge"`.
+// Summarize sets Summary: `v41 is still needed by 12 runs, which do not match other releases at "charge"`.
 func (r *Release) Summarize() {
 	runs, seen := 0, map[string]bool{"": true}
 	var steps []string

@@ -27,7 +27,7 @@ func TestRenameBesideOldRelease(t *testing.T) {
 	o := &operator{site: newSite(t, beside, newOutside(t, all, map[string]*lives.World{}), t.TempDir(), player)}
 	o.live(0)
 	o.live(1)
-	if summary := o.summaryOf("v1"); !strings.HasPrefix(summary, "v1 is still needed by ") || !strings.HasSuffix(summary, `differ at "charge"`) {
+	if summary := o.summaryOf("v1"); !strings.HasPrefix(summary, "v1 is still needed by ") || !strings.HasSuffix(summary, `do not match other releases at "charge"`) {
 		t.Errorf("while the runs are open, the summary of v1 is %q", summary)
 	}
 	for o.release++; o.release < lives.Releases; o.release++ { // the remaining gates, without a deployment
