@@ -12,7 +12,7 @@ import (
 )
 
 // latency is the time that a slow charge takes, also if its client has gone.
-const latency = 200 * time.Millisecond
+const latency = 400 * time.Millisecond
 
 // bank notes the key of each request, and answers a charge with the next ending of the order's script.
 type bank struct {

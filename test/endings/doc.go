@@ -4,7 +4,7 @@
 // Each player hosts the workflow "order", which reserves and then charges, each with an undo. The charge posts its idempotency key to the
 // bank, whose answer names the ending that the player then produces, such as "declined" or "sql 23505". The input of an order has:
 //
-//	place         where the charge runs: "action", "blocking" (an action with a time-out of 20 ms, whose client cannot be interrupted),
+//	place         where the charge runs: "action", "blocking" (an action that times out before a slow charge ends, and whose client cannot be interrupted),
 //	              "transact", "locked out" (a transaction whose role cannot log in), or the name of a framework
 //	catches       the code catches each error of the charge, and returns "refused", "failed" or "in doubt"; an agent calls its tool again
 //	attempts      of the charge's policy; 0 for no bound

@@ -122,6 +122,9 @@ public class Player {
     });
   }
 
+  /** An interrupt that comes before the join counts as received, so the timeout leaves time to load classes on a busy machine. */
+  static final Duration TIME_TO_REACH_JOIN = Duration.ofMillis(200);
+
   /** No interrupt ends a join. */
   static void chargeBlocking(String order, String key) throws Exception {
     try {
@@ -147,7 +150,7 @@ public class Player {
     private void pay(Input in) throws Exception {
       var policy = (in.attempts == 0 ? new Backoff() : new Backoff().attempts(in.attempts)).first(Duration.ofMillis(in.first)).on(Selected.class);
       if (in.key_life > 0) policy = policy.keyLife(Duration.ofMillis(in.key_life));
-      if (in.place.equals("blocking")) policy = policy.timeout(Duration.ofMillis(20));
+      if (in.place.equals("blocking")) policy = policy.timeout(TIME_TO_REACH_JOIN);
       var options = in.at_most_once ? new ActOption[] {policy, Declaration.AT_MOST_ONCE} : new ActOption[] {policy};
       var undo = in.no_undo ? null : undo(Refund.class);
       switch (in.place) {
