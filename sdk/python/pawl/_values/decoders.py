@@ -60,4 +60,5 @@ def _members(node: ast.expr) -> list[str]:
             return [", ".join(map(_written, arguments))]
         case ast.Name("NoneType"):
             return ["None"]
-    return [ast.unparse(node)]
+        case _:
+            return [ast.unparse(node)]
