@@ -11,6 +11,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -48,8 +49,11 @@ func eachDumpedEngine(t *testing.T, test func(t *testing.T, e dumped)) {
 
 func at(url string, args ...string) []string { return append(args, "--engine", url, "--app", "orders") }
 
+// numberInRing ends the name of a table of a ring on PostgreSQL. The time of the upkeep decides which tables of a ring have rows.
+var numberInRing = regexp.MustCompile(`_\d$`)
+
 // markedPlaces runs the application until its markers are in the journal, the store and the history. It returns the kinds of
-// markers that each place shows.
+// markers that each place shows. All tables of a ring are one place.
 func markedPlaces(t *testing.T, e dumped, url string) (m markers, shown map[string][]string) {
 	m, round := newMarkers(), 0
 	app, ctx := m.open(t, url+"cycle=64KiB&retain=0s&checkpoint=32KiB")
@@ -76,7 +80,8 @@ func markedPlaces(t *testing.T, e dumped, url string) (m markers, shown map[stri
 	m["secret for joining"] = `"token":`
 	for place, content := range places {
 		if kinds := m.in(content); kinds != nil {
-			shown[place] = kinds
+			place = numberInRing.ReplaceAllString(place, "")
+			shown[place] = append(shown[place], kinds...)
 		}
 	}
 	return m, shown
@@ -96,7 +101,7 @@ func TestPlainDataShowAllMarkers(t *testing.T) {
 	t.Parallel()
 	eachDumpedEngine(t, func(t *testing.T, e dumped) {
 		m, shown := markedPlaces(t, e, e.url)
-		want := []string{"backup", "table cells", "table chunks_blob_1", "table chunks_history_1", "table chunks_sst_1", "table log_1"}
+		want := []string{"backup", "table cells", "table chunks_blob", "table chunks_history", "table chunks_sst", "table log"}
 		if strings.HasPrefix(e.url, "kafka") {
 			want = []string{"Redis", "backup", "topic pawl.orders", "topic pawl.orders.history"}
 		}
