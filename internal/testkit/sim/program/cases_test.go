@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/trace"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
@@ -250,6 +251,22 @@ func TestFailedFiringAwaitsAnIdleActor(t *testing.T) {
 	r := Record(t, p)
 	if run := strings.Join(r.Points, "\n"); r.Err != nil || !strings.Contains(run, "attempt 2") {
 		t.Errorf("%v\n%s", r.Err, run)
+	}
+}
+
+// Each worker without a version counts as a release, so the second worker also tries a firing that has panicked, unless that would
+// repeat a call. Seed 527 of TestReads has such a firing.
+func TestFailedFiringInACluster(t *testing.T) {
+	for verb, want := range map[Verb]int{Once: 1, Call: 0} {
+		p := calm([]Request{{Verb: Tell}}, nil,
+			Script{Acts: []Act{{Verb: Remind, Script: 1, After: time.Second}}, End: Value},
+			Script{Acts: []Act{{Verb: verb, Script: 2}}, End: Panic}, Script{End: Value})
+		p.Bank, p.Calm, p.Keepers, p.Components, p.Editions = false, false, true, [][]int{{0}, {0}}, [builds]engine.Edition{3, 3, 3}
+		r := Record(t, p)
+		resumes := slices.DeleteFunc(r.Trace, func(e trace.Event) bool { return e.Kind != trace.Resume })
+		if r.Err != nil || len(resumes) != want {
+			t.Errorf("with the verb %q the firing is resumed %d times, want %d: %v", verb, len(resumes), want, r.Err)
+		}
 	}
 }
 

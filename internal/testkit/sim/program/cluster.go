@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/engine/shelf/memshelf"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
 	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
 )
@@ -270,11 +271,23 @@ func (w *world) undisturbed() error {
 		if r.inst.c.gone.Load() || rejoined[r.inst.c] {
 			continue
 		}
-		if runs[r.stamp.Key]++; runs[r.stamp.Key] > r.script.Again+1 && !w.exempt(ranAhead, r.stamp.Key, w.operatedOn(r.inst.id)) {
+		step := r.stamp.Key
+		if r.isTriedByEachRelease() {
+			step += " on " + r.inst.c.release()
+		}
+		if runs[step]++; runs[step] > r.script.Again+1 && !w.exempt(ranAhead, r.stamp.Key, w.operatedOn(r.inst.id)) {
 			return fmt.Errorf("%s repeats a step that has run in a component which has not failed", r.text())
 		}
 	}
 	return nil
+}
+
+// isTriedByEachRelease reports whether r belongs to a firing that panics, and in which another attempt repeats nothing
+// (docs/guides/schedules.md, "A chain of reminders").
+func (r *run) isTriedByEachRelease() bool {
+	isFailingFiring := r.try.Request().Reminder != "" && r.script.End == Panic
+	repeats := func(a Act) bool { return slices.Contains([]Verb{Call, Go, TellNow, Sync}, a.Verb) }
+	return isFailingFiring && r.inst.c.edition().Has(edition.ChainsResume) && !slices.ContainsFunc(r.script.Acts, repeats)
 }
 
 // operatedOn reports whether an operator's act can have reached an actor. mu is held.
