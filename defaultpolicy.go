@@ -23,8 +23,6 @@ func DefaultPolicy(app *App, b Backoff) {
 	switch {
 	case g.closed:
 		panic(misuse(ErrNoApp, errors.New("declare the default policy: the app has started. Call pawl.DefaultPolicy before app.Start")))
-	case !g.edition.Has(edition.Policies):
-		g.errs = append(g.errs, at(place, errors.New("a default policy needs edition 2 or later: call pawl.Edition(app, 3) first")))
 	case g.policy != Backoff{} && g.policy != b:
 		g.errs = append(g.errs, at(place, errors.New("the app has another default policy already: call pawl.DefaultPolicy only once")))
 	case min(b.First, b.Max, b.Timeout, b.ProgressTimeout, b.KeyLife) < 0 || b.Attempts < 0 || b.Max > 0 && b.Max < b.First:

@@ -62,7 +62,7 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 	}
 	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor, codec: app.cfg.Codec}, where: callerPlace()}
 	r.t.rt.Language = fate.Go
-	r.t.rt.Edition, r.t.rt.Patient = max(g.edition, engine.Edition1), g.defaultPolicy().Patient
+	r.t.rt.Edition, r.t.rt.Patient = engine.Edition3, g.defaultPolicy().Patient
 	if app.codec != nil {
 		r.t.rt.SameValue = app.codec.sameValue
 	}

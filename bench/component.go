@@ -19,7 +19,6 @@ func (j *job) component(ctx context.Context) error {
 		return err
 	}
 	defer app.Close()
-	pawl.Edition(app, 3)
 	port := 0
 	switch j.Do {
 	case "holder":

@@ -51,7 +51,6 @@ func openURL(ctx context.Context, engine string, opts ...pawl.TypeOption) (*pawl
 	if err != nil {
 		return nil, err
 	}
-	pawl.Edition(app, 3)
 	pawl.Register[Counter](app, opts...)
 	pawl.RegisterWorkflow(app, orderWorkflow, runOrder, opts...)
 	if err := app.Start(ctx); err != nil {

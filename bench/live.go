@@ -76,7 +76,6 @@ func Live(ctx context.Context, o LiveOptions) (*rounds.Report, error) {
 		return nil, err
 	}
 	defer app.Close()
-	pawl.Edition(app, 3)
 	pawl.Register[Story](app)
 	if err := app.Start(ctx); err != nil {
 		return nil, err

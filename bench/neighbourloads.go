@@ -121,7 +121,6 @@ func openNeighbourhood(ctx context.Context, dir string, o *NeighboursOptions) (_
 	if n.app, err = pawl.Open(ctx, u.String(), cfg); err != nil {
 		return nil, err
 	}
-	pawl.Edition(n.app, 3)
 	pawl.Register[Counter](n.app)
 	pawl.Register[Ledger](n.app)
 	if err := n.app.Start(ctx); err != nil {

@@ -44,7 +44,6 @@ func visit(ctx context.Context, url string, done <-chan struct{}) error {
 		if err != nil {
 			return err
 		}
-		pawl.Edition(app, 3)
 		pawl.Register[Visitor](app)
 		if err := errors.Join(app.Start(ctx), app.Close()); err != nil {
 			return err

@@ -50,6 +50,9 @@ type Type struct {
 	ActionsOnly bool `cbor:",omitempty"`
 	// Keep is the time for which an ended run of a workflow keeps its id and its outcome; 0 for DefaultKeep.
 	Keep time.Duration `cbor:",omitempty"`
+	// Opaque is true if the methods have effects that Pawl does not see, as behind the sidecar. Pawl then does not report a method
+	// as partly done, does not give a failed firing to each release, and does not move a method that waits for a retry.
+	Opaque bool `cbor:",omitempty"`
 	// Edition is that of the code. A component with the zero Edition gets no run of edition 2.
 	Edition Edition `cbor:",omitempty"`
 	// Patient is true if the code has a patient default policy, so that its waiting actions are tried on a new release.

@@ -89,7 +89,6 @@ func TestExploreLetsAReleaseParkARun(t *testing.T) {
 		pawltest.Explore(t, func(w *pawltest.World) {
 			name := "old"
 			register := func(app *pawl.App) {
-				pawl.Edition(app, 3)
 				pawl.RegisterWorkflow(app, flow, func(ctx context.Context, _ int) (int, error) { return 0, pawl.Sleep(ctx, name, time.Hour) })
 			}
 			old := w.Host(register)
@@ -114,7 +113,6 @@ func TestReplaysAfterEachStepKeepTheResult(t *testing.T) {
 	const parent, child pawl.Workflow[int, int] = "parent", "child"
 	pawltest.Explore(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.Register[Cell](app)
 			pawl.RegisterWorkflow(app, child, func(ctx context.Context, n int) (int, error) { return n, doStep(ctx, "work", func() {}) })
 			pawl.RegisterWorkflow(app, parent, func(ctx context.Context, n int) (int, error) {

@@ -26,7 +26,6 @@ func TestPurchaseIsChargedOnce(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		bank := new(charges) // a fake that charges once for each key
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.RegisterWorkflow(app, Purchase, bank.purchase)
 		})
 		run := Purchase.Start(w.Context(), "17", 20)

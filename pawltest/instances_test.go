@@ -64,7 +64,6 @@ func (q *Quota) Used(ctx context.Context, _ int) (int, error) { return q.used.Ge
 func using(method func(*Quota, context.Context, int) (int, error), second, want int, opts ...pawl.TypeOption) func(*pawltest.World) {
 	return func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.Register[Quota](app, opts...)
 		})
 		_, _ = pawl.Call(w.Context(), quota, (*Quota).Use, 10)
@@ -114,7 +113,6 @@ func TestExploreAdvisesAReadOnlyCallBack(t *testing.T) {
 func TestExploreWarnsOfAReportThatFailsNoCheck(t *testing.T) {
 	summary, failed := pawltest.Summary(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.Register[Quota](app)
 		})
 		_, _ = pawl.Call(w.Context(), quota, (*Quota).Ask, 5)

@@ -16,7 +16,6 @@ func mailingOnce(workflow func(ctx context.Context, send func()) error) func(*pa
 	return func(w *pawltest.World) {
 		mails := 0
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.RegisterWorkflow(app, welcome, func(ctx context.Context, _ pawl.None) (pawl.None, error) {
 				return pawl.None{}, workflow(ctx, func() { mails++ })
 			})

@@ -12,7 +12,6 @@ import (
 func TestADroppedStartExplainsAFailureAtOnce(t *testing.T) {
 	const order, parcel pawl.Workflow[bool, bool] = "order", "parcel"
 	register := func(app *pawl.App) {
-		pawl.Edition(app, 3)
 		pawl.RegisterWorkflow(app, parcel, func(context.Context, bool) (bool, error) { return true, nil })
 		pawl.RegisterWorkflow(app, order, func(ctx context.Context, asks bool) (bool, error) {
 			started := parcel.Start(ctx, "p", true)

@@ -21,7 +21,6 @@ func work(args []string) error {
 		return err
 	}
 	defer app.Close()
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, order.Workflow, order.Run)
 	if err := app.Start(ctx); err != nil {
 		return err

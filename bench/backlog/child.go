@@ -61,7 +61,6 @@ func start(ctx context.Context, l load, hosts bool) (context.Context, error) {
 	if err != nil {
 		return nil, err
 	}
-	pawl.Edition(app, 3)
 	if hosts {
 		pawl.Register[Sink](app, pawl.MaxLive(10_000))
 		registerWaiters(app, l)

@@ -45,7 +45,6 @@ func (s *site) restart(ctx context.Context) {
 	}
 	s.app, s.err = pawl.Open(context.WithValue(ctx, siteKey{}, s), "counted:", pawl.Config{App: s.name, Logger: slog.New(slog.DiscardHandler)})
 	if s.err == nil {
-		pawl.Edition(s.app, 3)
 		pawl.Register[Document](s.app, pawl.MaxLive(1000))
 		pawl.RegisterWorkflow(s.app, order, awaitPayment)
 		s.err = s.app.Start(ctx)

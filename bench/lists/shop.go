@@ -76,7 +76,6 @@ func serve(args []string) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, app.Close()) }()
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, order, runOrder)
 	if err := app.Start(ctx); err != nil {
 		return err

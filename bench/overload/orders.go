@@ -79,7 +79,6 @@ func role(job func(context.Context, flood.Load) (flood.Result, error)) func([]st
 		if err != nil {
 			return err
 		}
-		pawl.Edition(app, 3)
 		pawl.RegisterWorkflow(app, orders, order)
 		pawl.RegisterWorkflow(app, returns, replace)
 		if err := app.Start(ctx); err != nil {

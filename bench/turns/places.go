@@ -35,7 +35,6 @@ func passPlacesOn(args []string) error {
 	if err != nil {
 		return err
 	}
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, refund, func(ctx context.Context, none pawl.None) (pawl.None, error) {
 		if _, err := pawl.Act(ctx, "open", func(context.Context) (pawl.None, error) { begun <- struct{}{}; return none, nil }); err != nil {
 			return none, err

@@ -37,7 +37,6 @@ func openNewsDesk(t *testing.T, url string, opts ...pawl.TypeOption) *newsDesk {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	d := &newsDesk{outage: outage{&subscriptions{T: t, app: app, url: url}}}
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, summary, func(ctx context.Context, _ pawl.None) (pawl.None, error) {
 		return pawl.ActOn(ctx, "send", d.send, pawl.Due(ctx))
 	}, opts...)

@@ -42,7 +42,6 @@ func openCourt(t *testing.T, url, version string) *court {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Version: version, Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	c := &court{outage: outage{&subscriptions{T: t, app: app, url: url}}}
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, hearing, c.hear, pawl.LimitRuns(pawl.Limit{Name: "rooms", AtOnce: 2}))
 	succeeds(t, app.Start(t.Context()))
 	t.Cleanup(func() { app.Close() })

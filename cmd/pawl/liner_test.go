@@ -86,7 +86,6 @@ func hostLiners(t *testing.T, engineURL string, heir bool) *tankers {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "liners", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	c := linerCode{tankerCode{harbor: &harbor{heir: heir, keys: map[string][]string{}}}}
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{First: decades, Max: decades, KeyLife: century})
 	pawl.Register[Logbook](app)
 	pawl.Register[Noticeboard](app)

@@ -240,7 +240,6 @@ func TestOnlyAnActionInDoubtMayHaveHappened(t *testing.T) {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	var isLimited, losesAnswer atomic.Bool
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, purchase, func(ctx context.Context, text string) (string, error) {
 		return pawl.ActOn(ctx, "mail", func(context.Context, string) (string, error) {
 			if losesAnswer.Swap(false) {

@@ -25,7 +25,6 @@ func TestMethodsThatArePartlyDoneAreOneProblemWithItsAdvice(t *testing.T) {
 	url := freshEngine(t)
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Minute})
 	pawl.Register[spender](app)
 	succeeds(t, app.Start(t.Context()))

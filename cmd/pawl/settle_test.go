@@ -20,7 +20,6 @@ func TestSettle(t *testing.T) {
 	url := freshEngine(t)
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, First: time.Hour})
 	pawl.RegisterWorkflow(app, payout, func(ctx context.Context, _ int) (string, error) {
 		return pawl.Act(ctx, "wire", func(context.Context) (string, error) { return "", errors.New("the bank answers 500") })
@@ -69,7 +68,6 @@ func TestNoTextPromisesToRepeatAnUnconfirmedAction(t *testing.T) {
 	url := freshEngine(t)
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, announce, postOnce)
 	pawl.Register[Wall](app)
 	succeeds(t, app.Start(t.Context()))

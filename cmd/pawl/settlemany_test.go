@@ -52,7 +52,6 @@ func openPayrolls(t *testing.T, url string, policy pawl.Backoff) *payrolls {
 	succeeds(t, err)
 	t.Cleanup(func() { app.Close() })
 	p := &payrolls{subscriptions: &subscriptions{T: t, app: app, url: url}, policy: policy}
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, payroll, p.pay)
 	pawl.RegisterFunc(app, func(string) *Paymaster { return &Paymaster{p} })
 	succeeds(t, app.Start(t.Context()))

@@ -7,7 +7,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // activate makes the instance, gives it the recorded state, and runs its hook.
@@ -66,7 +65,7 @@ func (attempt *Attempt) retryOfActivation(res Result) *Retry {
 	if !attempt.inActivate || !isUndeclared || failsFor >= activationPatience {
 		return nil
 	}
-	if !attempt.Edition().Has(edition.PatientActivation) || attempt.e.canceled() != nil || !attempt.wouldPark(f) {
+	if attempt.isOpaque() || attempt.e.canceled() != nil || !attempt.wouldPark(f) {
 		return nil
 	}
 	return &Retry{

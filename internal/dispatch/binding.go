@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -82,7 +81,8 @@ func (c *Config) validate() error {
 	for _, t := range c.Types {
 		setDefault(&t.IdleAfter, 5*time.Minute)
 		setDefault(&t.MaxAttempts, 16)
-		if t.Edition.Has(edition.ProvenReplay) {
+		if !t.Opaque {
+			t.Edition, t.Patient = engine.Edition3, true
 			t.Checked, t.ParkOnPanic = true, true
 			if err := t.checkWaits(); err != nil {
 				return err
@@ -126,6 +126,7 @@ type Type struct {
 	PassWhileRetrying bool          // a retry goes to the end of the flow
 	Strict            bool          // a method begins, and continues after a call, only on committed records
 	ActionsOnly       bool          // see engine.Type and early.go
+	Opaque            bool          // see engine.Type
 	Keep              time.Duration // see engine.Type
 	OpenRuns          *engine.Limit // see engine.Type, and LimitRuns
 	Linger            time.Duration // of a workflow; 0 for Config.Linger

@@ -155,7 +155,7 @@ func (c *Component) describe() []engine.Type {
 }
 
 func (t *Type) describe() engine.Type {
-	d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Keep: t.Keep, KnowsAtMostOnce: true, Edition: t.Edition, Patient: t.Patient, OpenRuns: t.OpenRuns}
+	d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Opaque: t.Opaque, Keep: t.Keep, KnowsAtMostOnce: true, Edition: t.Edition, Patient: t.Patient, OpenRuns: t.OpenRuns}
 	for name, m := range t.Methods {
 		described := engine.Method{Name: name, ReadOnly: m.ReadOnly}
 		if name != m.Name {

@@ -8,7 +8,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 )
 
@@ -91,7 +90,7 @@ func (attempt *Attempt) marked(res Result) *engine.Failure {
 	switch f, r := res.Failure, attempt.req; {
 	case f != nil && attempt.isFixableFiring(f):
 		return errmark.Fixable.Put(f)
-	case f == nil || !attempt.Edition().Has(edition.DeclaredAnswers) || attempt.run == nil && !r.Nested() && r.Delegation == nil:
+	case f == nil || attempt.isOpaque() || attempt.run == nil && !r.Nested() && r.Delegation == nil:
 	case attempt.isSpent:
 		return errmark.Spent.Put(f)
 	case res.IsPlain && attempt.e.canceled() == nil:

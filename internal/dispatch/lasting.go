@@ -10,7 +10,7 @@ import (
 // mayLast reports whether a step without an undo, which does not clean up, is that of a method and has a lasting effect if it succeeds.
 func (attempt *Attempt) mayLast(declared Declaration) bool {
 	isMethod := attempt.run == nil && !attempt.e.actor.typ.Stateless
-	return isMethod && attempt.Edition() != 0 && declared != ReadStep && declared != RepeatStep
+	return isMethod && !attempt.isOpaque() && declared != ReadStep && declared != RepeatStep
 }
 
 // noteLasting is called when an action begins.
@@ -70,3 +70,6 @@ func (attempt *Attempt) leavesEffect() bool {
 	}
 	return mayStand && attempt.e.history.unreached() == nil
 }
+
+// isOpaque reports whether the attempt's type is [Type.Opaque].
+func (attempt *Attempt) isOpaque() bool { return attempt.e.actor != nil && attempt.e.actor.typ.Opaque }

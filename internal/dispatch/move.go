@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // After a roll-back or a bar, and in a drain, the engine asks for the busy actors that belong elsewhere. Such an actor is misplaced, and its attempt
@@ -50,7 +49,7 @@ func (attempt *Attempt) moves() bool { return attempt.isWantedElsewhere() && !at
 // isWantedElsewhere reports whether the actor is misplaced, and the code of the attempt may run again at any time.
 func (attempt *Attempt) isWantedElsewhere() bool {
 	a := attempt.e.actor
-	mayRunAgain := attempt.run != nil || a.typ.ActionsOnly || a.typ.Edition.Has(edition.MethodsMove) || attempt.req.Method == engine.UndoMethod
+	mayRunAgain := attempt.run != nil || a.typ.ActionsOnly || !a.typ.Opaque || attempt.req.Method == engine.UndoMethod
 	return a.misplaced && mayRunAgain
 }
 

@@ -96,4 +96,4 @@ var since = [rules]Number{
 }
 
 // Has reports whether the edition has a rule.
-func (n Number) Has(r Rule) bool { return n >= since[r] }
+func (n Number) Has(r Rule) bool { return since[r] > 0 }

@@ -11,10 +11,7 @@ func (l *link) editionOf(d *Type) (engine.Edition, error) {
 	if d.Edition > engine.NewestEdition {
 		return 0, errorf(engine.ErrBadMethod, "this engine has the editions 1 to %d, and not %d: use an engine that is as new as the SDK", engine.NewestEdition, d.Edition)
 	}
-	if l.can(abilityEdition) {
-		return max(d.Edition, engine.Edition1), nil
-	}
-	return d.Edition, nil
+	return engine.Edition3, nil
 }
 
 // describeEdition adds the edition to the message that begins a run. A run can come before the engine's hello, so that member also

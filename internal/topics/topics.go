@@ -61,7 +61,7 @@ func Types(outcomeLimit int) []*dispatch.Type {
 
 func newType(name string, outcomeLimit int, steps map[string]step) *dispatch.Type {
 	t := &dispatch.Type{
-		Name: name, Identity: name + "/1", Methods: map[string]*dispatch.Method{},
+		Name: name, Identity: name + "/1", Opaque: true, Methods: map[string]*dispatch.Method{},
 		New: func(string) dispatch.Instance { return &instance{outcomeLimit: outcomeLimit} },
 	}
 	for method, do := range steps {

@@ -55,7 +55,7 @@ type announcer struct {
 
 func (a *announcer) actorType() *dispatch.Type {
 	return &dispatch.Type{
-		Name: theActor.Type, Identity: theActor.Type + "/1", Methods: map[string]*dispatch.Method{announce: {Name: announce}},
+		Name: theActor.Type, Identity: theActor.Type + "/1", Opaque: true, Methods: map[string]*dispatch.Method{announce: {Name: announce}},
 		New: func(string) dispatch.Instance { return &instance{announcer: a} },
 	}
 }

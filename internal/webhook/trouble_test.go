@@ -46,7 +46,6 @@ func openPatientShop(t *testing.T, attempts int32) *patientShop {
 	made, err := probe.NewApp(eng, pawl.Config{App: "shop", Logger: quiet})
 	must(t, err)
 	app := made.(*pawl.App)
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, order, func(ctx context.Context, id string) (string, error) {
 		if _, err := pawl.ActOn(ctx, "ship", s.ship, id, pawl.Backoff{First: time.Millisecond, Max: 5 * time.Millisecond, Attempts: int(attempts)}); err != nil {
 			return "", err

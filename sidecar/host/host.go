@@ -106,7 +106,7 @@ func New(cfg Config) *Host {
 // have any: only the application knows.
 func (h *Host) Type(name string, methods []string) *dispatch.Type {
 	t := &dispatch.Type{
-		Name: name, Identity: Identity,
+		Name: name, Identity: Identity, Opaque: true,
 		New: func(id string) dispatch.Instance {
 			return &instance{host: h, actor: engine.Actor{Type: name, ID: id}}
 		},
@@ -126,7 +126,7 @@ func (h *Host) Type(name string, methods []string) *dispatch.Type {
 // Service is the type that stands for a service of the application.
 func (h *Host) Service(name string) *dispatch.Type {
 	return &dispatch.Type{
-		Name: ServicePrefix + name, Identity: ServicePrefix, Any: &dispatch.Method{Name: name},
+		Name: ServicePrefix + name, Identity: ServicePrefix, Opaque: true, Any: &dispatch.Method{Name: name},
 		New:       func(string) dispatch.Instance { return &service{host: h} },
 		IdleAfter: time.Second,
 	}

@@ -94,7 +94,6 @@ func serveShop(args []string) (err error) {
 	if err != nil {
 		return err
 	}
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 5 * time.Minute})
 	if role != front {
 		pawl.RegisterWorkflow(app, orders, s.fulfill)

@@ -157,7 +157,6 @@ func play([]string) error {
 		return err
 	}
 	if os.Getenv("RULES") == "3" {
-		pawl.Edition(app, 3)
 	} else {
 		pawl.Edition(app, 2)
 	}

@@ -63,7 +63,6 @@ func TestAForcedCancelThatOvertakesAParkFreesTheActor(t *testing.T) {
 	var beforePark atomic.Pointer[func()]
 	pawltest.Run(t, func(w *pawltest.World) {
 		host := w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) {
 				if err := nap(ctx, 1); err == nil && n == 0 {
 					return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errBusy }, pawl.AtMostOnce)

@@ -216,7 +216,6 @@ func TestMessagesOfTheCheck(t *testing.T) {
 		return func(s *userSite) string {
 			s.start(charge, paid).Advance(time.Hour)
 			return errorOf("", s.Check(func(app *pawl.App) {
-				pawl.Edition(app, 3)
 				shopOf(steps...)(app)
 			}))
 		}

@@ -109,7 +109,6 @@ func TestMessages(t *testing.T) {
 func openTill(t *testing.T, method func(context.Context, *Till) error, workflow func(context.Context)) (*pawl.App, context.Context) {
 	t.Helper()
 	return openIn(t, t.TempDir(), pawl.Config{Logger: slog.New(slog.DiscardHandler)}, func(app *pawl.App) {
-		pawl.Edition(app, 3)
 		pawl.RegisterFunc(app, func(string) *Till { return &Till{code: method} }, pawl.ReadOnly((*Till).Peek))
 		pawl.RegisterWorkflow(app, mistakenOrder, func(ctx context.Context, _ int) (string, error) {
 			workflow(ctx)

@@ -85,7 +85,6 @@ func (d *desk) handle(ctx context.Context, id string) (string, error) {
 func (d *desk) host(opts ...pawl.TypeOption) *pawltest.Component {
 	return d.Host(func(app *pawl.App) {
 		if d.lends {
-			pawl.Edition(app, 3)
 		} else {
 			pawl.Edition(app, 2)
 		}

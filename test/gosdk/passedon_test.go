@@ -40,7 +40,6 @@ func (*cardTill) Charge(context.Context, pawl.None) (string, error) { return "",
 // fail runs a workflow until it has failed, and mends the shop. The sleep makes the refusals final, and has them replayed.
 func (s *cardShop) fail(w *pawltest.World, flow func(context.Context) error) (id string) {
 	deploy(w, "v1", func(app *pawl.App) {
-		pawl.Edition(app, 3)
 		pawl.Register[cardTill](app)
 		pawl.RegisterWorkflow(app, aChild, func(context.Context, int) (string, error) { return "", errNoFunds })
 		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {

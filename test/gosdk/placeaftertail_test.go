@@ -13,7 +13,6 @@ func TestAPlaceAwaitsTheUndoOfAChildFromBeforeATailCall(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		deploy(w, "v1", func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.RegisterWorkflow(app, closeCase, func(ctx context.Context, _ string) (pawl.None, error) {
 				return pawl.None{}, pawl.Sleep(ctx, "closing", day)
 			})

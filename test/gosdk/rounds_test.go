@@ -117,7 +117,6 @@ func TestAKeptStepDiffersByARepeatedResult(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o, price := &outsideLog{}, 0
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) {
 				n, err := pawl.Act(ctx, "price", func(context.Context) (int, error) { price++; return price, nil })
 				if err == nil {

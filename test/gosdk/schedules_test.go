@@ -27,7 +27,6 @@ func inMailRoom(t *testing.T, test func(*mailRoom), opts ...pawl.TypeOption) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		m := &mailRoom{World: w, began: pawl.Now(w.Context())}
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.RegisterWorkflow(app, digestMail, m.send, opts...)
 		})
 		test(m)
@@ -171,7 +170,6 @@ func TestWorkflowTendsSchedulesInAnAction(t *testing.T) {
 			return len(slices.DeleteFunc(errs, func(err error) bool { return err == nil })), nil
 		}
 		m.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.RegisterWorkflow(app, office, func(ctx context.Context, _ pawl.None) (int, error) {
 				if refused, _ := tend(ctx); refused != 3 {
 					m.Errorf("%d of 3 calls of the workflow are refused", refused)

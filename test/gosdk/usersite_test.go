@@ -68,7 +68,6 @@ func (s *userSite) deploy(version string, register func(*pawl.App)) {
 		if err != nil {
 			return nil, err
 		}
-		pawl.Edition(app, 3)
 		register(app)
 		return app, app.Start(ctx)
 	})

@@ -46,7 +46,6 @@ func inShop(t *testing.T, code flow, cause func(*shop) string) (text string) {
 }
 
 func (s *shop) register(app *pawl.App) {
-	pawl.Edition(app, 3)
 	pawl.Register[Account](app)
 	pawl.RegisterWorkflow(app, order, func(ctx context.Context, cents int) (string, error) { return s.code(ctx, cents) })
 	pawl.RegisterWorkflow(app, welcome, func(context.Context, int) (string, error) { return "sent", nil })

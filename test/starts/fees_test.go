@@ -63,7 +63,6 @@ func (b *bank) fee(ctx context.Context, f feeOfV2) (string, error) {
 }
 
 func (b *bank) register(app *pawl.App, release string) {
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, starterOf(release), b.starter)
 	if release == "v3" { // a web tier without its workers
 		pawl.Register[clerkOfV3](app)

@@ -21,7 +21,6 @@ func TestBurstOfLongSleepsHoldsFewRunsInMemory(t *testing.T) {
 		var begun, left atomic.Int64
 		newSite().startKeeper(t)
 		ctx := startWorker(t, "worker", func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.RegisterWorkflow(app, sleeper, func(ctx context.Context, _ pawl.None) (pawl.None, error) {
 				begun.Add(1)
 				defer left.Add(1)

@@ -61,7 +61,6 @@ func start(b *testing.B) context.Context {
 		b.Fatal(err)
 	}
 	b.Cleanup(func() { _ = app.Close() })
-	pawl.Edition(app, 3)
 	pawl.RegisterWorkflow(app, echo, replyToAll)
 	pawl.RegisterWorkflow(app, digest, mailAll)
 	if err := app.Start(b.Context()); err != nil {

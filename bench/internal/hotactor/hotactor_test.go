@@ -112,7 +112,6 @@ func BenchmarkNewKeys(b *testing.B) {
 			app, err := pawl.Open(b.Context(), serve(b, quiet), pawl.Config{App: "hot", Logger: quiet})
 			check(b, err)
 			defer app.Close()
-			pawl.Edition(app, 3)
 			pawl.Register[ledger](app)
 			check(b, app.Start(b.Context()))
 			ctx := app.Context(context.WithoutCancel(b.Context()))

@@ -15,7 +15,6 @@ const Workflow pawl.Workflow[shape.Shape, int] = "pages"
 // Register makes an application host Workflow, in edition 3.
 func Register(app *pawl.App, text shape.Text, keep time.Duration) {
 	fetch := func(_ context.Context, bytes int) (shape.Page, error) { return text.Page(bytes), nil }
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterWorkflow(app, Workflow, func(ctx context.Context, s shape.Shape) (sum int, _ error) {
 		for range s.Steps {

@@ -111,7 +111,6 @@ func written(b *testing.B, at string, shards int) (each []int64) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	pawl.Edition(app, 3)
 	pawl.Register[Stock](app)
 	pawl.RegisterWorkflow(app, order, run)
 	if err := app.Start(b.Context()); err != nil {

@@ -17,7 +17,6 @@ const quick = 10 * time.Millisecond
 type order struct{ ID, Kind, Meter string }
 
 func register(app *pawl.App) {
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: *slow + time.Minute})
 	pawl.Register[Meter](app)
 	pawl.RegisterWorkflow(app, orders, fulfill)

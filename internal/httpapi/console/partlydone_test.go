@@ -28,7 +28,6 @@ func TestAMethodThatIsPartlyDoneIsShownWithItsKeyAndInput(t *testing.T) {
 	app, err := pawl.Open(t.Context(), "local:"+t.TempDir(), pawl.Config{App: "roastery", Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	t.Cleanup(func() { app.Close() })
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Minute})
 	pawl.Register[Purse](app)
 	s.must(app.Start(t.Context()))

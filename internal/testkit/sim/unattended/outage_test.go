@@ -66,7 +66,6 @@ func (o *outage) pass(t *testing.T) (sizes [2]int) {
 	must(t, err)
 	app := made.(*pawl.App)
 	defer app.Close()
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, asTaught.policy)
 	pawl.RegisterWorkflow(app, waiting, func(ctx context.Context, run int) (string, error) { return pawl.ActOn(ctx, "charge", o.charge, run) })
 	must(t, app.Start(t.Context()))

@@ -54,7 +54,6 @@ func (s *scene) deploy(version string, cents int) {
 		s.host.Kill()
 	}
 	s.host = host(s.World, version, func(app *pawl.App) {
-		pawl.Edition(app, 3)
 		pawl.DefaultPolicy(app, asTaught.policy)
 		pawl.RegisterUndo(app, recall, func(_ context.Context, cents int, _ string, receipt *string) error {
 			s.requests = append(s.requests, fmt.Sprintf("recall %d: %s", cents, *receipt))
