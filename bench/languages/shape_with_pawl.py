@@ -5,7 +5,7 @@ import asyncio
 import pawl
 from shape import KEEP, URL, page, serve
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 
 async def fetch(size: int, _key: str) -> dict[str, str]:

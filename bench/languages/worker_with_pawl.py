@@ -11,7 +11,7 @@ async def echo(text: str, _key: str) -> str:
     return text
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def python_order() -> str:
     receipt: str = await pawl.act_on("reserve", echo, "reserve")
     receipt += await pawl.act_on("charge", echo, "charge")

@@ -19,7 +19,7 @@ async def pay(order: dict[str, int], key: str) -> str:
     return key
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def order(number: int) -> None:
     for step in range(10):
         await pawl.act_on(f"step{step}", pay, {"order": number, "cents": 100 * step})

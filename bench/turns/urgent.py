@@ -15,7 +15,6 @@ import pawl
 SENDERS = 32
 URGENT_ORDERS = 20
 
-pawl.edition(3)
 bank = pawl.Limit("bank", at_once=10, share="tenant")
 
 

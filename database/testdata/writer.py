@@ -225,7 +225,7 @@ class Async(pawl.Actor, type="Writer"):
         await db.transact("note", code)
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 def statuses() -> bool:
     def insert(tx, status: str) -> None:
         executor(tx).execute(text(f"INSERT INTO entries (name) VALUES ('{status}')"))

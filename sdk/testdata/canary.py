@@ -4,7 +4,6 @@ import os
 
 import pawl
 
-pawl.edition(3)
 VERSION = os.environ["PAWL_APP_VERSION"]
 
 

@@ -6,8 +6,6 @@ import threading
 
 import pawl
 
-pawl.edition(3)
-
 
 class Declined(pawl.Failure):
     pass

@@ -25,7 +25,7 @@ def inputs_of(n: int) -> list[int]:
     return [-n, n] if "swapped" in sys.argv and n == 30 else [n, -n]
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def rounds() -> None:
     total = 0
     for n in range(60):
@@ -37,7 +37,7 @@ async def rounds() -> None:
     await pawl.act_on("die", die, total)
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 def plain_rounds() -> None:
     total = 0
     for n in range(60):

@@ -142,7 +142,7 @@ class Transactions(Case):
         self.assertEqual(names(), [])
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 def checkout(cents: int) -> None:
     db.transact_on("charge", lambda _, cents: insert(f"payment of {cents}"), cents)
 

@@ -8,8 +8,6 @@ import pawl
 import psycopg
 from psycopg_pool import ConnectionPool
 
-pawl.edition(3)  # before the workflow of jobs
-
 from jobs import URL, Case, flow, job, names, observer
 
 db = pawl.Database(ConnectionPool(URL, open=True))

@@ -51,6 +51,7 @@ from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
 from ._calls.workflow import Workflow, unique_id, workflow, workflow_id
 from ._running.backoff import Backoff, backoff, retried
 from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
+from ._running.default_policy import default_policy
 from ._running.edition import edition
 from ._running.limit import Limit, limited
 from ._running.log import Log
@@ -140,6 +141,7 @@ __all__ = [
     "connect",
     "count",
     "current",
+    "default_policy",
     "defer",
     "delegate",
     "drop_undos",

@@ -118,7 +118,7 @@ class Chat(pawl.Actor):
         return result.final_output
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def advice(prompt: str) -> str:
     adviser = Agent("adviser", model=model, tools=[function_tool(shop.think_it_over), find_order])
     return (await DurableRunner(plain_tools=["think_it_over"]).run(adviser, prompt)).final_output
@@ -128,7 +128,7 @@ async def judge(*_):
     return GuardrailFunctionOutput(await shop.request("judge"), tripwire_triggered=True)
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def guarded(prompt: str) -> str:
     try:
         await DurableRunner().run(Agent("guarded", model=model, input_guardrails=[InputGuardrail(judge)]), prompt)

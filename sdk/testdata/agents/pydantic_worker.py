@@ -84,7 +84,7 @@ class Chat(pawl.Actor):
         return result.output
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def advice(prompt: str) -> str:
     adviser = Agent("openai-chat:scripted", tools=[shop.think_it_over, find_order])
     return (await adviser.run(prompt, capabilities=[Durable(plain_tools=["think_it_over"])])).output

@@ -52,7 +52,7 @@ class PydanticAI(unittest.TestCase):
         server.play()
 
     def release(self, code: Code) -> Any:
-        @pawl.workflow(name="flow", checked=True)
+        @pawl.workflow(name="flow")
         async def flow() -> list[str]:
             result = await code()
             try:

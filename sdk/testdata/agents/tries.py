@@ -20,7 +20,6 @@ from pawl.agents.pydantic_ai import Durable
 from pawl.testing import explore
 from scripted_model import PATIENCE, Reply, Server, Status, environment
 
-pawl.edition(3)
 server = Server()
 os.environ |= environment(server)
 agents.set_default_openai_api("chat_completions")

@@ -9,7 +9,7 @@ from collections.abc import Callable
 
 import pawl
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 SITUATIONS: dict[str, Callable[[], object]] = {}
 records: list[logging.LogRecord] = []

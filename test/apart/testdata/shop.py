@@ -11,7 +11,7 @@ import time
 
 import pawl
 
-pawl.edition(3, pawl.backoff(timeout="5m"))
+pawl.default_policy(pawl.backoff(timeout="5m"))
 
 DIR, NAME = pathlib.Path(os.environ["SHOP_DIR"]), os.environ["SHOP_NAME"]
 

@@ -7,7 +7,8 @@ from typing import Any, Generic, TypeVar, overload
 from .._running.action import Action
 from .._running.backoff import Backoff, merged
 from .._running.context import context, running, within
-from .._running.edition import Edition, Rules
+from .._running.default_policy import Default
+from .._running.edition import Rules
 from .._running.guard import context_of
 from .._running.key_parameter import check_key_parameter
 from .._running.limit import Limit, limit_members
@@ -182,7 +183,7 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
         begin["input"] = encode(input[0])
         described(begin, input[0])
         each_try = TryInput(what, input[0], encode, begin["input"])
-    policy = _add_options(run, what, begin, options, undo, limit, returns) if options or undo is not None or limit is not None else Edition.policy
+    policy = _add_options(run, what, begin, options, undo, limit, returns) if options or undo is not None or limit is not None else Default.policy
     if policy and policy.members:
         begin["backoff"] = policy.members
         if "patient" in policy.members or "key_life" in policy.members:
@@ -204,7 +205,7 @@ def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...
     if len(policies) > 1 or len(undos) > 1:
         raise TypeError(f"{what} can have one undo(...) and one backoff(...) at most: remove the second")
     begin |= undo_members(run, next(iter(undos), None), begin, returns)
-    policy = merged(policies[0], Edition.policy) if policies else Edition.policy
+    policy = merged(policies[0], Default.policy) if policies else Default.policy
     members: Message = {"under": limits and limits[0], "also": limits[1:]}
     begin |= {member: value for member, value in members.items() if value}
     if policy or len(limits) > 1 or any("cost" in m or "rate_each" in m for m in limits):

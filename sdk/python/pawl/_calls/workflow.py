@@ -6,7 +6,7 @@ from collections.abc import Callable, Sequence
 from typing import Any, Generic, ParamSpec, TypeVar, overload
 
 from .._running.context import context
-from .._running.edition import Edition
+from .._running.default_policy import Default
 from .._running.limit import Limit, limit_members
 from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
@@ -31,7 +31,7 @@ class Workflow(RunQueries, Generic[P, R]):
         functools.update_wrapper(self, function)
         self._function = function
         self.name = function.__name__ if name is None else text("the name of a workflow", name)
-        Edition.use(f"the workflow {self.name}")
+        Default.use(f"the workflow {self.name}")
         watch_sessions()
         members = {"__pawl_type__": self.name, "__pawl_options__": options, WORKFLOW: function}
         self._class = type(self.name, (), members)

@@ -5,7 +5,8 @@ from .._values.sqlstate import class_of, state_of
 from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, NotDone, PawlError, Retry
 from .._wire.messages import Message
 from .backoff import Backoff
-from .edition import Edition, Rules
+from .default_policy import Default
+from .edition import Rules
 
 STANDS_FOR = "_pawl_stands_for"
 """The attribute of a Failure that records the exception of an agent's step. It has that exception and its description."""
@@ -57,7 +58,7 @@ def is_unexplained(ending: Message, e: Exception) -> bool:
     place = ending.get("place")
     is_of_database = "sqlstate" in ending and (place == "transaction" or class_of(e) == "final")
     reaches_code = is_of_database or place in _OF_AGENTS
-    if Edition.is_patient():
+    if Default.policy.members["patient"]:
         reaches_code = bool(ending.get("rolled_back") or ending.get("framework")) or place == "model"
     is_known = reaches_code or "selected" in ending or "retry_after" in ending
     return Rules.DECLARED_REFUSALS.holds() and ending["kind"] == "unknown" and not is_known

@@ -21,6 +21,7 @@ from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message, seconds
 from .backoff import policy_of
+from .default_policy import Default
 from .edition import Edition, Rules
 from .log import Log
 from .map import Map
@@ -107,9 +108,9 @@ class Type:
             **cls.__pawl_options__,
             **({"was": {name: former for name, former in was.items() if name not in paths}} if was else {}),
             **({"edition": Edition.number} if Rules.ENGINE_KNOWS_EDITION.holds() else {}),
-            **({"patient": True} if Edition.is_patient() else {}),
+            **({"patient": True} if Default.policy.members["patient"] else {}),
         }
-        Edition.use(f"the use of {self.name}")
+        Default.use(f"the use of {self.name}")
         if WORKFLOW in self.methods:
             self.description = {member: value for member, value in self.description.items() if value} | _suspend_after()
 

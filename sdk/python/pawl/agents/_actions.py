@@ -11,7 +11,8 @@ from .._calls.declaration import AT_MOST_ONCE, Hint
 from .._calls.flow import Option, act, act_on
 from .._running.backoff import Backoff, merged
 from .._running.context import cancelled, context, within
-from .._running.edition import Edition, Rules
+from .._running.default_policy import Default
+from .._running.edition import Rules
 from .._running.endings import STANDS_FOR, describe, kind_of
 from .._running.limit import Limit
 from .._running.misuse import misuse
@@ -59,9 +60,9 @@ def _policy_of_step(policy: Backoff, is_model: bool) -> Backoff:
     """A model may think for minutes, so it does not get the timeout that is meant for the application's
     other partners.
     """
-    if policy is DEFAULT_POLICY and Edition.is_patient():
+    if policy is DEFAULT_POLICY and Default.policy.members["patient"]:
         policy = Backoff(first="500ms")
-    return merged(policy, Edition.policy, inherits_time_limits=not is_model)
+    return merged(policy, Default.policy, inherits_time_limits=not is_model)
 
 
 class _CallInDoubt(NamedTuple):

@@ -6,7 +6,7 @@ from datetime import timedelta
 import httpx2
 import pawl
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 
 async def post(path: str, key: str) -> None:

@@ -2,8 +2,6 @@
 
 import pawl
 
-pawl.edition(3)
-
 
 class Till(pawl.Actor):
     count: int = 0
