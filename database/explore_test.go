@@ -58,7 +58,7 @@ func (c *clerk) Remove(ctx context.Context, _ pawl.None) (pawl.None, error) {
 
 func (s *shop[Tx]) host(w *pawltest.World) {
 	w.Host(func(app *pawl.App) {
-		pawl.RegisterWorkflow(app, checkout, s.checkout, pawl.Checked())
+		pawl.RegisterWorkflow(app, checkout, s.checkout)
 		pawl.RegisterFunc(app, func(string) *clerk { return &clerk{s.remove} })
 	})
 }

@@ -195,7 +195,7 @@ func hostWriter(args []string) error {
 		return err
 	}
 	pawl.RegisterFunc(app, func(id string) *actor { return &actor{id, template.onPool, template.driver} })
-	pawl.RegisterWorkflow(app, "statuses", template.driver.statuses, pawl.Checked())
+	pawl.RegisterWorkflow(app, "statuses", template.driver.statuses)
 	var relay *outbox.Relay
 	if url := os.Getenv("OUTBOX"); url != "" {
 		db, err := sql.Open("pgx", url)

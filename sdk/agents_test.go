@@ -22,11 +22,19 @@ func TestAgentFrameworks(t *testing.T) {
 	for _, framework := range []string{"openai_agents", "pydantic_ai"} {
 		inParallel(t, "earlier/"+framework, func(t *testing.T) { earlier.python(t, "-m", "patterns.compare", framework) })
 	}
-	for _, old := range []release{{commit: "a6e1fcd9"}, {commit: "ae02bb2f"}} {
-		inParallel(t, "upgrade/"+old.commit, func(t *testing.T) {
-			pinned.python(t, "upgrade.py", old.checkOut(t), rig.Released(t, old.commit), earlier.packages)
+	for _, commit := range []string{"a6e1fcd9", "ae02bb2f"} {
+		inParallel(t, "upgrade/"+commit, func(t *testing.T) {
+			pinned.python(t, "upgrade.py", checkOut(t, commit), rig.Released(t, commit), earlier.packages)
 		})
 	}
+}
+
+// checkOut returns a directory with the files of a released commit, whose adapters store the runs that this checkout must continue.
+func checkOut(t *testing.T, commit string) string {
+	tree, archive := t.TempDir(), filepath.Join(t.TempDir(), "release.tar")
+	run(t, rig.Root(t), nil, "sh", "-c", `git archive -o "$0" "$1" || { echo "this test needs the history: git fetch --unshallow" >&2; exit 1; }`, archive, commit)
+	run(t, tree, nil, "tar", "-xf", archive)
+	return tree
 }
 
 // frameworks is an installation of the agent frameworks.
@@ -61,9 +69,6 @@ func (f frameworks) python(t *testing.T, args ...string) string {
 	return run(t, f.dir, f.env(t), append([]string{rig.Python(t)}, args...)...)
 }
 
-// patternsOfEdition3 leaves out the errors that a patient action tries again, and a callback that would need plain_tools.
-const patternsOfEdition3 = "^(?!.*(tool's error|stays down|uses Pawl))"
-
 // test starts the subtests that need no earlier release.
 func (f frameworks) test(t *testing.T) {
 	for _, framework := range []string{"pydantic_ai", "openai_agents", "vercel_ai", "vercel_ai_6"} {
@@ -72,22 +77,11 @@ func (f frameworks) test(t *testing.T) {
 	for _, framework := range []string{"openai_agents", "pydantic_ai", "vercel_ai"} {
 		inParallel(t, "patterns/"+framework, func(t *testing.T) { f.python(t, "-m", "patterns.compare", framework) })
 	}
-	for _, framework := range []string{"openai_agents", "pydantic_ai"} {
-		inParallel(t, "exact/"+framework, func(t *testing.T) {
-			run(t, f.dir, append(f.env(t), "EDITION=3"), rig.Python(t), "-m", "patterns.compare", framework, patternsOfEdition3)
-		})
-	}
-	for _, edition := range []string{"2", "3"} {
-		inParallel(t, "approvals/"+edition, func(t *testing.T) { f.python(t, "approvals.py", edition) })
-	}
-	for _, name := range []string{"releases", "openai_records", "tries"} {
+	for _, name := range []string{"approvals", "releases", "openai_records", "tries"} {
 		inParallel(t, name, func(t *testing.T) { f.python(t, name+".py") })
 	}
-	for _, name := range []string{"vercel_releases", "vercel_tries", "vercel_workflow"} {
+	for _, name := range []string{"vercel_approvals", "vercel_releases", "vercel_tries", "vercel_workflow"} {
 		inParallel(t, name, func(t *testing.T) { run(t, f.dir, f.env(t), "node", name+".mjs") })
-	}
-	for _, edition := range []string{"2", "3"} {
-		inParallel(t, "vercel_approvals/"+edition, func(t *testing.T) { run(t, f.dir, f.env(t), "node", "vercel_approvals.mjs", edition) })
 	}
 	inParallel(t, "types", func(t *testing.T) {
 		tsc := filepath.Join(rig.Root(t), "sdk", "typescript", "node_modules", ".bin", "tsc")

@@ -3,6 +3,7 @@
 package sdk
 
 import (
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -36,4 +37,9 @@ func TestSpringChecksWithItsBeansAndSettings(t *testing.T) {
 			t.Fatalf("with %q the directory has\n%s", c.flags, p.sh("ls"))
 		}
 	}
+}
+
+func exists(dir, path string) bool {
+	_, err := os.Stat(filepath.Join(dir, path))
+	return err == nil
 }

@@ -16,8 +16,7 @@
 // The ending "stored" is a refusal that holds for its key. "busy 5" is a client's error for the status 429 with Retry-After: 5, and
 // "not-done 5" declares that error as not done. The bank takes time for an ending after "slow", and after "held" it first waits for the test.
 //
-// A player has edition 2. With RULES=patient it has a patient default policy, with waits of at most 2 ms and a time-out of 5 s. With
-// RULES=3 it has that policy in edition 3.
+// A player has a default policy with waits of at most 2 ms and a timeout of 5 s.
 //
 // Run it with go test -tags packages ./test/endings.
 package endings

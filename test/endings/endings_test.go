@@ -12,12 +12,19 @@ import (
 )
 
 func TestEndings(t *testing.T) {
-	eachShop(t, "RULES=", func(t *testing.T, s *shop) {
+	eachShop(t, func(t *testing.T, s *shop) {
 		s.testList(t, list, Input{Attempts: 3})
 		t.Run("at most once", s.testAtMostOnce)
 		t.Run("a refused login refunds nothing", s.testRefusedLogin)
 		t.Run("an action in doubt without an undo is reported", s.testReport)
 		t.Run("a refund has a key of its own", s.testKeyOfRefund)
+		t.Run("a late value confirms an action that is at most once", func(t *testing.T) {
+			o := s.start(t, Input{Place: "blocking", AtMostOnce: true}, "slow paid")
+			o.expect(o.story(), recorded.escapes)
+		})
+		t.Run("a cancel", func(t *testing.T) { s.testCancels(t, Input{Place: "action"}) })
+		t.Run("the code examines a settlement", s.testUnfitSettlements)
+		t.Run("a server's wait only lengthens the backoff", s.testRetryAfter)
 	})
 }
 

@@ -17,10 +17,11 @@ var (
 	refused        = fate{1, "failed: release", "refused with 1 key"}
 	refusedLater   = fate{2, refused.escapes, refused.caught}
 	refusedInDoubt = fate{2, "failed: release, refund", "in doubt with 1 key, reported"}
-	rolledBack     = fate{1, "failed: release", "failed with 1 key"}
 	unanswered     = fate{3, "failed: release, refund", "in doubt with 1 key, reported"}
+	interrupted    = fate{3, unanswered.escapes + ", reported", unanswered.caught} // the last attempt may still take effect
 	unexpected     = fate{3, stops, "parked"}
-	reachesTheCode = fate{1, stops, "in doubt with 1 key, reported"}
+	// The database has rolled the transaction back. Each resume tries it again.
+	rejected = fate{1, "parked; resumed: parked; resumed: paid with 3 keys; skipped: release", "failed with 1 key"}
 )
 
 // A tool has no undo. If the agent catches the error, its model calls the tool once more, and then answers "failed".
@@ -38,36 +39,35 @@ var list = []ending{
 	{"action", "declined", "", refused},
 	{"action", "network, declined", "", refusedInDoubt},
 	{"action", "network, stored", "", refusedLater},
-	{"action", "network", "", unanswered},
-	{"action", "time-out", "", unanswered},
+	{"action", "network", "", interrupted},
+	{"action", "time-out", "", interrupted},
 	{"action", "wait", "", unanswered},
 	{"action", "selected", "", unanswered},
 	{"action", "unknown", "", unexpected},
 	{"action", "unknown, paid", "", fate{2, recorded.escapes, recorded.caught}},
 	{"action", "sql 40001", "", unanswered},
 	{"action", "sql 55P03", "", unexpected},
-	{"action", "sql 42P01", "go python", reachesTheCode},
-	{"action", "sql 23505", "go python", reachesTheCode},
-	{"action", "sql 42P01", "typescript java", unexpected},
-	{"action", "sql 23505", "typescript java", unexpected},
-	{"action", "misuse", "go typescript java", fate{1, stops, "parked"}},
-	{"action", "misuse", "python", reachesTheCode},
+	{"action", "sql 42P01", "", unexpected},
+	{"action", "sql 23505", "", unexpected},
+	{"action", "misuse", "", fate{1, stops, "parked"}},
 
 	{"action", "not-done", "", fate{3, "failed: release", "failed with 1 key"}},
 	{"action", "not-done, paid", "", fate{2, recorded.escapes, recorded.caught}},
 	{"action", "not-done, declined", "", refusedLater},
 	{"action", "network, not-done, declined", "", fate{3, refusedInDoubt.escapes, refusedInDoubt.caught}},
-	{"blocking", "slow paid", "", unanswered},
+	{"blocking", "slow paid", "", recorded},
+	{"blocking", "slow declined", "", refused},
+	{"blocking", "slow not-done, slow declined", "", refusedLater},
 
 	{"action", "axios 402", "typescript", refused},
 	{"action", "axios 503", "typescript", unexpected},
-	{"action", "axios hang", "typescript", unanswered},
-	{"action", "axios garble", "typescript", unanswered},
+	{"action", "axios hang", "typescript", interrupted},
+	{"action", "axios garble", "typescript", interrupted},
 
 	{"future", "paid", "java", recorded},
 	{"future", "declined", "java", refused},
 	{"future", "not-done, declined", "java", refusedLater},
-	{"future", "network", "java", unanswered},
+	{"future", "network", "java", interrupted},
 	{"future", "unknown", "java", unexpected},
 	{"future of a lambda", "declined", "java", refused},
 	{"future as an object", "declined", "java", refused},
@@ -75,15 +75,17 @@ var list = []ending{
 	{"transact", "paid", "", recorded},
 	{"transact", "declined", "", refused},
 	{"transact", "network, declined", "", refusedLater},
-	{"transact", "network, sql 23505", "", fate{2, rolledBack.escapes, rolledBack.caught}},
+	{"transact", "network, sql 23505", "", fate{2, rejected.escapes, rejected.caught}},
 	{"transact", "not-done, declined", "", refusedLater},
 	{"transact", "unknown", "", unexpected},
 	{"transact", "sql 55P03", "", unanswered},
-	{"transact", "sql 22003", "", rolledBack},
-	{"transact", "sql 23505", "", rolledBack},
-	{"transact", "sql P0001", "", rolledBack},
-	{"transact", "sql 42P01", "", fate{1, stops, "failed with 1 key"}},
-	{"transact", "network, sql 42P01", "", fate{2, stops, reachesTheCode.caught}},
+	{"transact", "sql 22003", "", rejected},
+	{"transact", "sql 22P02", "", rejected},
+	{"transact", "sql 23505", "", rejected},
+	{"transact", "sql 23514", "", rejected},
+	{"transact", "sql P0001", "", rejected},
+	{"transact", "sql 42P01", "", unexpected},
+	{"transact", "network, sql 42P01", "", unexpected},
 
 	{"tool", "paid", "", recorded},
 	{"tool", "declined", "", fate{1, "failed: release", "failed with 2 keys"}},

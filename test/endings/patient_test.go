@@ -11,12 +11,12 @@ import (
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
-// outage is a script that outlasts the ten tries of a program without a patient policy.
+// outage is a script that outlasts the ten attempts of a policy that is not patient.
 func outage(ending, then string) string { return strings.Repeat(ending+", ", 12) + then }
 
 var outlasted = fate{13, recorded.escapes, recorded.caught}
 
-// patientList has the fates under a patient default policy, without a bound on the attempts.
+// patientList has the fates without a bound on the attempts.
 var patientList = []ending{
 	{"action", outage("unknown", "paid"), "", outlasted},
 	{"action", outage("sql 42P01", "paid"), "", outlasted},
@@ -27,16 +27,15 @@ var patientList = []ending{
 	{"action", "misuse", "", fate{1, stops, "parked"}},
 	{"transact", outage("sql 42P01", "paid"), "", outlasted},
 	{"transact", outage("unknown", "declined"), "", fate{13, refused.escapes, refused.caught}},
-	{"transact", "sql 23505", "", rolledBack},
+	{"transact", "sql 23505", "", rejected},
 	{"tool", outage("unknown", "paid"), "", outlasted},
 	{"tool", "unknown, stored", "", fate{2, "failed: release", "failed with 2 keys"}},
 	{"pydantic_ai", "unknown, signal, paid", "python", fate{3, "paid with 1 key, reported", "paid with 1 key, reported"}},
 }
 
 func TestPatientEndings(t *testing.T) {
-	eachShop(t, "RULES=patient", func(t *testing.T, s *shop) {
+	eachShop(t, func(t *testing.T, s *shop) {
 		s.testList(t, patientList, Input{})
-		s.testList(t, []ending{{"action", "unknown", "", unexpected}}, Input{Attempts: 3})
 		t.Run("an action gets the default time-out", func(t *testing.T) {
 			o := s.start(t, Input{Place: "action"}, "hang, paid")
 			o.expect(o.story(), recorded.escapes)

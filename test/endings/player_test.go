@@ -156,13 +156,7 @@ func play([]string) error {
 	if err = errors.Join(poolErr, lockedErr, err); err != nil {
 		return err
 	}
-	if os.Getenv("RULES") == "3" {
-	} else {
-		pawl.Edition(app, 2)
-	}
-	if os.Getenv("RULES") != "" {
-		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Max: 2 * time.Millisecond, Timeout: 5 * time.Second})
-	}
+	pawl.DefaultPolicy(app, pawl.Backoff{Max: 2 * time.Millisecond, Timeout: 5 * time.Second})
 	pawl.RegisterError("Declined", errDeclined)
 	pawl.RegisterWorkflow(app, orders, pools{"action": pool, "transact": pool, "locked out": lockedOut}.order)
 	for _, verb := range []pawl.UndoFunc[string, string]{release, refund} {

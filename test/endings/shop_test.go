@@ -44,7 +44,7 @@ func (s *shop) exec(t *testing.T, statement string) {
 	must(t, err)
 }
 
-func eachShop(t *testing.T, variable string, test func(*testing.T, *shop)) {
+func eachShop(t *testing.T, test func(*testing.T, *shop)) {
 	url := rig.Postgres(t, "", "fsync=off").URL()
 	db, err := sql.Open("pgx", url)
 	must(t, err)
@@ -55,20 +55,20 @@ func eachShop(t *testing.T, variable string, test func(*testing.T, *shop)) {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			s := &shop{language: language, bank: newBank(), db: db}
-			s.open(t, url, variable)
+			s.open(t, url)
 			test(t, s)
 		})
 	}
 }
 
-func (s *shop) open(t *testing.T, postgres, variable string) {
+func (s *shop) open(t *testing.T, postgres string) {
 	s.exec(t, "CREATE ROLE "+s.language+" SUPERUSER NOLOGIN")
 	data, bank := t.TempDir(), httptest.NewServer(s.bank)
 	t.Cleanup(bank.Close)
 	t.Cleanup(func() { close(s.bank.proceed) })
 	rig.Start(t, "server", nil, rig.Pawl(t), "serve", "--data", data, "--listen=", "--durability=process", "--heartbeat-timeout=1m").Line("serving")
 	command, env := player(t, s.language)
-	env = append(env, variable, "PAWL_BIN="+rig.Pawl(t), "PAWL_APP=main", "PAWL_ENGINE=pawl:"+data, "BANK="+bank.URL, "DATABASE="+postgres,
+	env = append(env, "PAWL_BIN="+rig.Pawl(t), "PAWL_APP=main", "PAWL_ENGINE=pawl:"+data, "BANK="+bank.URL, "DATABASE="+postgres,
 		"LOCKED_OUT="+strings.Replace(postgres, "postgres@", s.language+"@", 1))
 	rig.Start(t, "player", env, command[0], command[1:]...).Line("the player is ready")
 	var err error

@@ -11,39 +11,6 @@ import (
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 )
 
-// rejected is the fate of a transaction that the database has rolled back. Each resume tries it again.
-var rejected = fate{1, "parked; resumed: parked; resumed: paid with 3 keys; skipped: release", rolledBack.caught}
-
-// edition3List has the fates in edition 3, with three attempts.
-var edition3List = []ending{
-	{"action", "declined", "", refused},
-	{"action", "network", "", fate{3, unanswered.escapes + ", reported", unanswered.caught}},
-	{"action", "time-out", "", fate{3, unanswered.escapes + ", reported", unanswered.caught}},
-	{"action", "wait", "", unanswered},
-	{"action", "not-done, declined", "", refusedLater},
-	{"blocking", "slow paid", "", recorded},
-	{"blocking", "slow declined", "", refused},
-	{"blocking", "slow not-done, slow declined", "", refusedLater},
-	{"transact", "declined", "", refused},
-	{"transact", "sql 22P02", "", rejected},
-	{"transact", "sql 23514", "", rejected},
-	{"transact", "sql P0001", "", rejected},
-}
-
-func TestEndingsOfEdition3(t *testing.T) {
-	eachShop(t, "RULES=3", func(t *testing.T, s *shop) {
-		s.testList(t, edition3List, Input{Attempts: 3})
-		t.Run("at most once", s.testAtMostOnce)
-		t.Run("a late value confirms an action that is at most once", func(t *testing.T) {
-			o := s.start(t, Input{Place: "blocking", AtMostOnce: true}, "slow paid")
-			o.expect(o.story(), recorded.escapes)
-		})
-		t.Run("a cancel", func(t *testing.T) { s.testCancels(t, Input{Place: "action"}) })
-		t.Run("the code examines a settlement", s.testUnfitSettlements)
-		t.Run("a server's wait only lengthens the backoff", s.testRetryAfter)
-	})
-}
-
 func (s *shop) testAtMostOnce(t *testing.T) {
 	in := Input{AtMostOnce: true}
 	s.testList(t, atMostOnceList, in)

@@ -14,7 +14,8 @@ import org.postgresql.ds.PGSimpleDataSource;
 import pawl.*;
 
 /** The player in Java. See ../doc.go. */
-@Edition(2)
+@Edition(3)
+@DefaultPolicy(max = "2ms", timeout = "5s")
 @SuppressWarnings("serial")
 public class Player {
   static final HttpClient HTTP = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
@@ -165,28 +166,8 @@ public class Player {
     }
   }
 
-  @Name("order")
-  @DefaultPolicy(patient = true, max = "2ms", timeout = "5s")
-  public static class PatientOrder extends Order {}
-
-  @Name("order")
-  @Edition(3)
-  public static class OrderOfEdition3 extends PatientOrder {}
-
-  @Name("release")
-  @Edition(3)
-  public static class ReleaseOfEdition3 extends Release {}
-
-  @Name("refund")
-  @Edition(3)
-  public static class RefundOfEdition3 extends Refund {}
-
   public static void main(String[] args) {
-    switch (System.getenv("RULES")) {
-      case "3" -> serve(OrderOfEdition3.class, ReleaseOfEdition3.class, RefundOfEdition3.class);
-      case "patient" -> serve(PatientOrder.class, Release.class, Refund.class);
-      default -> serve(Order.class, Release.class, Refund.class);
-    }
+    serve(Order.class, Release.class, Refund.class);
     System.out.println("the player is ready");
     await();
   }
