@@ -8,7 +8,7 @@ import pawl
 from model import Call, Message
 from shop_tools import DANGEROUS, OFFERED, run
 
-pawl.edition(3, pawl.backoff(timeout="2m"))
+pawl.default_policy(pawl.backoff(timeout="2m"))
 
 BOUNDED = pawl.Backoff(attempts=8, first="500ms", on=model.TEMPORARY)  # a person waits for the answer
 TOKENS_PER_MINUTE = 600_000

@@ -24,7 +24,6 @@ func Open(ctx context.Context, engine string) (*pawl.App, error) {
 
 // Register registers the types of the bank.
 func Register(app *pawl.App) {
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Account](app, pawl.ReadOnly((*Account).Statement))
 	pawl.Register[Transfer](app)

@@ -82,7 +82,6 @@ func Open(ctx context.Context, engine string, newCounter func() *Counter) (*pawl
 	if err != nil {
 		return nil, fmt.Errorf("open counters: %w", err)
 	}
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterFunc(app, func(string) *Counter { return newCounter() })
 	if err := app.Start(ctx); err != nil {

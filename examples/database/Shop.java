@@ -6,7 +6,6 @@ import java.util.List;
 import pawl.*;
 
 /** Inserts an order exactly once, and deletes it if a later step fails. */
-@Edition(3)
 @DefaultPolicy(timeout = "10s")
 public class Shop {
   // snippet: transact

@@ -7,7 +7,7 @@ import pawl
 from sqlalchemy import create_engine
 from sqlalchemy.orm import DeclarativeBase, Mapped, Session, mapped_column, sessionmaker
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 engine = create_engine(os.environ["DATABASE_URL"].replace("postgres:", "postgresql+psycopg:", 1))
 

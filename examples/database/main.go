@@ -92,7 +92,6 @@ func run(ctx context.Context) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, app.Close()) }()
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterFunc(app, func(id string) *Order { return &Order{id, pool, db} })
 	if err := app.Start(ctx); err != nil {

@@ -1,8 +1,8 @@
 // Inserts an order exactly once, and deletes it if a later step fails.
 import pg from 'pg'
-import { Actor, backoff, close, database, edition, Failure, outbox, serve, undo, workflow } from 'pawl'
+import { Actor, backoff, close, database, defaultPolicy, Failure, outbox, serve, undo, workflow } from 'pawl'
 
-edition(3, backoff({ timeout: '10s' }))
+defaultPolicy(backoff({ timeout: '10s' }))
 
 // snippet: transact
 const pool = new pg.Pool({ connectionString: process.env.DATABASE_URL })

@@ -6,7 +6,7 @@ import pawl
 from psycopg import Connection
 from psycopg_pool import ConnectionPool
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 # snippet: transact
 pool = ConnectionPool(os.environ["DATABASE_URL"], open=True)

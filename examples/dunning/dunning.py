@@ -3,9 +3,9 @@
 from dataclasses import dataclass
 
 from partners import Entry, Letter, bank, mail
-from pawl import Expired, act_on, backoff, edition, receive, workflow
+from pawl import Expired, act_on, backoff, default_policy, receive, workflow
 
-edition(3, backoff(timeout="10s"))
+default_policy(backoff(timeout="10s"))
 
 
 @dataclass

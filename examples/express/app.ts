@@ -2,9 +2,9 @@
 
 import type { AddressInfo } from 'node:net'
 import express, { type ErrorRequestHandler } from 'express'
-import { Actor, backoff, close, edition, Failure, later, serve } from 'pawl'
+import { Actor, backoff, close, defaultPolicy, Failure, later, serve } from 'pawl'
 
-edition(3, backoff({ timeout: '10s' }))
+defaultPolicy(backoff({ timeout: '10s' }))
 
 class Conflict extends Failure {}
 

@@ -34,7 +34,6 @@ func main() {
 		log.Fatal(err)
 	}
 	defer app.Close()
-	pawl.Edition(app, 3)
 	pawl.Register[Greeter](app)
 	if err := app.Start(ctx); err != nil {
 		log.Fatal(err)

@@ -22,7 +22,6 @@ func Open(ctx context.Context, engine string, note Note, types ...func(*pawl.App
 	if err != nil {
 		return nil, fmt.Errorf("open application: %w", err)
 	}
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	for _, register := range types {
 		register(app, note)

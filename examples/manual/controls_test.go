@@ -191,7 +191,6 @@ func TestChargedOnce(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		bank := fakeBank{}
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 3)
 			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.RegisterWorkflow(app, Subscribe, bank.subscribe)
 		})

@@ -54,7 +54,6 @@ func (s stage) play(name string, register func(*pawl.App), scene func(context.Co
 
 func host(w *pawltest.World, register func(*pawl.App)) *pawltest.Component {
 	return w.Host(func(app *pawl.App) {
-		pawl.Edition(app, 3)
 		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 		register(app)
 	})

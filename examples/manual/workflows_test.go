@@ -35,7 +35,6 @@ func trial(ctx context.Context, email string) (string, error) {
 // snippet: host
 
 func register(app *pawl.App) {
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterWorkflow(app, Trial, trial)
 }

@@ -32,7 +32,6 @@ type Shop struct {
 
 // Register registers the workflow and the actors.
 func (s *Shop) Register(app *pawl.App) {
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 2 * time.Second}) // an attempt that hangs is retried, without a limit
 	pawl.RegisterWorkflow(app, Order, s.order)
 	pawl.RegisterFunc(app, func(id string) *Tracker { return &Tracker{id: id, shop: s} })

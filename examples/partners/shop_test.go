@@ -32,7 +32,6 @@ func newShop(w *pawltest.World, code func(*shop, context.Context, int) (bool, er
 	s := &shop{}
 	s.partners = newPartners(s)
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, 3)
 		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 		pawl.RegisterWorkflow(app, order, func(ctx context.Context, cents int) (bool, error) { return code(s, ctx, cents) })
 		pawl.RegisterUndo(app, refund, func(ctx context.Context, _ int, key string, _ *bool) error {

@@ -14,7 +14,7 @@ KEY_LIFE = os.environ.get("KEY_LIFE")
 MAX_WAIT = os.environ.get("MAX_WAIT")
 
 # snippet: stripe-client
-pawl.edition(3, pawl.backoff(timeout="90s", key_life=KEY_LIFE, max=MAX_WAIT))
+pawl.default_policy(pawl.backoff(timeout="90s", key_life=KEY_LIFE, max=MAX_WAIT))
 
 api = stripe.StripeClient(
     os.environ["STRIPE_API_KEY"],

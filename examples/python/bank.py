@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 import pawl
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 
 class Overdrawn(pawl.Failure): ...

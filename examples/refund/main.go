@@ -55,7 +55,6 @@ func run(ctx context.Context) error {
 		return err
 	}
 	defer app.Close()
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second}) // for each attempt of an action
 	pawl.RegisterUndo(app, Refund, refund)
 	pawl.RegisterWorkflow(app, Order, order)

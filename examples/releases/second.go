@@ -12,7 +12,6 @@ import (
 const release = "second"
 
 func register(app *pawl.App) {
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Order](app)
 	pawl.Register[Stock](app, pawl.Formerly("Reserve", (*Stock).Take))

@@ -12,7 +12,6 @@ import (
 const release = "third"
 
 func register(app *pawl.App) {
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Order](app, pawl.ReadOnly((*Order).Look))
 	pawl.Register[Stock](app, pawl.Formerly("Take", (*Stock).Reserve))

@@ -34,7 +34,6 @@ type Desk struct{ agency Agency }
 
 // Register makes an app host trips.
 func Register(app *pawl.App, agency Agency) {
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	desk := &Desk{agency}
 	pawl.RegisterWorkflow(app, Trip, desk.book)

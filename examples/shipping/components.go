@@ -37,7 +37,6 @@ func DepotOf(port string) pawl.Ref[*Depot] { return pawl.Actor[*Depot](port) }
 // Register registers the types of a kind of worker: booking, voyages or depots. Their
 // method Host returns name.
 func Register(app *pawl.App, kind, name string) error {
-	pawl.Edition(app, 3)
 	h, idle := hosted{name}, pawl.IdleAfter(20*time.Second)
 	switch kind {
 	case "booking":

@@ -3,7 +3,6 @@ import static pawl.Pawl.*;
 import pawl.*;
 
 /** The stock: an actor for each city. If this process is killed, its methods run again. */
-@Edition(3)
 @DefaultPolicy(timeout = "10s")
 public class Stock extends Actor {
   record Sale(String order, String customer, int amount) {}

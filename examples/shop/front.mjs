@@ -5,9 +5,9 @@
 
 import { createServer } from 'node:http'
 import { json } from 'node:stream/consumers'
-import { Actor, backoff, edition, Failure, once, PawlError, serve, start } from 'pawl'
+import { Actor, backoff, defaultPolicy, Failure, once, PawlError, serve, start } from 'pawl'
 
-edition(3, backoff({ timeout: '10s' }))
+defaultPolicy(backoff({ timeout: '10s' }))
 
 class Order extends Actor {} // Go hosts it
 class Unpaid extends Failure {} // Java throws it

@@ -9,7 +9,7 @@ from dataclasses import dataclass
 
 import pawl
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 LIMIT = 1000
 

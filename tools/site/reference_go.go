@@ -12,7 +12,7 @@ import (
 	"strings"
 )
 
-// goNames returns the names of the packages that applications import, without the deprecated ones.
+// goNames returns the names of the packages that applications import.
 func goNames(tree fs.FS) (all []entry, _ error) {
 	for _, dir := range []string{".", "pawltest", "database", "outbox"} {
 		p, err := readPackage(tree, dir)
@@ -35,7 +35,7 @@ func readPackage(tree fs.FS, dir string) (p goPackage, err error) {
 	names, _ := fs.Glob(tree, path.Join(dir, "*.go")) // the pattern is valid
 	var files []*ast.File
 	for _, name := range names {
-		if strings.HasSuffix(name, "_test.go") || path.Base(name) == "deprecated.go" {
+		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
 		text, err := fs.ReadFile(tree, name)

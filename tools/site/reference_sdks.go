@@ -199,12 +199,12 @@ func javaNames(tree fs.FS) (all []entry, _ error) {
 	return byName(all), nil
 }
 
-// javaEntries returns the public declarations, without the deprecated ones.
+// javaEntries returns the public declarations.
 func javaEntries(code, indent string, inInterface bool) (all []entry) {
 	for _, d := range declarations(code, indent) {
 		signature := head(d.text, "{;=")
 		isPublic := inInterface && !strings.HasPrefix(signature, "//") || strings.Contains(signature, "public ") || strings.HasPrefix(signature, "protected ")
-		if !isPublic || strings.Contains(d.annotations, "@Deprecated") || strings.Contains(d.annotations, "@Override") && d.comment == "" {
+		if !isPublic || strings.Contains(d.annotations, "@Override") && d.comment == "" {
 			continue
 		}
 		typeName := submatch(`\b(?:class|interface|record|enum) (\w+)`, signature)

@@ -30,7 +30,6 @@ var queriesFor = map[string][]string{
 	"guides/runs.html":                                {"search attributes"},
 	"operate/bad-release.html":                        {"reset", "fork"},
 	"operate/encryption.html":                         {"encryption", "encrpytion", "PAWL_ENCRYPTION_KEY"},
-	"reference/editions.html":                         {"edition 2"},
 	"api/go.html#registerundo":                        {"RegisterUndo", "pawl.RegisterUndo"},
 	"api/commands.html#pawl-runs-resume":              {"pawl runs resume"},
 }

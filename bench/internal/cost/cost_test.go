@@ -40,42 +40,29 @@ type load struct {
 // bench/README.md explains these counts. The store is read for none of the loads.
 var loads = []load{
 	{name: "one client", clients: 1, orders: 256, most: map[string]float64{
-		commits: 6.3, records: 7.2, loggedBytes: 1650, frames: 19.3, sentBytes: 2600, writes: 18, standbyReads: 0.2,
+		commits: 6.3, records: 7.2, loggedBytes: 1685, frames: 19.3, sentBytes: 2609, writes: 18, standbyReads: 0.2,
 	}},
 	{name: "one client that pays when the run waits", clients: 1, orders: 128, paysAfter: 3 * time.Millisecond, most: map[string]float64{
-		commits: 7.2, records: 7.2, loggedBytes: 1650, frames: 19.3, sentBytes: 2600, writes: 19, standbyReads: 0.25,
+		commits: 7.2, records: 7.2, loggedBytes: 1685, frames: 19.3, sentBytes: 2609, writes: 19, standbyReads: 0.25,
 	}},
 	{name: "64 clients", clients: 64, orders: 8, most: map[string]float64{
-		commits: 0.25, records: 7.2, loggedBytes: 1650, frames: 19.3, sentBytes: 2600, writes: 2.5, standbyReads: 0.02,
+		commits: 0.25, records: 7.2, loggedBytes: 1685, frames: 19.3, sentBytes: 2609, writes: 2.5, standbyReads: 0.02,
 	}},
 }
 
 func TestCountsOfAnOrder(t *testing.T) {
 	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1)) // else the processors decide which messages share a write
 	for _, l := range loads {
-		t.Run(l.name, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { l.check(t, 3) }) })
+		t.Run(l.name, func(t *testing.T) { synctest.Test(t, func(t *testing.T) { l.check(t) }) })
 	}
-	t.Run("edition 1", func(t *testing.T) { synctest.Test(t, func(t *testing.T) { loads[len(loads)-1].check(t, 1) }) })
 }
 
-// editionBytes is the room for the op with which a run records an edition above 1.
-const editionBytes = 35
-
-// keyLifeBytes is the room in the frames for the lives of three keys, which a patient policy records.
-const keyLifeBytes = 3 * 3
-
-func (l load) check(t *testing.T, edition int) {
-	l.most = maps.Clone(l.most)
-	if edition > 1 {
-		l.most[loggedBytes] += editionBytes
-		l.most[sentBytes] += keyLifeBytes
-	}
+func (l load) check(t *testing.T) {
 	s := newSite()
 	s.startKeeper(t)
 	var fleet []context.Context
 	for i := range workers {
 		fleet = append(fleet, startWorker(t, fmt.Sprint("worker-", i), func(app *pawl.App) {
-			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, order.Workflow, order.Run)
 		}))
 	}

@@ -12,7 +12,7 @@ import (
 // Workflow returns the number of bytes that its actions have returned.
 const Workflow pawl.Workflow[shape.Shape, int] = "pages"
 
-// Register makes an application host Workflow, in edition 3.
+// Register makes an application host Workflow.
 func Register(app *pawl.App, text shape.Text, keep time.Duration) {
 	fetch := func(_ context.Context, bytes int) (shape.Page, error) { return text.Page(bytes), nil }
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})

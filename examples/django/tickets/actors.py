@@ -10,7 +10,7 @@ from django.db.models import F
 from .models import Account, Payment, Product, Purchase, Sale
 
 # snippet: django-checkout
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 db = pawl.Database(connection)
 # end of snippet

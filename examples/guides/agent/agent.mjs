@@ -1,7 +1,7 @@
 // Runs an agent's loop with a function in the place of the model, and approves its refund.
-import { act, Actor, answer, ask, backoff, close, defer, edition, follow, log, onAnswer, serve, start, tail } from 'pawl'
+import { act, Actor, answer, ask, backoff, close, defaultPolicy, defer, follow, log, onAnswer, serve, start, tail } from 'pawl'
 
-edition(3, backoff({ timeout: '2m' }))
+defaultPolicy(backoff({ timeout: '2m' }))
 
 const bounded = backoff({ attempts: 8, first: '500ms' }) // a person waits for the answer
 

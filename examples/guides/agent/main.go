@@ -103,7 +103,6 @@ func main() {
 	app, err := pawl.Open(context.Background(), "local:./data/agent", pawl.Config{App: "agent"})
 	check(err)
 	defer app.Close()
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 2 * time.Minute})
 	pawl.Register[Chat](app)
 	ctx, chat := app.Context(context.Background()), pawl.Actor[*Chat]("ann")

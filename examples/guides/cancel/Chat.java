@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import pawl.*;
 
-@Edition(3)
 @DefaultPolicy(timeout = "2m")
 public class Chat extends Actor {
   static final CountDownLatch speaking = new CountDownLatch(1);

@@ -49,7 +49,6 @@ func (c *Chat) State(ctx context.Context, _ pawl.None) (string, error) {
 func main() {
 	app := must(pawl.Open(context.Background(), "local:./data/turns", pawl.Config{App: "turns"}))
 	defer app.Close()
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 2 * time.Minute})
 	pawl.Register[Chat](app)
 	ctx, chat := app.Context(context.Background()), pawl.Actor[*Chat]("ann")

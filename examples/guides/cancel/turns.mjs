@@ -1,8 +1,8 @@
 // Cancels a chat whose model stalls after two words, and keeps those words.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { act, Actor, backoff, cancel, close, defer, edition, serve, signal, start, tail } from 'pawl'
+import { act, Actor, backoff, cancel, close, defaultPolicy, defer, serve, signal, start, tail } from 'pawl'
 
-edition(3, backoff({ timeout: '2m' }))
+defaultPolicy(backoff({ timeout: '2m' }))
 
 let speak
 const speaking = new Promise((resolve) => { speak = resolve })

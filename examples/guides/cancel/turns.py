@@ -4,9 +4,9 @@ import asyncio
 import threading
 from contextlib import suppress
 
-from pawl import Actor, Answer, act, backoff, cancel, defer, edition, serve, start, tail
+from pawl import Actor, Answer, act, backoff, cancel, default_policy, defer, serve, start, tail
 
-edition(3, backoff(timeout="2m"))
+default_policy(backoff(timeout="2m"))
 
 speaking = threading.Event()
 

@@ -7,7 +7,7 @@ from agents import Agent, RunState, TResponseInputItem, function_tool
 from pawl.agents import Stopped, tool_key
 from pawl.agents.openai_agents import DurableRunner
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 
 @function_tool(needs_approval=True)

@@ -2,11 +2,11 @@
 
 import { openai } from '@ai-sdk/openai'
 import { tool, ToolLoopAgent } from 'ai'
-import { Actor, answer, ask, backoff, close, defer, edition, Failure, follow, log, onAnswer, serve, start } from 'pawl'
+import { Actor, answer, ask, backoff, close, defaultPolicy, defer, Failure, follow, log, onAnswer, serve, start } from 'pawl'
 import { durable, Stopped, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
 
-edition(3, backoff({ timeout: '10s' }))
+defaultPolicy(backoff({ timeout: '10s' }))
 
 const refund = tool({
   inputSchema: z.object({ order: z.number() }),

@@ -2,7 +2,6 @@
 import static pawl.Pawl.*;
 import pawl.*;
 
-@Edition(3)
 @DefaultPolicy(timeout = "2m")
 public class Chat extends Actor {
   PawlLog<String> messages;

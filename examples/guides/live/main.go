@@ -36,7 +36,6 @@ func main() {
 	app, err := pawl.Open(context.Background(), "local:./data/chat", pawl.Config{App: "chat"})
 	check(err)
 	defer app.Close()
-	pawl.Edition(app, 3)
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 2 * time.Minute})
 	pawl.Register[Chat](app, pawl.ReadOnly((*Chat).Count))
 	ctx, chat := app.Context(context.Background()), pawl.Actor[*Chat]("ann")

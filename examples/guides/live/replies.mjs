@@ -1,8 +1,8 @@
 // Streams a reply as previews, follows the log, and watches a count.
 import { setTimeout as sleep } from 'node:timers/promises'
-import { act, Actor, backoff, close, edition, follow, log, serve, start, watch } from 'pawl'
+import { act, Actor, backoff, close, defaultPolicy, follow, log, serve, start, watch } from 'pawl'
 
-edition(3, backoff({ timeout: '2m' }))
+defaultPolicy(backoff({ timeout: '2m' }))
 
 class Chat extends Actor {
   static readOnly = ['count']

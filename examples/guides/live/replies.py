@@ -3,9 +3,9 @@
 import sys
 import time
 
-from pawl import Actor, Log, act, backoff, edition, follow, read_only, serve, start, watch
+from pawl import Actor, Log, act, backoff, default_policy, follow, read_only, serve, start, watch
 
-edition(3, backoff(timeout="2m"))
+default_policy(backoff(timeout="2m"))
 
 
 class Chat(Actor):

@@ -1,7 +1,7 @@
 // Waits for two approvals and three payments: one comes early and twice, one later, one never.
-import { Actor, ask, backoff, close, delegate, edition, offer, onAll, onAnswer, serve, start } from 'pawl'
+import { Actor, ask, backoff, close, defaultPolicy, delegate, offer, onAll, onAnswer, serve, start } from 'pawl'
 
-edition(3, backoff({ timeout: '10s' }))
+defaultPolicy(backoff({ timeout: '10s' }))
 
 class Customer extends Actor {
   async bill(month) { return onAnswer(await ask(`paid/${month}`, null, { within: '3s' }), this.paid) }

@@ -1,8 +1,8 @@
 """Waits for two approvals and three payments: one comes early and twice, one later, one never."""
 
-from pawl import Actor, Answer, ask, backoff, delegate, edition, offer, on_all, on_answer, serve, start
+from pawl import Actor, Answer, ask, backoff, default_policy, delegate, offer, on_all, on_answer, serve, start
 
-edition(3, backoff(timeout="10s"))
+default_policy(backoff(timeout="10s"))
 
 
 class Customer(Actor):

@@ -5,7 +5,6 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicInteger;
 import pawl.*;
 
-@Edition(3)
 @DefaultPolicy(timeout = "10s")
 public class Customer extends Actor {
   static class Busy extends Failure {

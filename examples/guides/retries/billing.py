@@ -10,7 +10,7 @@ from pawl import (
     act,
     backoff,
     current,
-    edition,
+    default_policy,
     months,
     outcome_unknown,
     retried,
@@ -18,7 +18,7 @@ from pawl import (
     serve,
 )
 
-edition(3, backoff(timeout="10s"))
+default_policy(backoff(timeout="10s"))
 
 
 class Busy(Failure):

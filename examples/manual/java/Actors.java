@@ -90,7 +90,7 @@ class Actors {
       }
     });
     // snippet: host
-    // With @Edition(3) and @DefaultPolicy(timeout = "10s")
+    // With @DefaultPolicy(timeout = "10s")
     // on the class, or on its package in package-info.java:
     serve(Trial.class);
     // end of snippet

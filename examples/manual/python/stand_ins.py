@@ -7,7 +7,7 @@ from typing import Any
 import pawl
 from pawl.testing import advance, explore
 
-pawl.edition(3, pawl.backoff(timeout="10s"))
+pawl.default_policy(pawl.backoff(timeout="10s"))
 
 
 def play(name: str, *hosted: Any) -> Callable[[Callable[[], None]], None]:

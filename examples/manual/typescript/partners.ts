@@ -1,9 +1,9 @@
 // The services that the snippets call, and the stage on which they run.
 
-import { backoff, commitProgress, edition, Failure, PawlError, retry, type Invocation } from 'pawl'
+import { backoff, commitProgress, defaultPolicy, Failure, PawlError, retry, type Invocation } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
-edition(3, backoff({ timeout: '10s' }))
+defaultPolicy(backoff({ timeout: '10s' }))
 
 /** Runs a scene once, on an engine of its own. */
 export async function play(name: string, hosted: Parameters<typeof explore>[0], scene: () => Promise<unknown>): Promise<void> {

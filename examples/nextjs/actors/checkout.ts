@@ -1,10 +1,10 @@
 // The shop of the theatre: each transaction commits once, wherever the process dies.
 
 import { and, eq, gte, sql } from 'drizzle-orm'
-import { backoff, database, edition, sleep, workflow } from 'pawl'
+import { backoff, database, defaultPolicy, sleep, workflow } from 'pawl'
 import { accounts, orm, payments, products, purchases } from '@/db'
 
-edition(3, backoff({ timeout: '10s' }), { runClock: true })
+defaultPolicy(backoff({ timeout: '10s' }), { runClock: true })
 
 // snippet: orm-checkout
 const db = database(orm)

@@ -1,8 +1,8 @@
 // Tickets for shows: no seat is sold twice, and a reservation that is not paid expires.
 
-import { Actor, backoff, edition, Failure, later } from 'pawl'
+import { Actor, backoff, defaultPolicy, Failure, later } from 'pawl'
 
-edition(3, backoff({ timeout: '10s' }))
+defaultPolicy(backoff({ timeout: '10s' }))
 
 export class Conflict extends Failure {
   static code = 'Conflict' // the build renames classes

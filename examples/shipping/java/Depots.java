@@ -13,7 +13,6 @@ import pawl.*;
  * The worker for depots in Java: the actors of depot.go and anomaly.go, between the same tail calls. System properties
  * have its name and the constants of world.go.
  */
-@Edition(3)
 public class Depots {
   static final String HOST = System.getProperty("host");
   static final List<String> PORTS = List.of(System.getProperty("ports").split(",")), SHIPS = List.of(System.getProperty("ships").split(","));

@@ -1,8 +1,6 @@
 // The component depots in TypeScript: the actors of depot.go and anomaly.go, between the same
 // tail calls. Its arguments are its name, and the world as JSON.
-import { Actor, edition, Failure, serve, tail, tell } from 'pawl'
-
-edition(3)
+import { Actor, Failure, serve, tail, tell } from 'pawl'
 
 type World = { ports: string[]; ships: string[]; containers: number; capacity: number; usualLoad: number; maintenanceDays: number }
 type Sailing = { ship: number; from: string; to: string; departs: number; arrives: number }

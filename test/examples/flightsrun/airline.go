@@ -54,7 +54,6 @@ func open(ctx context.Context, engine string, tower *flights.Tower, logger *slog
 
 // register gives the options to the flights only, so that they meet a type without them.
 func register(app *pawl.App, tower *flights.Tower, opts ...pawl.TypeOption) {
-	pawl.Edition(app, 2)
 	// A flight that runs when the program dies 16 times would be parked, since it could
 	// be the cause. Here the cause is known.
 	pawl.RegisterFunc(app, func(string) *flights.Flight { return &flights.Flight{Tower: tower} },

@@ -137,7 +137,6 @@ func (g *Greeter) Greet(ctx context.Context, _ pawl.None) (int, error) {
 
 func _(name string) {
 	app, err := pawl.Open(ctx, "local:./data/hello", pawl.Config{App: "hello"})
-	pawl.Edition(app, 3)
 	pawl.Register[Greeter](app)
 	app.Start(ctx)
 	n, err := pawl.Call(app.Context(ctx), pawl.Actor[*Greeter](name), (*Greeter).Greet, pawl.None{})

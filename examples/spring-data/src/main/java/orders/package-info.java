@@ -1,6 +1,4 @@
-@Edition(3)
 @DefaultPolicy(timeout = "10s")
 package orders;
 
 import pawl.DefaultPolicy;
-import pawl.Edition;
