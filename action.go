@@ -47,8 +47,7 @@ import (
 //     error for which [OutcomeUnknown] is true;
 //   - after [NotDone], Act returns the error too, but OutcomeUnknown is true only if an earlier attempt may have taken
 //     effect;
-//   - after any other error, Pawl parks the invocation and runs no undo. Your code never sees that error. Before
-//     edition 3 this also happens after ten attempts, unless the policy sets [Backoff.Patient].
+//   - after any other error, Pawl parks the invocation and runs no undo. Your code never sees that error.
 //
 // A permanent error of a database, such as a violated constraint, is not retried. Act returns it at once and the action
 // is in doubt. If your code returns that error, Pawl treats it like a panic.
@@ -125,7 +124,7 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 func perform[T any](ctx context.Context, a *action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
 	o := a.origin
 	a.resultType = reflect.TypeFor[T]()
-	a.backoff = o.app.reg.defaultPolicy().policy()
+	a.backoff = o.app.reg.actionPolicy()
 	for _, opt := range opts {
 		opt.actOption(a)
 	}
@@ -143,7 +142,7 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 		return out, nil
 	}
 	if run := o.run(); run != nil && a.Kept != nil {
-		if err := parkIfLossy[T](run, o.app, fmt.Sprintf("the action %q", a.Name()), res.Value, !run.Checked()); err != nil {
+		if err := parkIfLossy[T](run, o.app, fmt.Sprintf("the action %q", a.Name()), res.Value, false); err != nil {
 			return out, err
 		}
 	}

@@ -15,7 +15,7 @@ func (a *action) examine() (_ *engine.Outcome, err error) {
 	o := *a.Finding()
 	if o.Failure == nil {
 		err = a.checkSettledValue(a.app.cfg.Codec, "the result", o.Value, a.resultType)
-	} else if a.IsStrict() {
+	} else {
 		o.Failure, err = a.settledRefusal(*o.Failure)
 	}
 	if err != nil {
@@ -36,15 +36,14 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
 		return nil
 	}
-	switch gaps := exactjson.Gaps(value, t, a.IsStrict()); {
+	switch gaps := exactjson.Gaps(value, t, true); {
 	case len(gaps) == 0:
 	case gaps[0] == "":
 		return fmt.Errorf("%s is null, and the code needs a %v", what, t)
 	default:
 		return fmt.Errorf("%s lacks fields of %v: %s", what, t, strings.Join(gaps, ", "))
 	}
-	needsAll := a.IsStrict() || a.run() != nil && a.run().Checked()
-	if member := exactjson.LostMember(value, t, !needsAll); member != "" {
+	if member := exactjson.LostMember(value, t, false); member != "" {
 		return fmt.Errorf("%s has the field %q, which %v lacks", what, member, t)
 	}
 	return nil

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/probe"
 	"github.com/pawl-go/pawl/internal/structcopy"
 )
@@ -49,9 +48,7 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	if a.noticed.Store(false); a.CountsLate(false) && a.backoff.Timeout+a.backoff.ProgressTimeout > 0 {
 		f = a.watched(f)
 	}
-	if a.backoff.Patient {
-		f = a.withoutPanics(f)
-	}
+	f = a.withoutPanics(f)
 	if a.ClosesKey() {
 		ctx = dispatch.WithClosing(ctx, isDeclared)
 	}
@@ -112,8 +109,8 @@ func (a *action) watched(f func(context.Context) (any, error)) func(context.Cont
 	return func(ctx context.Context) (any, error) { return f(watchedContext{ctx, &a.noticed}) }
 }
 
-// withOwnInput returns the code of an action whose tries each get a copy of the input. Older editions share the input, and warn
-// if it no longer has its first encoding, which may be nil. So does edition 3 after a change in an unexported field.
+// withOwnInput returns the code of an action whose tries each get a copy of the input. The copies share unexported fields,
+// so a later try warns if the input differs from its first encoding, which may be nil.
 func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, encoded []byte) func(context.Context) (T, error) {
 	return func(ctx context.Context) (T, error) {
 		a := actionOf(ctx)
@@ -127,9 +124,6 @@ func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, enco
 					"action", a.Name(), "invocation", a.try.ID())
 			}
 		}
-		if a.try.Edition().Has(edition.OwnInputs) {
-			return f(ctx, structcopy.Of(in))
-		}
-		return f(ctx, in)
+		return f(ctx, structcopy.Of(in))
 	}
 }

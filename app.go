@@ -140,7 +140,6 @@ type App struct {
 //		return err
 //	}
 //	defer app.Close()
-//	pawl.Edition(app, 3)
 //	pawl.RegisterWorkflow(app, Order, order)
 //	return app.Run(ctx)
 //
@@ -241,7 +240,6 @@ func (a *App) start(ctx context.Context) error {
 		}
 	} else { // a test sends no notice, and would repeat the warning at each restart
 		cfg.Webhook = os.Getenv(webhook.Variable)
-		dispatch.WarnOfEdition(a.cfg.Logger, types)
 		if len(types) > 0 && testing.Testing() && testengine.MayHoldRealWork(a.engineURL) {
 			a.cfg.Logger.Warn("a test hosts workflows or actors on the engine " + engine.Redact(a.engineURL) + ", so it may take real work and run it against its mocks. " +
 				"Give the tests their own engine: func TestMain(m *testing.M) { pawltest.Main(m) }")

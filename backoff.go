@@ -16,7 +16,9 @@ import (
 // attempt, so they survive a restart.
 type Backoff struct {
 	First time.Duration // wait after the first attempt; default 100 ms
-	Max   time.Duration // maximum of the wait, which doubles with each attempt; default 1 minute, or First if that is longer
+	// Max is the maximum of the wait, which doubles with each attempt. The default is 1 minute, or First if that is
+	// longer. For an action, that default grows to a tenth of the time for which it has been failing, up to 15 minutes.
+	Max time.Duration
 	// Attempts is the maximum number of failed attempts, after which your code or its caller gets the error. 0 means no
 	// limit. If the last error of an action is neither declared nor known to be temporary, Pawl parks the invocation
 	// instead (see [Act]). For a method, temporary errors of Pawl itself, such as [ErrUnavailable], do not count.
@@ -30,18 +32,14 @@ type Backoff struct {
 	// [CommitProgress] for this long. 0 means no limit. It is only for actions.
 	ProgressTimeout time.Duration
 
-	// Patient makes Pawl retry an action until it returns a value or a declared error, and treat any other error or panic
-	// like a network error. In edition 3 this is always on. Without Max, the longest wait grows from a minute to a
-	// tenth of the time for which the action has been failing, up to 15 minutes. If the provider takes no idempotency
-	// key, mark the action [AtMostOnce].
+	// Patient has no effect.
 	Patient bool
 	// KeyLife is how long the provider remembers an idempotency key. A later retry could charge twice. So if an action
 	// may have taken effect and its key is older, Pawl stops retrying, and parks the invocation until an operator
 	// settles the action (says whether it took effect).
 	//
-	// The default is 23 hours with [Backoff.Patient], as in edition 3, and otherwise no limit. A [ReadStep], a
-	// [RepeatStep] and a database transaction have no limit. Neither has an action with saved progress, unless it sets
-	// KeyLife.
+	// The default is 23 hours. A [ReadStep], a [RepeatStep] and a database transaction have no limit. Neither has an
+	// action with saved progress, unless it sets KeyLife.
 	KeyLife time.Duration
 
 	on *func(error) bool // a pointer, so that a Backoff is comparable
@@ -56,7 +54,7 @@ func (b Backoff) On(retry func(error) bool) Backoff {
 }
 
 func (b Backoff) policy() dispatch.Backoff {
-	p := dispatch.Backoff{First: b.First, Max: b.Max, Attempts: b.Attempts, Timeout: b.Timeout, ProgressTimeout: b.ProgressTimeout, Patient: b.Patient, KeyLife: b.KeyLife}
+	p := dispatch.Backoff{First: b.First, Max: b.Max, Attempts: b.Attempts, Timeout: b.Timeout, ProgressTimeout: b.ProgressTimeout, KeyLife: b.KeyLife}
 	if b.on != nil {
 		p.On = *b.on
 	}
@@ -64,7 +62,7 @@ func (b Backoff) policy() dispatch.Backoff {
 }
 
 func (b Backoff) actOption(a *action) {
-	a.backoff = b.policy().Under(a.app.reg.defaultPolicy().policy())
+	a.backoff = b.policy().Under(a.app.reg.actionPolicy())
 }
 
 func (b Backoff) typeOption(r *registration) {

@@ -18,7 +18,6 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/fit"
 	"github.com/pawl-go/pawl/internal/live"
@@ -59,9 +58,6 @@ func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	build := fit.Build{Judge: a.reg.judge, Ignore: ignore, Logger: a.cfg.Logger}
 	for _, t := range types {
 		build.Types = append(build.Types, t.Name)
-		if t.Methods[engine.WorkflowMethod] != nil && !t.Checked && !t.Edition.Has(edition.ProvenReplay) {
-			build.Unchecked = append(build.Unchecked, t.Name)
-		}
 	}
 	var misfits []string
 	err = a.readEngine(ctx, func(s engine.Session) error {

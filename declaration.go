@@ -45,8 +45,7 @@ func (d Declaration) tellOption(c dispatch.Call) dispatch.Call {
 // [NotDone], your code gets an error for which [OutcomeUnknown] is true. If a workflow returns that error, it is parked
 // until an operator settles the action (says whether it took effect).
 //
-// No [Retry], resume, redo or rollback repeats the action, unless it was undone. AtMostOnce implies [KeepStep], and
-// needs edition 2 or later.
+// No [Retry], resume, redo or rollback repeats the action, unless it was undone. AtMostOnce implies [KeepStep].
 const AtMostOnce = atMostOnce(true)
 
 type atMostOnce bool

@@ -3,21 +3,20 @@ package pawl
 import (
 	"errors"
 
-	"github.com/pawl-go/pawl/internal/edition"
+	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
 // DefaultPolicy sets the retry policy for all actions of the app, including database transactions and undo functions.
-// Use it at least for a Timeout, or a hanging request blocks its run forever. Call it right after [Edition], which must
-// be 2 or later:
+// Use it at least for a Timeout, or a hanging request blocks its run forever. Call it in the function that registers
+// your workflows and actors, so that tests, [App.Check] and production have the same policy:
 //
-//	pawl.Edition(app, 3)
 //	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 //
 // The nonzero fields of an action's own [Backoff] override the default, so give a long action a larger Timeout. An
 // action with its own ProgressTimeout does not get the default Timeout.
 //
-// In edition 3, [Backoff.Patient] is always on. With it, Pawl also retries a run that a panic has parked, once on each
-// new release, unless the run has cleaned up ([CleanUp]).
+// Without Attempts, Pawl retries an action until it returns a value or a declared error, and treats any other error or
+// a panic like a network error. If the provider takes no idempotency key, mark the action [AtMostOnce].
 func DefaultPolicy(app *App, b Backoff) {
 	g, place := &app.reg, callerPlace()
 	switch {
@@ -29,15 +28,12 @@ func DefaultPolicy(app *App, b Backoff) {
 		g.errs = append(g.errs, at(place, errors.New("the default policy has a negative field, or a Max below its First")))
 	default:
 		g.policy = b
-		for _, t := range g.list {
-			t.rt.Patient = g.defaultPolicy().Patient
-		}
 	}
 }
 
-// defaultPolicy returns the declared policy with the patience of the edition.
-func (g *registry) defaultPolicy() Backoff {
-	b := g.policy
-	b.Patient = b.Patient || g.edition.Has(edition.Patient)
-	return b
+// actionPolicy returns the policy of an action that has none of its own.
+func (g *registry) actionPolicy() dispatch.Backoff {
+	p := g.policy.policy()
+	p.Patient = true
+	return p
 }

@@ -98,15 +98,6 @@ type Invocation struct {
 	Input json.RawMessage // argument; {"base64": "..."} if it is not JSON
 	Value json.RawMessage // result, in the same form
 	Err   error           // error with which it has ended or was parked
-
-	// Deprecated: Use Type, Actor and [Invocation.Component].
-	Kind, ActorID, Host string
-	// Deprecated: Follow Caller.
-	Depth int
-	// Deprecated: Use Due.
-	NotBefore time.Time
-	// Deprecated: Use Value.
-	Output json.RawMessage
 }
 
 // Part is an event or a child that an invocation waits for. It has the Name, and for a child the id of its invocation
@@ -114,7 +105,7 @@ type Invocation struct {
 type Part = view.Part
 
 func invocationOf(info *engine.Info) Invocation {
-	inv := Invocation(view.Of(info)).withFormerFields(info.Request)
+	inv := Invocation(view.Of(info))
 	if o := info.Outcome; o != nil && o.Failure != nil {
 		inv.Err = errorOf(o.Failure)
 	}

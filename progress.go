@@ -10,7 +10,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // SaveProgress records a checkpoint of a long action. If the action is retried, [SavedProgress] returns the last
@@ -68,8 +67,8 @@ func decodeProgress[T any](a *action, what string, saved []byte) (progress T, er
 	if saved == nil {
 		return progress, nil
 	}
-	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil && a.try.Edition().Has(edition.WholeValues) {
-		err = losesMember(a.try, a.app, saved, reflect.TypeFor[T]())
+	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil {
+		err = losesMember(a.app, saved, reflect.TypeFor[T]())
 	}
 	if err != nil {
 		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not decode as the type that the code expects: %w", what, faultOfDecoding(err)))
@@ -90,9 +89,6 @@ func saveProgress(ctx context.Context, what string, progress any, commit bool) e
 	turn := tryOf(ctx).turn
 	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
 		stall.Reset(a.backoff.ProgressTimeout)
-	}
-	if !a.try.Edition().Has(edition.ProgressEndsTry) {
-		return a.Save(ctx, turn, value, commit)
 	}
 	return cmp.Or(a.Save(context.WithoutCancel(ctx), turn, value, commit), context.Cause(ctx))
 }

@@ -27,9 +27,6 @@ type Query struct {
 	At      string // one of [Invocation.At]; "remind" also selects "remind#2"
 	Release string // [Invocation.Release], or "none"
 
-	// Deprecated: Use Type.
-	Kind string
-
 	onlyRuns bool
 }
 
@@ -43,7 +40,6 @@ const (
 )
 
 func (q Query) forEngine(s engine.Session) (engine.Query, error) {
-	q = q.withFormerNames()
 	eq := engine.Query{
 		Type: q.Type, ID: q.ID, Method: q.Method, Status: q.Status,
 		Key: q.Key, Since: q.Since, Until: q.Until, By: q.By, Limit: q.Limit, At: q.At, Release: q.Release, OnlyRuns: q.onlyRuns,

@@ -73,8 +73,7 @@ func Limited[A, In, Out any](m func(A, context.Context, In) (Out, error), l Limi
 // wait on disk, where they still accept events and cancellations. Workflows whose limits have the same name share the
 // slots. With shards, each shard has that many slots.
 //
-// A run lends its slot to one descendant at a time. Before edition 3, a child that would wait for its ancestor's slot
-// fails with [ErrDeadlock]. A run that is an undo, or a child of a [CleanUp], needs no slot.
+// A run lends its slot to one descendant at a time. A run that is an undo, or a child of a [CleanUp], needs no slot.
 func LimitRuns(l Limit) TypeOption {
 	return typeFunc(func(r *registration) {
 		if err := r.t.rt.LimitRuns(engine.Limit(l)); err != nil {

@@ -9,7 +9,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/args"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/exactjson"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/scan"
@@ -19,8 +18,8 @@ import (
 // its place. This file stops the invocation instead: for inputs, events, results, saved progress and the values of undos.
 
 // losesMember returns an error if a type lacks a field of a recorded value that is not empty.
-func losesMember(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
-	if member := exactjson.LostMember(app.membersFor(value, t), t, app.mayRemoveFields(try.Edition())); member != "" {
+func losesMember(app *App, value []byte, t reflect.Type) error {
+	if member := exactjson.LostMember(app.membersFor(value, t), t, false); member != "" {
 		return fmt.Errorf("the recorded value has the field %q, which %v lacks", member, t)
 	}
 	return nil
@@ -39,11 +38,6 @@ func (a *App) membersFor(value []byte, t reflect.Type) []byte {
 
 func hasMembers(t reflect.Type) bool { return t != reflect.TypeFor[None]() && scan.HasMembers(t) }
 
-// mayRemoveFields reports whether only a renamed field counts as a loss, because of the app's codec.
-func (a *App) mayRemoveFields(e engine.Edition) bool {
-	return a.codec != nil && !e.Has(edition.WholeInAnyCodec)
-}
-
 // noteDecoded tells a run which fields of some values their type T lacks. The values are the answers to a wait, or the run's input if
 // q is nil. If the replay is nondeterministic, noteDecoded does not return.
 func noteDecoded[T any](run *dispatch.Run, app *App, q *dispatch.Question, values ...[]byte) {
@@ -60,12 +54,11 @@ func noteDecoded[T any](run *dispatch.Run, app *App, q *dispatch.Question, value
 }
 
 // checkUndoValue returns ErrBadState if the code of an undo would lose a field of its input or of its step's result.
-// Edition 1 looks only at the undos that a newer release has recorded.
 func checkUndoValue(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
-	if r := try.Request(); r.Undo == nil || r.After != nil || r.Step > 1 || try.Run() != nil || !try.FromNewer() && !try.Edition().Has(edition.WholeValues) {
+	if r := try.Request(); r.Undo == nil || r.After != nil || r.Step > 1 || try.Run() != nil {
 		return nil
 	}
-	if err := losesMember(try, app, args.AsValue(value), t); err != nil {
+	if err := losesMember(app, args.AsValue(value), t); err != nil {
 		return misuse(ErrBadState, fmt.Errorf("the undo has not run: %w. Deploy a release whose type has that field", err))
 	}
 	return nil
@@ -91,7 +84,6 @@ func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, on
 	if run == nil || !scan.HasMembers(t) || app.codec == nil && decodeStrictly(app.cfg.Codec, value, t) == nil {
 		return nil
 	}
-	onlyRenamed = onlyRenamed || app.mayRemoveFields(run.Edition())
 	member := exactjson.LostMemberExcept(app.membersFor(value, t), t, onlyRenamed, func(name string) bool { return run.Passes("member " + name) })
 	if member == "" {
 		return nil
@@ -104,12 +96,12 @@ func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, on
 }
 
 // stepResultOf is resultOf for a call or a child. Its type may be narrower than that of the callee, so only a
-// checked run looks for a renamed field.
+// renamed field counts as a loss.
 func stepResultOf[T any](ctx context.Context, app *App, o *engine.Outcome) (out T, err error) {
 	if out, is := placeholderFor[T](ctx, runOf(ctx), o); is {
 		return out, nil
 	}
-	if run := runOf(ctx); run != nil && run.Checked() && Replaying(ctx) {
+	if run := runOf(ctx); run != nil && Replaying(ctx) {
 		if err := parkIfLossy[T](run, app, "a call or a child workflow", o.Value, true); err != nil {
 			return out, err
 		}

@@ -15,13 +15,12 @@ import (
 
 // registry holds the types of an app, and the mistakes in them until Start.
 type registry struct {
-	list    []*actorType
-	errs    []error
-	closed  bool
-	edition engine.Edition // zero unless it is declared
-	policy  Backoff        // see DefaultPolicy
-	byName  map[string]*actorType
-	byType  map[reflect.Type]*actorType
+	list   []*actorType
+	errs   []error
+	closed bool
+	policy Backoff // see DefaultPolicy
+	byName map[string]*actorType
+	byType map[reflect.Type]*actorType
 }
 
 // registration is the registration of one type.
@@ -62,7 +61,6 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 	}
 	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor, codec: app.cfg.Codec}, where: callerPlace()}
 	r.t.rt.Language = fate.Go
-	r.t.rt.Edition, r.t.rt.Patient = engine.Edition3, g.defaultPolicy().Patient
 	if app.codec != nil {
 		r.t.rt.SameValue = app.codec.sameValue
 	}

@@ -111,8 +111,7 @@ func Final(err error) error {
 // may have succeeded (see [Act]). With HoldsForKey, your code gets the error even then.
 //
 // Use it only if the provider returns the same response whenever it sees the same key. Otherwise your workflow may
-// believe "declined" after a successful charge, and charge another card. It needs edition 2 or later. HoldsForKey(nil)
-// returns nil.
+// believe "declined" after a successful charge, and charge another card. HoldsForKey(nil) returns nil.
 func HoldsForKey(err error) error {
 	if err == nil {
 		return nil

@@ -10,7 +10,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // Schedules returns up to limit reminders of all actors of a type, or of any type for "". The next
@@ -100,17 +99,17 @@ func (a *Admin) BackfillSchedule(ctx context.Context, typ, id, name string, from
 	return done.Started, done.Found, err
 }
 
-// componentForSchedules is Admin.component for a call that the code of a workflow must not make in any edition.
+// componentForSchedules is Admin.component for a call that the code of a workflow must not make.
 func (a *Admin) componentForSchedules(ctx context.Context) (*dispatch.Component, error) {
-	if runOf(ctx) != nil {
-		return nil, misuse(ErrBadMethod, dispatch.ErrScheduleInWorkflow)
+	if err := refuseSchedulesInRun(ctx); err != nil {
+		return nil, err
 	}
 	return a.component()
 }
 
-// refuseSchedulesInRun is the check for the calls that older editions allow in the code of a workflow.
+// refuseSchedulesInRun returns an error in the code of a workflow, since each replay would repeat a call that has no record.
 func refuseSchedulesInRun(ctx context.Context) error {
-	if runOf(ctx) != nil && dispatch.From(ctx).Edition().Has(edition.SchedulesInActs) {
+	if runOf(ctx) != nil {
 		return misuse(ErrBadMethod, dispatch.ErrScheduleInWorkflow)
 	}
 	return nil

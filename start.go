@@ -35,8 +35,7 @@ func NewRun(key string) TellOption {
 // with a different input, Pawl lists a dropped_start in `pawl problems`, because that is often a mistake. The same
 // holds for a method, which cannot call Began.
 //
-// The error is that of [Future.Err]. It is [ErrBadMethod] in a method, in a workflow before edition 3, for a future
-// that does not come from Start, and with a server of Pawl 0.7 or older.
+// The error is that of [Future.Err]. It is [ErrBadMethod] in a method, and for a future that does not come from Start.
 func (f *Future[Out]) Began() (bool, error) {
 	switch {
 	case f.err != nil:

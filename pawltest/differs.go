@@ -3,7 +3,6 @@ package pawltest
 import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // build stands for one code. A scenario can bring other code with another worker, or with Component.Restart.
@@ -17,14 +16,14 @@ func (w *World) noteBuild(try *dispatch.Attempt, c *Component) {
 	if try.Run() == nil {
 		return
 	}
-	id, present, exact := try.Request().ID, build{c, c.restarts}, try.Edition().Has(edition.ExactReplay)
-	if before, begun := w.mu.onlyBuild[id]; !exact || begun && before != present {
+	id, present := try.Request().ID, build{c, c.restarts}
+	if before, begun := w.mu.onlyBuild[id]; begun && before != present {
 		present = build{}
 	}
-	w.mu.onlyBuild[id], w.mu.exact = present, w.mu.exact || exact
+	w.mu.onlyBuild[id], w.mu.hasRuns = present, true
 }
 
-// failIfNotDeterministic fails an exploration if an exact run is parked because its replay is nondeterministic on the code that has written its
+// failIfNotDeterministic fails an exploration if a run is parked because its replay is nondeterministic on the code that has written its
 // record. The checks of the scenario might not notice the parked run.
 func (w *World) failIfNotDeterministic(run *attempt, why *engine.Failure) {
 	w.mu.Lock()

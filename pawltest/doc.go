@@ -4,7 +4,7 @@
 //
 //	func TestTransfer(t *testing.T) {
 //		pawltest.Explore(t, func(w *pawltest.World) {
-//			w.Host(register) // the function that declares the edition and registers the types in production
+//			w.Host(register) // the function that registers the types in production
 //			got, err := pawl.Call(w.Context(), pawl.Actor[*Transfer]("rent"), (*Transfer).Begin, order)
 //			if got != 130 || err != nil {
 //				w.Errorf("the transfer gives %d, %v; want 130", got, err)
@@ -38,9 +38,8 @@
 // that disk and starts the workers again. Your scenario is a client outside of the process, so it survives, and its
 // pending calls reconnect.
 //
-// Go cannot stop an action that is blocked at the moment of the crash. In edition 3 its context ends, and nothing runs
-// after it returns; earlier editions leave the context alive. A fake service that ignores the context thus simulates a
-// request that lands after the crash.
+// Go cannot stop an action that is blocked at the moment of the crash. Its context ends, and nothing runs after it
+// returns. A fake service that ignores the context thus simulates a request that lands after the crash.
 //
 // # Defaults that find mistakes
 //

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/probe"
 )
 
-// One schedule of Explore has each exact run replayed after each of its steps. It has no failures and no successors: the schedules
+// One schedule of Explore has each run replayed after each of its steps. It has no failures and no successors: the schedules
 // with a death replay too, but the limits may leave them out. The clock stands still, since a bubble has one clock for the code and
 // for Pawl's deadlines.
 

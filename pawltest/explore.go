@@ -58,7 +58,7 @@ func Run(t *testing.T, scenario func(w *World), opts ...Option) {
 // actor gets several requests, further runs keep it in memory as production does, without a crash and with one at each
 // step.
 //
-// In edition 3, one more run replays each workflow after each of its steps. A nondeterministic replay fails the test,
+// One more run replays each workflow after each of its steps. A nondeterministic replay fails the test,
 // unless the run has moved to another worker or met [Component.Restart], which may bring other code. The clock does not
 // move for these replays, so use the command pawlvet to find workflows that read it.
 func Explore(t *testing.T, scenario func(w *World), opts ...Option) {
@@ -90,7 +90,7 @@ type explorer struct {
 	tried    []int // number of schedules run, by their number of failures
 	left     int   // number of schedules not run because of the limits
 	skipped  bool
-	exact    bool   // the scenario has a run with exact replays
+	hasRuns  bool   // the scenario starts a run of a workflow
 	reuses   bool   // an actor of the scenario gets several requests
 	kept     int    // number of the schedules run that keep instances
 	warning  string // about the first run whose handler a lost answer has skipped
@@ -121,7 +121,7 @@ func (e *explorer) explore() *World {
 			layer = append(layer, more...)
 		}
 	}
-	if e.exact {
+	if e.hasRuns {
 		if w := e.try(schedule{seed: e.cfg.seed, replays: true}); w.Failed() {
 			return w
 		}
@@ -162,7 +162,7 @@ func (e *explorer) plain(s schedule) (next []schedule, choice bool, bad *World) 
 		w.Errorf("LostAnswers(%d) has nothing to lose: no action of the scenario returns a value", e.cfg.lostAnswers)
 		return nil, false, w
 	}
-	e.exact, e.reuses = e.exact || w.mu.exact, e.reuses || w.mu.memory.reuses
+	e.hasRuns, e.reuses = e.hasRuns || w.mu.hasRuns, e.reuses || w.mu.memory.reuses
 	return w.more(), w.mu.choice, nil
 }
 

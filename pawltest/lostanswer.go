@@ -25,7 +25,7 @@ var errLost = fmt.Errorf("the attempt timed out, because pawltest dropped its re
 // Tries implements probe.Losing.
 func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error) {
 	run, s := runOf(try)
-	if code = s.mortal(try, code); s == nil || o.w.cfg.lostAnswers == 0 {
+	if code = s.mortal(code); s == nil || o.w.cfg.lostAnswers == 0 {
 		return code()
 	}
 	if _, doomed := o.w.doomed.LoadAndDelete(a.Key()); doomed {

@@ -79,8 +79,8 @@ func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, e
 		after.step, after.what = AfterResult, r.Name
 	}
 	if len(e.Writes)+len(e.Reminders) > 0 {
-		s.reach(BeforeSync, run)
-		after = place{step: AfterSync, run: run}
+		s.reach(beforeChanges, run)
+		after = place{step: afterChanges, run: run}
 	}
 	if g := e.Progress; g != nil && !g.Poll.IsZero() {
 		for _, id := range g.Awaits {

@@ -27,6 +27,12 @@ const (
 	AtMark        Step = "mark"     // in MayFail
 )
 
+// The steps around writes and reminders that are recorded ahead of an outcome, such as a schedule that a workflow sets.
+const (
+	beforeChanges Step = "sync"
+	afterChanges  Step = "synced"
+)
+
 // steps holds all steps, with their texts for a timeline.
 var steps = map[Step]string{
 	BeforeBegin:   "before %s began",
@@ -37,8 +43,8 @@ var steps = map[Step]string{
 	BeforeOutcome: "before the outcome of %s was recorded",
 	AfterOutcome:  "after the outcome of %s was recorded",
 	AtMark:        "in %s",
-	BeforeSync:    "before the Sync of %s was recorded",
-	AfterSync:     "after the Sync of %s was recorded",
+	beforeChanges: "before the changes of %s were recorded",
+	afterChanges:  "after the changes of %s were recorded",
 }
 
 // place is a place in a run. Its name consists of the step and the invocation, so

@@ -77,11 +77,11 @@ type World struct {
 		next       int     // index in plan.failures of the next one
 		once       []nextFailure
 		choice     bool // there were several possible moves at some time
-		exact      bool // a run with exact replays has started
+		hasRuns    bool // a run of a workflow has started
 		moves      int  // number of moves since the scenario last continued
 		components []*Component
 		events     []event
-		onlyBuild  map[engine.ID]build // of each run; zero if the run has had several, or is not exact
+		onlyBuild  map[engine.ID]build // of each run; zero if the run has had several
 		memory     memory
 		ending     bool
 	}

@@ -78,12 +78,6 @@ type Invocation struct {
 	Input json.RawMessage `json:"input,omitempty"`
 	Value json.RawMessage `json:"value,omitempty"`
 	Err   error           `json:"-"` // each face has its own form of errors, and sets it
-
-	// The deprecated fields of pawl.Invocation, which sets them.
-	Kind, ActorID, Host string          `json:"-"`
-	Depth               int             `json:"-"`
-	NotBefore           time.Time       `json:"-"`
-	Output              json.RawMessage `json:"-"`
 }
 
 // Of describes an invocation, but for its error.
