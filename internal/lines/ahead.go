@@ -13,12 +13,11 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityAhead has the member ahead in an idle, and the op took.
+// An idle may have the list ahead, with the next recorded answers.
 //
 // The application answers its own requests from that list, and still sends each request. The run handles these lines as always,
 // with a took in the place of an idle, and compares each answer with the list instead of sending it. At a difference the attempt
 // ends before any later line counts. So the list only saves round trips, and decides nothing.
-const abilityAhead = "ahead"
 
 // The lengths of lists. Each list may be aheadGrowth times as long as the used part of the one before.
 const (
@@ -27,7 +26,7 @@ const (
 	aheadGrowth = 4
 )
 
-// ahead is the part of a workflowRun for that ability.
+// ahead is the part of a workflowRun for answers that are sent ahead.
 type ahead struct {
 	mu struct {
 		sync.Mutex

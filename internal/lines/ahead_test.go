@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-const helloAhead = `{"op":"hello","v":1,"can":["replay","ahead"],"types":{"A":{"methods":["@workflow"],"checked":true}}}`
+const helloAhead = `{"op":"hello","v":2,"types":{"A":{"methods":["@workflow"]}}}`
 
 // sends sends a message of a run.
 func (a *app) sends(run *Message, members string, values ...any) {

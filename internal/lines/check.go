@@ -11,7 +11,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/report"
 	"github.com/pawl-go/pawl/internal/args"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fit"
 	"github.com/pawl-go/pawl/internal/live"
 )
@@ -41,11 +40,6 @@ func Check(ctx context.Context, s engine.Session, types map[string]*Type, ignore
 
 func compare(ctx context.Context, s engine.Session, types map[string]*Type, build fit.Build) (f Findings, _ error) {
 	f.Samples, build.Types = []Sample{}, slices.Collect(maps.Keys(types))
-	for name, t := range types {
-		if slices.Contains(t.Methods, engine.WorkflowMethod) && !t.Checked && !t.Edition.Has(edition.ProvenReplay) {
-			build.Unchecked = append(build.Unchecked, name)
-		}
-	}
 	build.Judge = func(typ string, uses []*report.Use) []string { return f.judge(typ, types[typ], uses) }
 	misfits, err := build.Misfits(ctx, s)
 	f.Misfits = append([]string{}, misfits...)

@@ -9,15 +9,12 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityDecode has the ops decode and decoded.
-const abilityDecode = "decode"
-
 // tryAnswer answers engine.InquiryAnswer: the application applies the validators that a JSON Schema
 // cannot express. Only ErrBadPayload refuses the answer. After another error, the next host is asked.
 func (l *link) tryAnswer(ctx context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
 	var proposed engine.ProposedAnswer
 	var shape struct{ Decoder string }
-	if !l.can(abilityDecode) || json.Unmarshal(body, &proposed) != nil || json.Unmarshal(proposed.Shape, &shape) != nil {
+	if !l.isFull || json.Unmarshal(body, &proposed) != nil || json.Unmarshal(proposed.Shape, &shape) != nil {
 		return nil, errorf(engine.ErrNoMethod, "the application cannot try an answer")
 	}
 	answer, err := inline("the answer", args.AsValue(proposed.Answer))
@@ -48,5 +45,15 @@ func (l *link) tryAnswer(ctx context.Context, _ *dispatch.Component, body []byte
 func (l *link) decoded(m *Message) {
 	if verdict, ok := l.decodes.LoadAndDelete(m.Run); ok {
 		verdict.(chan *Message) <- m
+	}
+}
+
+// noteDecoded handles the op members.
+func (w *workflowRun) noteDecoded(m *Message) {
+	w.mu.Lock()
+	q := w.mu.questions[m.Inv]
+	w.mu.Unlock()
+	if q != nil || m.Inv == "" { // else the id is that of a question which the engine has refused
+		w.steps.Decoded(q, m.Lost, m.Renamed)
 	}
 }

@@ -14,7 +14,6 @@
 //   - The messages, the fields of each op, and a fast decoder for frequent messages: message.go, ops.go, quick.go.
 //   - Reading and writing messages, and the goroutines that handle them: conn.go, workers.go, unanswered.go.
 //   - One connection, and the types that it hosts: link.go, hello.go.
-//   - The optional parts of the protocol (abilities), and editions: abilities.go, edition.go.
 //   - Errors, and the engine's warnings for the application's logger: problem.go, enginelog.go.
 //   - The machine's clock: machineclock.go.
 //

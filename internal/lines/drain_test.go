@@ -40,7 +40,7 @@ func TestDrainBeginsNoAction(t *testing.T) {
 func TestDrainMovesWhatWaitsForASlot(t *testing.T) {
 	for _, method := range []string{"m", engine.WorkflowMethod} {
 		inWorld(t, func(w *world) {
-			greeting := fmt.Sprintf(`{"op":"hello","v":1,"runs":1,"can":["workflows"],"types":{"A":{"methods":[%q]}}}`, method)
+			greeting := fmt.Sprintf(`{"op":"hello","v":2,"runs":1,"types":{"A":{"methods":[%q]}}}`, method)
 			old := w.connect(0, greeting)
 			synctest.Wait()
 			w.call("slow", method, "")

@@ -46,9 +46,6 @@ func (r *run) hold(m *Message) error {
 	return err
 }
 
-// abilityOverlap has the member overlap of a schedule.
-const abilityOverlap = "overlap"
-
 // reminder returns the change that a schedule or an unschedule asks for.
 func (m *Message) reminder() (engine.ReminderChange, error) {
 	change := engine.ReminderChange{Remove: m.Op == "unschedule", Reminder: engine.Reminder{Actor: m.actor(), Name: m.Name}}

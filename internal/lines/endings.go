@@ -7,12 +7,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
-
-// abilityEndings has the member ending of an acted, and undeclared and key in an error. An application with it understands the op again.
-const abilityEndings = "endings"
 
 // Ending is a fate.Ending on the wire.
 type Ending struct {
@@ -51,7 +47,7 @@ func (e *Ending) described() fate.Ending {
 	}
 }
 
-// ending returns the description in an acted with an error. The packages up to 0.7 send what they have decided instead.
+// ending returns the description in an acted with an error. A small SDK may send what it has decided instead.
 func (m *Message) ending() *Ending {
 	switch {
 	case m.Ending != nil:
@@ -82,7 +78,7 @@ func (r *run) failedTry(ctx context.Context, m *Message, a *action) *Message {
 	if f.Form == fate.GivenUp && e.Thrown != nil {
 		cause = cause.Because(&engine.Failure{Message: lastThrown, Detail: e.Thrown})
 	}
-	if r.release(); f.Next == fate.TryAgain && r.l.can(abilityEndings) {
+	if r.release(); f.Next == fate.TryAgain && r.l.isFull {
 		r.l.send(&Message{Op: "again", Run: r.number, Key: a.Key()})
 	}
 	if r.method.Limit == nil { // a permit must not wait for a slot
@@ -106,7 +102,7 @@ func (r *run) giveError(ctx context.Context, m *Message, a *action, f fate.Fate)
 	reply := done(m.N, nil, nil)
 	if !r.canRecord(&p) {
 		a.LeaveUnrecorded(f)
-	} else if o, err := a.Follow(ctx, f, p.failure()); err != nil || r.workflow != nil || f.Doubt && r.try.Edition().Has(edition.KeptDoubt) {
+	} else if o, err := a.Follow(ctx, f, p.failure()); err != nil || r.workflow != nil || f.Doubt {
 		reply = done(m.N, o, err)
 	}
 	reply.Unknown = f.Doubt

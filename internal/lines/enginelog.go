@@ -8,13 +8,9 @@ import (
 	"sync/atomic"
 )
 
-// abilityLog is an ability of the application. It gets the warnings and errors of its components in the op log, and
-// passes them to the logger of its language.
-const abilityLog = "log"
-
 // logRelay is a slog.Handler that sends warnings and errors to an application.
 type logRelay struct {
-	to       *atomic.Pointer[link] // nil until an application with abilityLog has said hello
+	to       *atomic.Pointer[link] // nil until an application that handles the op log has said hello
 	next     slog.Handler          // gets the records that no application takes
 	copies   bool                  // next gets the other records too
 	embedded bool                  // see EmbeddedLog
@@ -30,7 +26,7 @@ func EmbeddedLog(fallback slog.Handler) *slog.Logger {
 
 // relayLog returns the logger for the components of an application that has sent its first hello.
 func (l *link) relayLog() *slog.Logger {
-	if !l.can(abilityLog) || l.cfg.Stepwise {
+	if !l.isFull || l.cfg.Stepwise {
 		return l.cfg.Logger
 	}
 	own := logRelay{to: new(atomic.Pointer[link]), next: l.cfg.Logger.Handler(), copies: true}

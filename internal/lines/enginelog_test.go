@@ -3,6 +3,7 @@ package lines
 import (
 	"bufio"
 	"context"
+	"fmt"
 	"io"
 	"log/slog"
 	"net"
@@ -15,7 +16,7 @@ import (
 )
 
 // logging connects an application, and returns it with the logger of its component.
-func (w *world) logging(cfg Config, abilities string) (a *app, own *slog.Logger) {
+func (w *world) logging(cfg Config, isFull bool) (a *app, own *slog.Logger) {
 	here, there := net.Pipe()
 	a = &app{w, here, bufio.NewScanner(here), make(chan struct{})}
 	cfg.Engine, cfg.New = w.eng, func(h Hosting) (*dispatch.Component, error) {
@@ -27,7 +28,7 @@ func (w *world) logging(cfg Config, abilities string) (a *app, own *slog.Logger)
 		Serve(context.Background(), NewConn(there), cfg)
 	}()
 	w.Cleanup(a.die)
-	io.WriteString(here, `{"op":"hello","v":1,"can":[`+abilities+"]}\n")
+	fmt.Fprintf(here, `{"op":"hello","v":2,"full":%t}`+"\n", isFull)
 	synctest.Wait()
 	return a, own
 }
@@ -44,8 +45,8 @@ func TestEmbeddedLogReachesEachApplicationOnce(t *testing.T) {
 		var stderr strings.Builder
 		process := EmbeddedLog(slog.NewTextHandler(&stderr, &slog.HandlerOptions{Level: slog.LevelWarn}))
 		process.Warn("before the hello")
-		parent, ofParent := w.logging(Config{Logger: process, Parent: true}, `"log"`)
-		guest, ofGuest := w.logging(Config{Logger: process}, `"log"`)
+		parent, ofParent := w.logging(Config{Logger: process, Parent: true}, true)
+		guest, ofGuest := w.logging(Config{Logger: process}, true)
 
 		ofGuest.With("component", "b").Warn("of the guest", "tries", 2, "cause", "a\xffb")
 		guest.logs("warning", "of the guest", [2]string{"component", "b"}, [2]string{"tries", "2"}, [2]string{"cause", "a\uFFFDb"})
@@ -67,15 +68,15 @@ func TestServerKeepsTheLogOfItsApplications(t *testing.T) {
 	inWorld(t, func(w *world) {
 		var stderr strings.Builder
 		server := Config{Logger: slog.New(slog.NewTextHandler(&stderr, nil))}
-		newer, ofNewer := w.logging(server, `"log"`)
-		older, ofOlder := w.logging(server, "")
+		full, ofFull := w.logging(server, true)
+		small, ofSmall := w.logging(server, false)
 
-		ofNewer.Warn("of the newer")
-		newer.logs("warning", "of the newer")
-		ofOlder.Warn("of the older")
-		io.WriteString(older, `{"op":"leave"}`+"\n")
-		older.gets("bye") // the op log would end an older application
-		if got := stderr.String(); !strings.Contains(got, "of the newer") || !strings.Contains(got, "of the older") {
+		ofFull.Warn("of the full")
+		full.logs("warning", "of the full")
+		ofSmall.Warn("of the small")
+		io.WriteString(small, `{"op":"leave"}`+"\n")
+		small.gets("bye") // the op log would end a small application
+		if got := stderr.String(); !strings.Contains(got, "of the full") || !strings.Contains(got, "of the small") {
 			t.Errorf("the log of the server has\n%s", got)
 		}
 	})

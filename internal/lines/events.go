@@ -8,9 +8,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityReplies has the op reply, the members reply, next_run and cancels in an offer, and batch in an ask.
-const abilityReplies = "replies"
-
 // Batch is an engine.Batch on the wire.
 type Batch struct {
 	Most    int     `json:"most"`
@@ -87,9 +84,6 @@ func describeAnswersTo(parts []*dispatch.Question, all []engine.Answered) []Answ
 	return list
 }
 
-// abilityRaces has the op event, by which an application says whether its code has received an event that a wait has returned.
-const abilityRaces = "races"
-
 func (r *run) noteEventUse(m *Message) error {
 	r.mu.Lock()
 	q := r.mu.questions[m.Inv]
@@ -103,9 +97,6 @@ func (r *run) noteEventUse(m *Message) error {
 	}
 	return nil
 }
-
-// abilityRequests has the ops request, refuse and reject of a workflow, and the members of and action in an offer.
-const abilityRequests = "requests"
 
 // beginRequestStep begins the op request.
 func (w *workflowRun) beginRequestStep(ctx context.Context, m *Message) (later, error) {

@@ -4,15 +4,12 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// abilityFindings is an ability of applications only: they examine an operator's settlement in the place of a try.
-const abilityFindings = "findings"
-
-// FindingOp has the members of that ability.
+// FindingOp has the members with which an application examines an operator's settlement in the place of a try.
 type FindingOp struct {
 	// Finding marks the done that has a value or a refusal to examine, and the acted with the verdict.
 	Finding bool   `json:"finding,omitempty"`
 	Refusal string `json:"refusal,omitempty"` // the code; Text has the message
-	Strict  bool   `json:"strict,omitempty"`  // see dispatch.Action.IsStrict
+	Strict  bool   `json:"strict,omitempty"`
 }
 
 // offerFinding returns the answer to an act whose action has a finding.
@@ -22,18 +19,14 @@ func (r *run) offerFinding(m *Message, a *action) *Message {
 	switch {
 	case err != nil:
 		return done(m.N, nil, a.Reject(err.Error()))
-	case !r.l.can(abilityFindings), o.Failure != nil && !needsClass(a, o.Failure):
+	case !r.l.isFull, o.Failure != nil && o.Failure.Code == engine.RefusalWithoutClass:
 		return done(m.N, o, a.Accept(o))
 	}
 	offer := &Message{Op: "done", N: m.N, Key: r.awaitActed(m, a), Value: value}
-	if offer.Finding, offer.Strict = true, a.IsStrict(); o.Failure != nil {
+	if offer.Finding, offer.Strict = true, true; o.Failure != nil {
 		offer.Refusal, offer.Text = o.Failure.Code, o.Failure.Message
 	}
 	return offer
-}
-
-func needsClass(a *action, refusal *engine.Failure) bool {
-	return a.IsStrict() && refusal.Code != engine.RefusalWithoutClass
 }
 
 // takeVerdict returns the answer to the acted that follows offerFinding.

@@ -2,16 +2,13 @@ package lines
 
 import "time"
 
-// abilityTries has the ending not_done, and the members at_most_once, tool, finishes, timed_out, unused and unconfirmed.
-const abilityTries = "tries"
-
 // reportingTime is the time that an application gets to report a try whose time-out is over.
 const reportingTime = time.Second
 
 // finishingTime returns the longest time for which an attempt that has ended holds back its cancel: a run that is about to be parked, or has timed out,
 // first lets its tries finish. It returns 0 without such a try.
 func (r *run) finishingTime() (longest time.Duration) {
-	if !r.try.LetsTriesFinish() || !r.l.can(abilityTries) {
+	if !r.try.LetsTriesFinish() || !r.l.isFull {
 		return 0
 	}
 	r.mu.Lock()

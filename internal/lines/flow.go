@@ -142,7 +142,7 @@ func (r *run) act(ctx context.Context, m *Message, a *action) *Message {
 
 // actionID returns what tells the running actions apart: their keys, if they may have the same name.
 func (r *run) actionID(name, key string) string {
-	if r.workflow != nil && r.workflow.ordered {
+	if r.workflow != nil {
 		return key
 	}
 	return name
@@ -152,7 +152,7 @@ func (r *run) actionID(name, key string) string {
 func (r *run) perform(m *Message, a *action) *Message {
 	saved, _ := inline("the progress", a.Saved()) // another codec would fail at the input of the run already
 	permit := &Message{Op: "done", N: m.N, Turn: a.Turn(), Fence: a.NewTryToken().String(), Value: saved}
-	if permit.Finishes = a.Finishes() && r.l.can(abilityTries); a.ClosesKey() {
+	if permit.Finishes = a.Finishes() && r.l.isFull; a.ClosesKey() {
 		permit.ClosesUnless = sqlstate.SetupClasses
 	}
 	permit.Key = r.awaitActed(m, a)

@@ -15,9 +15,6 @@ import (
 	"github.com/pawl-go/pawl/internal/topics"
 )
 
-// abilityLimitRuns has the member limit_runs of a type.
-const abilityLimitRuns = "limit_runs"
-
 // Type describes an actor type in a hello.
 type Type struct {
 	Methods  []string           `json:"methods"`
@@ -43,11 +40,6 @@ type Type struct {
 
 	SuspendAfter *Within `json:"suspend_after,omitempty"`
 
-	Edition engine.Edition `json:"edition,omitempty"` // see abilityEdition
-	Patient bool           `json:"patient,omitempty"` // see abilityPatience
-
-	Checked     bool `json:"checked,omitempty"`
-	ParkOnPanic bool `json:"park_on_panic,omitempty"`
 	ActionsOnly bool `json:"actions_only,omitempty"`
 
 	conflicts sync.Map // the fields whose conflict of Was has been logged
@@ -77,11 +69,11 @@ const maxWaitingThreads = 2000
 
 // hello joins the engine. A later hello joins it as a further component, with the new types.
 func (l *link) hello(m *Message) error {
-	if m.V != Version {
-		return errorf(engine.ErrBadPayload, "the SDK speaks version %d of the protocol, and this engine version %d: install the same release of both", m.V, Version)
+	if err := checkVersion(m.V); err != nil {
+		return err
 	}
 	if l.client == nil {
-		l.abilities, l.language = m.Can, fate.Language(m.SDK)
+		l.isFull, l.hasDefaults, l.language = m.Full, m.hasDefaults(), fate.Language(m.SDK)
 		l.log = l.relayLog()
 	}
 	h := Hosting{SDK: m.SDK, Version: m.Build, Logger: l.log, EndsProcess: l.cfg.Parent, Schema: inputSchemas(m.Types), Drain: func(grace time.Duration) {
@@ -107,10 +99,25 @@ func (l *link) hello(m *Message) error {
 			return err
 		}
 	}
-	l.isWarned = l.isWarned || dispatch.WarnOfEdition(l.log, h.Types)
-	l.send(&Message{Op: "hello", Body: Body{HelloOp: HelloOp{V: Version, Can: Abilities}}})
+	l.send(&Message{Op: "hello", Body: Body{HelloOp: HelloOp{V: Version, Can: abilities}}})
 	return nil
 }
+
+// checkVersion rejects an SDK that speaks a version of the protocol which this engine does not.
+func checkVersion(v int) error {
+	switch {
+	case v < OldestVersion:
+		return errorf(engine.ErrBadPayload, "the SDK is too old: it speaks version %d of the protocol, and this engine version %d. "+
+			"Upgrade the SDK to the release of the engine, as the changelog describes", v, Version)
+	case v > Version:
+		return errorf(engine.ErrBadPayload, "the engine is too old: it speaks version %d of the protocol, and the SDK version %d. "+
+			"Upgrade the engine to the release of the SDK", Version, v)
+	}
+	return nil
+}
+
+// hasDefaults reports whether a hello has "defaults":true. A step has the member of that name too, with another type.
+func (m *Message) hasDefaults() bool { return string(m.Defaults) == "true" }
 
 func (l *link) join(h Hosting, m *Message) error {
 	c, err := l.cfg.New(h)
@@ -153,14 +160,10 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration(), ParkOnPanic: d.ParkOnPanic}
+	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
-	t.Checked, t.Linger, t.OtherPlaceholders = d.Checked, d.SuspendAfter.deadline(), l.can(abilityDryPass)
+	t.Linger, t.OtherPlaceholders = d.SuspendAfter.deadline(), true
 	t.FormerSteps, t.Language = d.FormerSteps, l.language
-	t.Patient = d.Patient
-	if t.Edition, err = l.editionOf(d); err != nil {
-		return nil, err
-	}
 	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
 		return nil, errorf(engine.ErrBadMethod, "the workflow %s has fields or further methods: keep its state in local variables, or in an actor that it calls", name)
 	}

@@ -9,15 +9,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityOffers has the ops offer and delegate, all and any in an end, and answers in a run.
-const abilityOffers = "offers"
-
-// abilityEvents has the op close, and the members method, input and unless_ended in an offer.
-const abilityEvents = "events"
-
-// abilityDelegateUndo has the member undo in a delegate.
-const abilityDelegateUndo = "delegate_undo"
-
 // Answered is one of the answers with which a run begins after a wait for all.
 type Answered struct {
 	Name  string            `json:"name"`

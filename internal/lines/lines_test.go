@@ -69,7 +69,7 @@ type app struct {
 	served chan struct{}
 }
 
-const hello = `{"op":"hello","v":1,"types":{"A":{"methods":["m","r"],"readonly":["r"]}}}`
+const hello = `{"op":"hello","v":2,"types":{"A":{"methods":["m","r"],"readonly":["r"]}}}`
 
 func (w *world) connect(silence time.Duration, first string) *app {
 	here, there := net.Pipe()
@@ -102,6 +102,25 @@ func (a *app) gets(op string) *Message {
 		a.Fatalf("%s, %v; want %s", a.in.Text(), err, op)
 	}
 	return m
+}
+
+// getsTurn returns the next done of a workflow whose code is idle whenever the engine asks.
+func (a *app) getsTurn() *Message {
+	a.Helper()
+	for a.in.Scan() {
+		switch m, err := Decode(a.in.Bytes()); {
+		case err != nil:
+			a.Fatal(err)
+		case m.Op == "done":
+			return m
+		case m.Op == "idle":
+			a.Write((&Message{Op: "idle", Run: m.Run}).Append(nil))
+		case m.Op != "hello":
+			a.Fatalf("%s; want done", a.in.Text())
+		}
+	}
+	a.Fatal("the connection has ended; want done")
+	return nil
 }
 
 func (a *app) ends(run *Message) {
@@ -183,16 +202,16 @@ func TestPayloadsOfOthers(t *testing.T) {
 func TestRefusals(t *testing.T) {
 	for lines, want := range map[string]string{
 		`{"op":"call"}`:                              "must be hello",
-		`{"op":"hello","v":9}`:                       "version 9",
-		hello + "\n" + `{"op":"need","name":"x"}`:    `the ability "x"`,
-		`{"op":"hello","v":1,"types":{"A":null}}`:    "no methods",
+		`{"op":"hello","v":9}`:                       "Upgrade the engine",
+		`{"op":"hello","v":1}`:                       "Upgrade the SDK",
+		`{"op":"hello","v":2,"types":{"A":null}}`:    "no methods",
 		strings.Replace(hello, "A", "pawl.topic", 1): "cannot be the name",
 		hello + "\n" + `{"op":"dance"}`:              "dance",
 		hello + "\n[]":                               "not a message",
 
-		`{"op":"hello","v":1,"types":{"A":{"methods":["m"],"limit_runs":{"name":"l","at_once":1}}}}`:      "A is no workflow",
-		`{"op":"hello","v":1,"types":{"w":{"methods":["@workflow"],"limit_runs":{"name":"l","rate":1}}}}`: "cannot have a rate",
-		`{"op":"hello","v":1,"types":{"w":{"methods":["@workflow"],"limit_runs":{"name":"l","cost":2}}}}`: "has a cost",
+		`{"op":"hello","v":2,"types":{"A":{"methods":["m"],"limit_runs":{"name":"l","at_once":1}}}}`:      "A is no workflow",
+		`{"op":"hello","v":2,"types":{"w":{"methods":["@workflow"],"limit_runs":{"name":"l","rate":1}}}}`: "cannot have a rate",
+		`{"op":"hello","v":2,"types":{"w":{"methods":["@workflow"],"limit_runs":{"name":"l","cost":2}}}}`: "has a cost",
 	} {
 		inWorld(t, func(w *world) {
 			if got := w.connect(0, lines).gets("bye").Error.Message; !strings.Contains(got, want) {

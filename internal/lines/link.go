@@ -62,17 +62,17 @@ type link struct {
 	wg   sync.WaitGroup
 
 	// The first hello sets these.
-	client    *dispatch.Component // makes the requests from outside of methods
-	slots     *slots
-	abilities []string // of the application
-	language  fate.Language
-	log       *slog.Logger  // see relayLog
-	owner     func() string // see dispatch.KeyOwner
+	client      *dispatch.Component // makes the requests from outside of methods
+	slots       *slots
+	isFull      bool // see HelloOp.Full
+	hasDefaults bool // its types may have default values, which it describes if a run has describes
+	language    fate.Language
+	log         *slog.Logger  // see relayLog
+	owner       func() string // see dispatch.KeyOwner
 
 	// Only the reader uses these.
 	components []*dispatch.Component
 	hosted     map[string]bool
-	isWarned   bool // by dispatch.WarnOfEdition
 
 	readers readers
 	workers workers
@@ -159,7 +159,6 @@ func (l *link) take(m *Message) error {
 	case l.client == nil:
 		return errorf(engine.ErrBadPayload, "the first message must be hello, not %q", m.Op)
 	case m.Op == "need":
-		return need(m.Name)
 	case m.Op == "leave":
 		if l.slots != nil {
 			l.slots.drain()

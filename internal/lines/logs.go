@@ -79,9 +79,6 @@ func (i *instance) writeLog(m *Message) error {
 	return nil
 }
 
-// abilityClearState has the op clear_state.
-const abilityClearState = "clear_state"
-
 // clearState takes the removal of the fields in m.Unset, and removes all logs. The object has its first values already. If the
 // removal is discarded, the object is therefore ahead, and gets the recorded state again.
 func (i *instance) clearState(m *Message) {

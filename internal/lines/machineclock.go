@@ -6,9 +6,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityMachineClock has the op machine_clock.
-const abilityMachineClock = "machine_clock"
-
 // reportMachineClock records the report before the outcome of the run. An exploration has no operator, and would fail for the report.
 func (r *run) reportMachineClock() {
 	reports := &r.inst.typ.fieldReports

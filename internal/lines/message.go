@@ -16,8 +16,11 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// Version is the version of the protocol.
-const Version = 1
+// Version is the version of the protocol, and OldestVersion the oldest one that an SDK may speak.
+const (
+	Version       = 2
+	OldestVersion = 2
+)
 
 // Message is a message of either direction. docs/reference/protocol.md says which members each op has.
 type Message struct {
@@ -32,7 +35,7 @@ type Message struct {
 	Try   int64           `json:"try,omitempty"`
 	Value json.RawMessage `json:"value,omitempty"`
 	Turn  int             `json:"turn,omitempty"`  // see dispatch.Action.Turn
-	Fence string          `json:"fence,omitempty"` // see abilityTryToken
+	Fence string          `json:"fence,omitempty"` // of a done that allows a try: the text of a dispatch.TryToken
 	Quiet bool            `json:"quiet,omitempty"` // the value of this try may come in an acted without n
 
 	Now     int64  `json:"now,omitempty"`     // the recorded clock of a workflow's run, in Unix milliseconds

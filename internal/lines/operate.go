@@ -11,9 +11,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityOperate has the ops operate and label.
-const abilityOperate = "operate"
-
 // operation is a function of operators that applications reach with the op operate.
 type operation func(ctx context.Context, c *dispatch.Component, input json.RawMessage) (any, error)
 

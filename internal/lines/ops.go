@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
@@ -60,7 +59,7 @@ type Body struct {
 	Cursor    string                     `json:"cursor,omitempty"`    // of a select, a count, a follow or a watch
 	Types     map[string]*Type           `json:"types,omitempty"`     // of a hello, a check or a rehearse
 
-	RunToken uint64 `json:"run_token,omitempty,string"` // see abilityOwnRuns
+	RunToken uint64 `json:"run_token,omitempty,string"` // tells a run from later ones with its id, in the answer to a start, and in attach, status and stop
 }
 
 // HelloOp has the members of hello, which each side sends first.
@@ -70,6 +69,10 @@ type HelloOp struct {
 	Can   []string `json:"can,omitempty"`
 	Build string   `json:"version,omitempty"`
 	Runs  int      `json:"runs,omitempty"`
+
+	// Full says that the application handles the ops log, interrupt, again and decode, examines settlements, lets tries
+	// finish, and names the steps that have caused an error. A small SDK leaves all that out.
+	Full bool `json:"full,omitempty"`
 }
 
 // CheckOp has the members of check and rehearse.
@@ -93,15 +96,15 @@ type RunOp struct {
 	Committed bool            `json:"committed,omitempty"` // see dispatch.Undone
 	Since     string          `json:"since,omitempty"`     // likewise
 	Due       time.Time       `json:"due,omitzero"`
-	Waived    []string        `json:"waived,omitempty"`   // see abilityWaivers
-	Accepts   bool            `json:"accepts,omitempty"`  // likewise
-	Progress  json.RawMessage `json:"progress,omitempty"` // see abilityUndoneProgress
+	Waived    []string        `json:"waived,omitempty"`   // the causes for which the application must not park the run
+	Accepts   bool            `json:"accepts,omitempty"`  // an operator has accepted any other cause too
+	Progress  json.RawMessage `json:"progress,omitempty"` // of an undo: the last that its action has saved
 	Dry       bool            `json:"dry,omitempty"`      // a dry pass of a worker
 	FromNewer bool            `json:"from_newer,omitempty"`
 	Describes bool            `json:"describes,omitempty"` // the steps are to have Defaults
-	Edition   engine.Edition  `json:"edition,omitempty"`   // see abilityEdition
-	Exact     bool            `json:"exact,omitempty"`     // likewise
-	UniqueID  string          `json:"unique_id,omitempty"` // see abilityOwnRuns
+	Edition   int             `json:"edition,omitempty"`
+	Exact     bool            `json:"exact,omitempty"`
+	UniqueID  string          `json:"unique_id,omitempty"` // no other run of the workflow has it
 }
 
 // EndOp has the member of end, with which the application ends an attempt.
@@ -119,7 +122,7 @@ type DoneOp struct {
 	Guess   bool `json:"guess,omitempty"`   // the step has a placeholder: see rehearsal.Placeholder
 	Other   bool `json:"other,omitempty"`   // with Guess: it is rehearsal.OtherPlaceholder
 
-	Began *bool `json:"began,omitempty"` // see abilityNewRun
+	Began *bool `json:"began,omitempty"` // the start of a client has created the run
 
 	// ClosesUnless is set if a refusal closes the key of this try (dispatch.Action.ClosesKey). It has the classes of SQLSTATE that are no refusals.
 	ClosesUnless string `json:"closes_unless,omitempty"`
@@ -135,7 +138,7 @@ type CancelOp struct {
 // StepOp has the members that act, call, tell, delegate and the other steps have in common.
 type StepOp struct {
 	Undo     *Undo           `json:"undo,omitempty"`
-	NewRun   bool            `json:"new_run,omitempty"` // see abilityNewRun
+	NewRun   bool            `json:"new_run,omitempty"` // a start may take the id of an ended run
 	Declared declaration     `json:"declared,omitempty"`
 	CleanUp  bool            `json:"clean_up,omitempty"` // the step begins in a scope for clean-up
 	Defaults json.RawMessage `json:"defaults,omitempty"` // see replay.Input
@@ -157,7 +160,7 @@ type ActedOp struct {
 	Ending   *Ending         `json:"ending,omitempty"`
 	Unused   dispatch.Unused `json:"unused,omitempty"`
 
-	// The packages up to 0.7 send these, and Retry, in place of Ending.
+	// A small SDK may send these, and Retry, in place of Ending.
 	RolledBack bool `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect
 	Unexpected bool `json:"unexpected,omitempty"`  // with Retry: the program has not declared the error
 }
@@ -178,7 +181,7 @@ type WaitOp struct {
 // OfferOp has the members of offer and request.
 type OfferOp struct {
 	UnlessEnded bool   `json:"unless_ended,omitempty"` // see engine.Offer
-	NextRun     bool   `json:"next_run,omitempty"`     // see abilityReplies, also for the next two
+	NextRun     bool   `json:"next_run,omitempty"`     // the event may start the next run
 	Reply       bool   `json:"reply,omitempty"`
 	Cancels     bool   `json:"cancels,omitempty"`
 	Action      string `json:"action,omitempty"` // with Reply: the key of the action that makes the request, in the run Of
@@ -193,13 +196,12 @@ type ScheduleOp struct {
 	Misfire string  `json:"misfire,omitempty"`
 	Overlap string  `json:"overlap,omitempty"`
 
-	// EachWithin has its own name, since the SDK for Java up to 0.8 may send a member within that has no effect.
-	EachWithin Seconds `json:"each_within,omitempty"`
+	EachWithin Seconds `json:"each_within,omitempty"` // the deadline of each firing
 }
 
 // IdleOp has the members of idle, from either side.
 type IdleOp struct {
-	Ahead   []json.RawMessage `json:"ahead,omitempty"`   // see abilityAhead
+	Ahead   []json.RawMessage `json:"ahead,omitempty"`   // see ahead.go
 	Threads bool              `json:"threads,omitempty"` // the run has threads that Pawl has not started
 }
 

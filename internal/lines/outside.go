@@ -138,9 +138,6 @@ func (l *link) record(request *outsideRequest, alone bool) (waiter, error) {
 	return p.Outcome, err
 }
 
-// abilityNewRun has the member new_run in a start, and began in the answer to a client's start of a workflow.
-const abilityNewRun = "new_run"
-
 // recordStart records the op start or publish.
 func (r *outsideRequest) recordStart(ctx context.Context, c *dispatch.Component, call dispatch.Call) (waiter, error) {
 	answer, err := c.SendStart(ctx, call)

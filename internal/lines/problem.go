@@ -30,9 +30,7 @@ type Problem struct {
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
 	Key         string `json:"key,omitempty"` // see dispatch.KeyInDoubt
 
-	Steps []string `json:"steps,omitempty"` // see abilitySources
-
-	verbatim string // of a refusal: Message with the reserved method of a workflow
+	Steps []string `json:"steps,omitempty"` // of all errors that this one passes on; see engine.Source
 }
 
 // asThrown is the message of the cause whose detail is Problem.Thrown.
@@ -77,12 +75,9 @@ func (p *Problem) setback() *engine.Failure {
 	return cause.failure()
 }
 
-// abilitySources is an ability of the application. The error in its end has the member steps of all errors that it passes on (engine.Source).
-const abilitySources = "sources"
-
 // withSource returns the failure f of an end with the error p.
 func (l *link) withSource(f *engine.Failure, p *Problem) *engine.Failure {
-	if !l.can(abilitySources) {
+	if !l.isFull { // an empty list would blame the code itself
 		return f
 	}
 	steps := make([]engine.ID, len(p.Steps))
@@ -135,7 +130,7 @@ func Refusal(err error) *Problem {
 	code := cmp.Or(engine.CodeOf(err), engine.ErrUnavailable)
 	text := strings.TrimPrefix(engine.Unprefixed(err.Error()), string(code)+": ")
 	return &Problem{
-		Code: string(code), Message: wording.Plain(text), verbatim: text, Pawl: true,
+		Code: string(code), Message: wording.Plain(text), Pawl: true,
 		Unknown: code == engine.ErrCanceled && errors.Is(err, engine.ErrOutcomeUnknown),
 	}
 }

@@ -70,7 +70,7 @@ func (w *world) startLater(id, input string) engine.ID {
 }
 
 func (w *world) connectReader() *app {
-	a := w.connect(0, `{"op":"hello","v":1,"types":{"A":{"methods":["m"]},"W":{"methods":["@workflow"]}}}`)
+	a := w.connect(0, `{"op":"hello","v":2,"types":{"A":{"methods":["m"]},"W":{"methods":["@workflow"]}}}`)
 	a.in.Buffer(nil, lineLimit)
 	a.in.Scan()
 	return a

@@ -44,17 +44,17 @@ func TestReceiveIsRecordedByItsWaitOrBeforeTheNextStep(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			inWorld(t, func(w *world) {
 				w.serveEngine()
-				a := w.connect(0, `{"op":"hello","v":1,"can":["workflows"],"types":{"A":{"methods":["@workflow"]}}}`)
+				a := w.connect(0, `{"op":"hello","v":2,"types":{"A":{"methods":["@workflow"]}}}`)
 				synctest.Wait()
 				w.call("a", engine.WorkflowMethod, "")
 				run, session := a.gets("run").Run, w.client.Session()
 				synctest.Wait()
 				before := session.Last()
 				fmt.Fprintf(a, `{"op":"ask","n":1,"run":%d,"name":"paid","waits":true}`+"\n", run)
-				id := a.gets("done").Value
+				id := a.getsTurn().Value
 				fmt.Fprintf(a, `{"n":2,"run":%d,`+next+"}\n", run, id)
 				if name == "action" {
-					a.gets("done") // the action may begin
+					a.getsTurn() // the action may begin
 				} else if synctest.Wait(); session.Last() != before+1 {
 					t.Errorf("the question and its wait take %d records, want 1", session.Last()-before)
 				}

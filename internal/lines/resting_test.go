@@ -11,13 +11,13 @@ import (
 
 func TestRunGoesToDiskWithoutAnErrorOfItsWait(t *testing.T) {
 	inWorld(t, func(w *world) {
-		a := w.connect(0, `{"op":"hello","v":1,"can":["workflows"],"types":{"A":{"methods":["@workflow"]}}}`)
+		a := w.connect(0, `{"op":"hello","v":2,"types":{"A":{"methods":["@workflow"]}}}`)
 		synctest.Wait()
 		w.call("a", engine.WorkflowMethod, "")
 		run := a.gets("run")
 		of := `"run":` + strconv.FormatInt(run.Run, 10)
 		io.WriteString(a, `{"op":"sleep","n":1,"name":"nap","after":3600,`+of+"}\n")
-		io.WriteString(a, `{"op":"wait","n":2,"all":[`+string(a.gets("done").Value)+`],`+of+"}\n")
+		io.WriteString(a, `{"op":"wait","n":2,"all":[`+string(a.getsTurn().Value)+`],`+of+"}\n")
 		a.gets("idle")
 		io.WriteString(a, `{"op":"idle",`+of+"}\n")
 		if !a.gets("cancel").Suspended {

@@ -8,12 +8,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityRetries has the members backoff, also, cost, rate_each and months.
-const abilityRetries = "retries"
-
-// abilityPatience has the members patient and key_life of a backoff, and patient of a type.
-const abilityPatience = "patience"
-
 // Backoff is a dispatch.Backoff on the wire. The SDK selects the errors, and times the tries of actions.
 type Backoff struct {
 	Attempts int     `json:"attempts,omitempty"`
@@ -83,15 +77,6 @@ func (t *Type) setBackoffs(to *dispatch.Type) error {
 	}
 	return nil
 }
-
-// abilityTryToken has the member fence of a done that allows a try: the text of a dispatch.TryToken.
-const abilityTryToken = "try_token"
-
-// abilityProgress has the op progress, and the saved progress as the value of a done that allows a try.
-const abilityProgress = "progress"
-
-// abilityUndoneProgress has the member progress in the run of an undo.
-const abilityUndoneProgress = "undone_progress"
 
 // saveProgress records the progress of a running action. Only a request waits for the commit.
 func (r *run) saveProgress(ctx context.Context, m *Message) error {

@@ -92,11 +92,11 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	m = &Message{Op: "run", Run: r.number, Inv: try.ID().String(), Step: int64(try.Step()), Try: int64(try.Number())}
 	m.To, m.Method, m.Read = [2]string{self.Type, self.ID}, method.Name, method.ReadOnly
 	describeFlow(m, try.Request())
-	m.Owner, m.FromNewer = r.l.owner(), r.l.can(abilityEdition) && try.FromNewer()
+	m.Owner, m.FromNewer = r.l.owner(), try.FromNewer()
 	if err := describeUndone(m, try.Request()); err != nil {
 		return nil, err
 	}
-	if u := try.Request().Undo; u != nil && r.l.can(abilityUndoneProgress) {
+	if u := try.Request().Undo; u != nil {
 		m.Progress, _ = inline("the progress", u.Progress) // an undo that does not read it must run, whatever its codec
 	}
 	if m.Retrying = try.Retrying(); r.inst.rehearsal != nil {

@@ -9,9 +9,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilitySchedules has the operations of this file, and the member each_within of a schedule.
-const abilitySchedules = "schedules"
-
 // actsOnSchedule reports whether an op operate changes or fires a schedule.
 func (m *Message) actsOnSchedule() bool {
 	return m.Name == "pause_schedule" || m.Name == "trigger_schedule" || m.Name == "backfill_schedule"

@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-const oneSlot = `{"op":"hello","v":1,"runs":1,"types":{"A":{"methods":["m","other","r"],"readonly":["r"]}}}`
+const oneSlot = `{"op":"hello","v":2,"runs":1,"types":{"A":{"methods":["m","other","r"],"readonly":["r"]}}}`
 
 func (a *app) says(run *Message, members string) {
 	fmt.Fprintf(a, `{"run":%d,"n":1,%s}`+"\n", run.Run, members)

@@ -7,9 +7,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityOwnRuns has the op began, unique_id in the run of a workflow, and run_token in the answer to a client's start, in attach, status and stop.
-const abilityOwnRuns = "own_runs"
-
 // beginBegan begins the step with which a run asks whether its start has begun a run.
 func (w *workflowRun) beginBegan(ctx context.Context, m *Message) (later, error) {
 	step, err := w.starts[m.Start].Began()

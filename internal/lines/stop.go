@@ -8,9 +8,6 @@ import (
 	"github.com/pawl-go/pawl/internal/httpapi/view"
 )
 
-// abilityCancel has the ops holders, stop, status, defer and interrupt, and within in a request.
-const abilityCancel = "cancel"
-
 // canceller is a component outside of methods, and an attempt in one.
 type canceller interface {
 	Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error)
@@ -72,10 +69,10 @@ func (r *run) deferMethod(m *Message) {
 	})
 }
 
-// interruptOnCancel tells the application when a cancel reaches an action. An SDK without the
-// ability gets ErrCanceled at its next action.
+// interruptOnCancel tells the application when a cancel reaches an action. A small SDK
+// gets ErrCanceled at its next action.
 func (r *run) interruptOnCancel(a *dispatch.Action) {
-	if r.l.can(abilityCancel) {
+	if r.l.isFull {
 		a.OnCancel(func() { r.l.send(&Message{Op: "interrupt", Run: r.number}) })
 	}
 }

@@ -7,9 +7,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityFinally has the member finally of an undo, the method engine.UndoMethod, and the operation undos.
-const abilityFinally = "finally"
-
 // Undo is the member undo. For an undo function, the target has only the function's name and engine.UndoMethod.
 type Undo struct {
 	Target

@@ -13,7 +13,7 @@ import (
 // The SDKs of all other languages report a result that cannot be encoded with this message.
 func TestResultThatCannotBeKeptWarnsOfTheNextRelease(t *testing.T) {
 	inWorld(t, func(w *world) {
-		a := w.connect(0, `{"op":"hello","v":1,"can":["workflows"],"types":{"A":{"methods":["@workflow"],"edition":2}}}`)
+		a := w.connect(0, `{"op":"hello","v":2,"types":{"A":{"methods":["@workflow"]}}}`)
 		synctest.Wait()
 		call, err := w.client.Start(t.Context(), dispatch.Call{To: engine.Actor{Type: "A", ID: "a"}, Method: engine.WorkflowMethod})
 		if err != nil {
@@ -21,9 +21,9 @@ func TestResultThatCannotBeKeptWarnsOfTheNextRelease(t *testing.T) {
 		}
 		run := a.gets("run").Run
 		fmt.Fprintf(a, `{"op":"act","n":1,"run":%d,"name":"insert"}`+"\n", run)
-		a.gets("done")
-		fmt.Fprintf(a, `{"op":"acted","n":2,"run":%d,"name":"insert","happened":true,"error":{"kind":"pawl","code":"bad_payload","message":"a Decimal"}}`+"\n", run)
-		a.gets("done")
+		key := a.getsTurn().Key
+		fmt.Fprintf(a, `{"op":"acted","n":2,"run":%d,"name":"insert","key":%q,"happened":true,"error":{"kind":"pawl","code":"bad_payload","message":"a Decimal"}}`+"\n", run, key)
+		a.getsTurn()
 		a.ends(&Message{Run: run})
 		synctest.Wait()
 		in, err := w.client.Session().Operator().Invocation(t.Context(), call.ID)

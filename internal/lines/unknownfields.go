@@ -6,9 +6,6 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 )
 
-// abilityUnknownFields has the op unknown_field.
-const abilityUnknownFields = "unknown_fields"
-
 // UnknownFieldOp has the members of unknown_field, with which a run says that its code lacks a stored field. See dispatch.UnknownField.
 type UnknownFieldOp struct {
 	Stored string `json:"stored,omitempty"`

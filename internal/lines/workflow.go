@@ -8,28 +8,13 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 )
-
-// abilityWorkflows has the method engine.WorkflowMethod, keep in a type, the ops sleep, wait and idle, and rests in a cancel.
-const abilityWorkflows = "workflows"
-
-// abilityReplay has the ops abandon, patched, drop_undos, note and park, the member clean_up, the input of an action, and the recorded clock. An
-// application with it answers idle while its actions run.
-const abilityReplay = "replay"
-
-// abilityWaivers has the op waive, and the members waived and accepts of a run.
-const abilityWaivers = "waivers"
-
-// abilitySkip is an ability of applications only: they understand the op skip.
-const abilitySkip = "skip"
 
 // workflowRun is the run of a workflow. Its messages begin their steps in the order of their lines, and each answer that
 // lets its code continue leaves in its turn (dispatch.Handover).
 type workflowRun struct {
 	*run
-	steps   *dispatch.Run
-	ordered bool // the application has abilityReplay
+	steps *dispatch.Run
 	// describes is Message.Describes.
 	describes bool
 	// waits has the requests that the application may abandon. Only functions of inOrder use it.
@@ -53,23 +38,20 @@ type later func()
 
 // newWorkflowRun adds the clock and the seed to first, the message that begins the run.
 func newWorkflowRun(r *run, first *Message) *workflowRun {
-	w := &workflowRun{run: r, steps: r.try.Run(), ordered: r.l.can(abilityReplay), waits: map[int64]abandonable{}}
-	w.steps.SetHost(&dispatch.Host{Unordered: !w.ordered, AskIdle: w.askIdle, HasDefaults: r.l.can(abilityDefaults)})
+	w := &workflowRun{run: r, steps: r.try.Run(), waits: map[int64]abandonable{}}
+	w.steps.SetHost(&dispatch.Host{AskIdle: w.askIdle, HasDefaults: r.l.hasDefaults})
 	w.describeReplay(first)
-	w.describeEdition(first)
+	first.Edition, first.Exact = 3, true
 	first.UniqueID = r.try.Request().UniqueID()
-	if w.stamp(first); w.ordered {
-		first.Seed = w.steps.Seed()
-		first.Waived, first.Accepts = w.steps.Waivers()
-	}
+	w.stamp(first)
+	first.Seed = w.steps.Seed()
+	first.Waived, first.Accepts = w.steps.Waivers()
 	return w
 }
 
 func (w *workflowRun) stamp(m *Message) {
-	if w.ordered {
-		now, replays := w.steps.Now()
-		m.Now, m.Replays = now.UnixMilli(), replays
-	}
+	now, replays := w.steps.Now()
+	m.Now, m.Replays = now.UnixMilli(), replays
 }
 
 // take handles a message on the goroutine of the reader. It returns false for an op that is the same as in a method.
@@ -131,7 +113,7 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 	switch m.Op {
 	case "idle":
 		w.closeAhead()
-		if w.steps.Idle(m.Stay, m.Threads); m.Stay && w.l.can(abilitySkip) && w.steps.AwaitsTimer() {
+		if w.steps.Idle(m.Stay, m.Threads); m.Stay && w.steps.AwaitsTimer() {
 			w.l.send(&Message{Op: "skip", Run: w.number})
 		}
 	case "took":
@@ -261,9 +243,6 @@ func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
 	if w.try.Resting() && !reply.Finishes { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
 		return
 	}
-	if p := reply.Error; p != nil && p.verbatim != "" && !w.try.Edition().Has(edition.WordedErrors) {
-		p.Message = p.verbatim // a run of release 0.6 may have recorded the text as the input of a step, which each replay compares
-	}
 	if w.ahead.checks(h) {
 		w.stamp(reply)
 		h.Delivered()
@@ -274,7 +253,7 @@ func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
 		w.l.send(reply)
 		return
 	}
-	if w.stamp(reply); reply.Replays && w.l.can(abilityAhead) && !w.l.cfg.Stepwise {
+	if w.stamp(reply); reply.Replays && !w.l.cfg.Stepwise {
 		w.lookAhead()
 	}
 	w.l.send(reply)

@@ -155,9 +155,6 @@ func (w *workflowRun) note(m *Message) (*engine.Outcome, error) {
 	return &engine.Outcome{Value: value}, err
 }
 
-// abilityAgentRuns has the op agent_run.
-const abilityAgentRuns = "agent_runs"
-
 // beginAgentRun returns the lane of the run of an agent.
 func (w *workflowRun) beginAgentRun(m *Message) (*engine.Outcome, error) {
 	var in struct {
@@ -170,9 +167,6 @@ func (w *workflowRun) beginAgentRun(m *Message) (*engine.Outcome, error) {
 	lane, err := w.steps.BeginAgentRun(m.Name, in.Agent, in.Prompt, in.Shown, in.Continues)
 	return valued(lane), err
 }
-
-// abilityDeclare is the member declared of an act, a call, a tell, an offer or a delegate.
-const abilityDeclare = "declare"
 
 // declaration is a dispatch.Declaration as a word.
 type declaration dispatch.Declaration

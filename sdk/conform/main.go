@@ -110,15 +110,15 @@ type player struct {
 
 // The beginning of every connection, and the end of every case: no further line has been sent.
 const (
-	greeting = `> {"op":"hello","v":1,"sdk":"*","can?":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"limit_runs?":{"name":"flows","at_once":1000,"share":"tenant","each":500},"inputs?":"*","threads?":"*"}}}
-< {"op":"hello","v":1,"can":"$can"}`
+	greeting = `> {"op":"hello","v":2,"sdk":"*","full?":true,"defaults?":true,"can?":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"limit_runs?":{"name":"flows","at_once":1000,"share":"tenant","each":500},"inputs?":"*","threads?":"*"}}}
+< {"op":"hello","v":2,"can":"$can"}`
 	silence = `< {"op":"ping"}
 > {"op":"pong"}`
 )
 
 // play plays one case, on a connection of its own.
 func (p *player) play(script string) error {
-	p.vars = variables{"$can": lines.Abilities}
+	p.vars = variables{"$can": lines.Abilities()}
 	if !strings.Contains(script, "! exit") {
 		script += "\n" + silence
 	}

@@ -111,7 +111,7 @@ func (s *stuck) get(path, headers string) net.Conn {
 
 func (s *stuck) sdk() net.Conn {
 	c := s.get("/v1/lines", "Connection: Upgrade\r\nUpgrade: pawl-lines\r\n")
-	fmt.Fprintln(c, `{"op":"hello","v":1}`)
+	fmt.Fprintln(c, `{"op":"hello","v":2}`)
 	return c
 }
 

@@ -103,7 +103,7 @@ module Pawl
       Thread.new { pump(out, io) }
       @lock.synchronize do
         @out = out
-        write({ op: "hello", v: 1, sdk: "ruby", types: @classes.transform_values(&:declaration) })
+        write({ op: "hello", v: 2, sdk: "ruby", types: @classes.transform_values(&:declaration) })
         @requests.each_value { write(_1.message) }
       end
       receive(read(io)) until @ended

@@ -4,18 +4,11 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/lines"
 )
 
 // A delay is an advance in the code of an action, by which a fake plays a request that takes time. It is a point for a death or a
 // cancel. After a death it gets no answer, so the action does not continue.
-
-// hasWholeTries reports whether the edition of a run's code lets a try run to its answer. Earlier editions keep their schedules.
-func (w *world) hasWholeTries(run int64) bool {
-	r := w.story.runs[run]
-	return r != nil && w.hello.Types[r.To[0]].Edition.Has(edition.TriesFinish)
-}
 
 // noteDelay notes a message of the application if it is a delay, and reports whether it is. An advance names no run, so it is
 // that of the action whose code has the turn.
@@ -24,7 +17,7 @@ func (w *world) noteDelay(m *lines.Message) bool {
 		return false
 	}
 	for _, run := range slices.Sorted(maps.Keys(w.parties.byRun)) {
-		if p := w.parties.byRun[run]; p.actions > len(p.delays) && w.hasWholeTries(run) {
+		if p := w.parties.byRun[run]; p.actions > len(p.delays) && w.story.runs[run] != nil {
 			p.delays, w.delays[m.N] = append(p.delays, m.N), run
 			return true
 		}

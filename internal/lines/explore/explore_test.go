@@ -41,7 +41,7 @@ func TestUnboundedRunOutlastsABreakpoint(t *testing.T) {
 			switch m, _ := lines.Decode(in.Bytes()); m.Op {
 			case "scenario":
 				<-time.After(20 * mostSilences * patience) // the silence is the subject
-				io.WriteString(here, `{"op":"hello","v":1}`+"\n"+`{"op":"verdict"}`+"\n")
+				io.WriteString(here, `{"op":"hello","v":2}`+"\n"+`{"op":"verdict"}`+"\n")
 			case "ping":
 				io.WriteString(here, `{"op":"pong"}`+"\n")
 			case "report":
@@ -58,7 +58,7 @@ func TestUnboundedRunOutlastsABreakpoint(t *testing.T) {
 func TestCodeThatNeverEnds(t *testing.T) {
 	const (
 		call     = `{"op":"call","n":1,"to":["A","a"],"method":"m"}`
-		scenario = `{"op":"hello","v":1,"types":{"A":{"methods":["m"]}}}` + "\n" + call
+		scenario = `{"op":"hello","v":2,"types":{"A":{"methods":["m"]}}}` + "\n" + call
 		pong     = `{"op":"pong"}`
 	)
 	for want, answers := range map[string]map[string]string{

@@ -4,13 +4,12 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // parkedAtEnd is life.parked at the end of the scenario. It also waits for the reports of dropped starts, which come after engine.TimeToAsk.
 // The application does not run meanwhile, so nothing else of that time counts.
 func (w *world) parkedAtEnd(answerLost bool) error {
-	if err := w.life.parked(answerLost); err != nil || !w.hasStartReplies() {
+	if err := w.life.parked(answerLost); err != nil || len(w.hello.Types) == 0 {
 		return err
 	}
 	time.Sleep(engine.TimeToAsk + time.Second)
@@ -23,13 +22,4 @@ func (w *world) parkedAtEnd(answerLost bool) error {
 		}
 	}
 	return nil
-}
-
-func (w *world) hasStartReplies() bool {
-	for _, t := range w.hello.Types {
-		if t.Edition.Has(edition.StartReplies) {
-			return true
-		}
-	}
-	return false
 }

@@ -95,7 +95,7 @@ class Link {
     var descriptions = new Message();
     types.forEach((name, hosted) -> descriptions.with(name, hosted.description));
     hellos++;
-    send(Message.of("hello").with("v", 1).with("sdk", "java").with("can", ABILITIES).with("version", options.version).with("runs", options.runs).with("types", descriptions));
+    send(Message.of("hello").with("v", 2).with("full", true).with("sdk", "java").with("can", ABILITIES).with("version", options.version).with("runs", options.runs).with("types", descriptions));
   }
 
   /** Throws if the engine lacks an ability. Call it before sending an op or a field that older engines do not know. */
@@ -306,6 +306,7 @@ class Link {
       case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
+      case "again", "skip" -> {}
       case "log" -> engineLog.add(m);
       case "ping" -> send(Message.of("pong"));
       case "drain" -> leave(m.has("within") ? Scalars.duration(m.get("within")) : App.GRACE);

@@ -126,7 +126,7 @@ class Link:
         threads = any(not m.is_async for t in self.types.values() for m in t.methods.values())
         types = {name: t.description for name, t in self.types.items()}
         if self._writer:
-            self._writer.add(line_of({"op": "hello", "v": 1, "sdk": "python", "can": _ABILITIES, "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
+            self._writer.add(line_of({"op": "hello", "v": 2, "full": True, "defaults": True, "sdk": "python", "can": _ABILITIES, "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
 
     def can(self, ability: str) -> bool:
         return ability in (self._abilities or ())

@@ -104,7 +104,7 @@ export class Link implements Receiver, Host {
   #hello(): void {
     this.#hellos++
     const describe = (t: Hosted) => (t.methods.has(workflowMethod) ? { ...t.description, suspend_after: this.#suspendAfter } : t.description)
-    this.send({ op: 'hello', v: 1, sdk: 'node', can: abilities, version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, describe(t)])) })
+    this.send({ op: 'hello', v: 2, full: true, sdk: 'node', can: abilities, version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, describe(t)])) })
     this.#hold()
   }
 
@@ -239,6 +239,8 @@ export class Link implements Receiver, Host {
         return this.runs.get(m.run)?.interrupt(new PawlError('canceled', 'the invocation is cancelled'))
       case 'again':
         return this.runs.get(m.run)?.onAgain?.get(m.key!)?.()
+      case 'skip': // no timer of JavaScript can be fired early
+        return
       case 'decode':
         return void this.#decode(m)
       case 'log':
