@@ -7,8 +7,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.postgresql.ds.PGSimpleDataSource;
 import pawl.*;
 
-/** In edition 3 the error of a constraint is no answer: code may catch it, and one that escapes parks its invocation. */
-@Edition(3)
+/** The error of a constraint is no answer: code may catch it, and one that escapes parks its invocation. */
 public class Rejections {
   static final PGSimpleDataSource SOURCE = new PGSimpleDataSource();
   static final Database DB = new Database(SOURCE);

@@ -92,7 +92,6 @@ public class Writer extends Actor {
     DB.transact("note", tx -> query(tx, "INSERT INTO entries (name) VALUES ('noted') RETURNING n"));
   }
 
-  @Checked
   @Name("statuses")
   public static class Statuses extends Workflow {
     public boolean run() {

@@ -4,12 +4,10 @@ import java.time.Duration;
 import pawl.*;
 
 /** A release for TestRetriesFollowARollBack, whose action always fails in v2; canary.py has the same. */
-@Edition(3)
 @Name("canary")
 public class Canary extends Workflow {
   private static final String VERSION = System.getenv("PAWL_APP_VERSION");
 
-  @Edition(3)
   public static class Till extends Actor {
     public String pay() {
       return payFor("method");

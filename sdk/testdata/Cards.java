@@ -4,13 +4,11 @@ import static pawl.Pawl.serve;
 
 import java.time.Duration;
 import pawl.Actor;
-import pawl.Edition;
 import pawl.Failure;
 import pawl.Name;
 import pawl.Workflow;
 
 /** Each run has two steps with equal errors, and then fails as its input says. */
-@Edition(3)
 @Name("cards")
 @SuppressWarnings("serial")
 public class Cards extends Workflow {
@@ -26,14 +24,12 @@ public class Cards extends Workflow {
     }
   }
 
-  @Edition(3)
   public static class Till extends Actor {
     public String pay(String card) {
       throw new Declined();
     }
   }
 
-  @Edition(3)
   public static class Child extends Workflow {
     public String run(String card) {
       throw new Declined();

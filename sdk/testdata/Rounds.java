@@ -5,11 +5,10 @@ import static pawl.Pawl.serve;
 import java.time.Duration;
 import java.util.List;
 import pawl.Actor;
-import pawl.Checked;
 import pawl.Workflow;
 
 /** Runs or replays 60 rounds of a workflow, prints their sum, and dies. With "swapped", two actions change places. */
-public @Checked class Rounds extends Workflow {
+public class Rounds extends Workflow {
   private static boolean swapped;
 
   public static class Echo extends Actor {

@@ -11,7 +11,6 @@ data class Wish(val item: String, val count: Int = 1, val notes: List<String> = 
 
 class TooMany(val most: Int) : Failure("too many")
 
-@Edition(3)
 class Cart : Actor() {
     private val wishes = mutableListOf<Wish>() // private, or its getter would be a method of the actor
 
@@ -31,7 +30,6 @@ abstract class OldCart : Actor() {
     abstract fun add(wish: Wish)
 }
 
-@Edition(3)
 class Reminder : Workflow() {
     fun run(customer: String): String {
         sleep("patience", Duration.ofMillis(10))

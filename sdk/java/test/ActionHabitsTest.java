@@ -11,7 +11,6 @@ import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
 /** Ordinary code in an action: it works, or Pawl names it. */
-@Edition(3)
 @Timeout(300)
 class ActionHabitsTest {
   static final Backoff TWICE = new Backoff().attempts(2).first(Duration.ofMillis(1));

@@ -47,7 +47,6 @@ class ClientsTest {
     }
   }
 
-  @Edition(2)
   static class Fetching extends Workflow {
     public long run(String base) {
       Instant began = now();
@@ -77,15 +76,14 @@ class ClientsTest {
     }
   }
 
-  /** In edition 1 the function gets a copy of the exception, without its stack. */
-  @Checked
+  /** The exception of its only attempt parks the run. */
   static class Ingest extends Workflow {
     static void parse(String key) {
       throw new IllegalStateException("no header");
     }
 
     public void run() {
-      act("parse", Ingest::parse);
+      act("parse", Ingest::parse, null, new Backoff().attempts(1));
     }
   }
 

@@ -21,7 +21,6 @@ import pawl.*;
 
 /** This process replaces an old one, which drains while one of its actions is slow. */
 @Timeout(300)
-@Edition(3)
 class DrainTest {
   /** The events of both processes. Each one opens the gate of its name. */
   static final List<String> EVENTS = new CopyOnWriteArrayList<>();

@@ -22,7 +22,6 @@ class EventsTest {
   static final Ref<Sums> SUMS = ref(Sums.class, "a");
   static final Map<String, String> MAILS = Collections.synchronizedMap(new LinkedHashMap<>()); // by their keys
 
-  @Checked
   static class Sums extends Workflow {
     public int run(int sum) {
       while (true) {
@@ -33,7 +32,6 @@ class EventsTest {
     }
   }
 
-  @Checked
   static class Asker extends Workflow {
     public int run() {
       return act("ask", Integer.class, key -> SUMS.request("add", 5, key, Integer.class, null));
@@ -42,7 +40,6 @@ class EventsTest {
 
   record Note(int number) {}
 
-  @Checked
   static class Digest extends Workflow {
     public void run(String to) {
       List<Note> notes = receiveBatch("note", Note.class, new Batch(2, ofMinutes(5), null));
@@ -57,7 +54,6 @@ class EventsTest {
     }
   }
 
-  @Checked
   static class Tally extends Workflow {
     public String run() {
       try {
@@ -68,7 +64,6 @@ class EventsTest {
     }
   }
 
-  @Checked
   static class Claim extends Workflow {
     public void run() {
       sleep("review", ofDays(1));

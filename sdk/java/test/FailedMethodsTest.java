@@ -14,7 +14,6 @@ import org.junit.jupiter.api.Test;
 import pawl.*;
 
 /** What a method that fails leaves behind, in memory and in the books. */
-@Edition(3)
 class FailedMethodsTest {
   static final Ref<Wallet> ANN = ref(Wallet.class, "ann");
   static volatile List<String> seen;

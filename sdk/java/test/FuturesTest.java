@@ -11,7 +11,6 @@ import org.junit.jupiter.api.Test;
 import pawl.*;
 
 /** The forms in which an action without a result can return a future. */
-@Edition(2)
 class FuturesTest {
   static final CompletableFuture<String> NEVER = new CompletableFuture<>();
 

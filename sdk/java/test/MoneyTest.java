@@ -35,7 +35,6 @@ class MoneyTest {
     public int count() { return refunds; }
   }
 
-  @ParkOnPanic
   static class HeldPayment extends Payment {}
 
   record Ended(Failure error, int refunds) {}

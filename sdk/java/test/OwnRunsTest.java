@@ -15,8 +15,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
-/** The starts of edition 3: their answers, their ids, their handles and their inputs. */
-@Edition(3)
+/** The starts of runs: their answers, their ids, their handles and their inputs. */
 @Timeout(300)
 class OwnRunsTest {
   static final List<String> EFFECTS = new CopyOnWriteArrayList<>();

@@ -8,8 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
-/** In edition 2, a run stops and continues with its parked callee. */
-@Edition(2)
+/** A run stops and continues with its parked callee. */
 @DefaultPolicy(attempts = 1)
 class ParkedCalleeTest {
   static final List<String> EFFECTS = new CopyOnWriteArrayList<>();

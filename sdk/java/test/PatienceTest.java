@@ -7,9 +7,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
+import policies.below.Export;
 
-/** Edition 3 is patient without a further line. */
-@Edition(3)
+/** An action is retried until it has an answer, unless a policy limits its attempts. */
 @Timeout(300)
 class PatienceTest {
   static final AtomicInteger TRIES = new AtomicInteger();
@@ -19,15 +19,12 @@ class PatienceTest {
     public void run() {
       act("charge", key -> {
         if (TRIES.incrementAndGet() <= 12) throw new IllegalStateException("a bug");
-      }, null, EditionTest.QUICK);
+      }, null, EffectsTest.QUICK);
     }
   }
 
   @DefaultPolicy(timeout = "1h")
   static class Bounded extends Order {}
-
-  @Edition(2)
-  static class Older extends Order {}
 
   <W extends Order> int tries(Class<W> code) {
     TRIES.set(0);
@@ -43,7 +40,7 @@ class PatienceTest {
   }
 
   @Test
-  void theEditionAloneIsPatient() {
+  void anActionIsPatientWithoutADefaultPolicy() {
     assertEquals(13, tries(Order.class));
   }
 
@@ -53,8 +50,7 @@ class PatienceTest {
   }
 
   @Test
-  void aMixtureOfEditionsIsRefused() {
-    String text = assertThrows(PawlError.class, () -> Exploration.of(Older.class, Order.class).explore(() -> {})).getMessage();
-    assertTrue(text.matches(".*Order has edition 3, and .*Older has edition 2.*put @Edition\\(3\\).*"), text);
+  void aDefaultPolicyCoversThePackagesBelow() {
+    Exploration.of(Export.class).failures(0).explore(() -> assertEquals(2, ref(Export.class, "1").call(Export::run)));
   }
 }

@@ -23,7 +23,6 @@ class ProgressTest {
     throw new Retry("busy", Duration.ofHours(1));
   }
 
-  @Checked
   static class Copy extends Workflow {
     public int run(boolean commits) {
       return actOn("copy", Integer.class, ProgressTest::importPages, commits);
@@ -61,7 +60,6 @@ class ProgressTest {
     }
   }
 
-  @Checked
   static class Render extends Workflow {
     public void run() {
       for (int page : new int[] {9, 3}) {

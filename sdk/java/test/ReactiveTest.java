@@ -35,21 +35,12 @@ class ReactiveTest {
     }
   }
 
-  @Edition(2)
   static class Order extends Workflow {
     public void run() throws Declined {
       body.run();
     }
   }
 
-  static class OldOrder extends Workflow {
-    public void run() {
-      act("charge", key -> note("old", 1));
-      act("mail", ReactiveTest::future);
-    }
-  }
-
-  @Edition(2)
   static class Refund extends UndoFunction<Void, String> {
     @Override
     public void run(Void none, String key, String receipt) {
@@ -60,7 +51,6 @@ class ReactiveTest {
   }
 
   /** A copy of its code would run without the lock. */
-  @Edition(2)
   static class LockedRefund extends UndoFunction<Void, Void> {
     @Override
     public synchronized void run(Void none, String key, Void result) {
@@ -69,7 +59,6 @@ class ReactiveTest {
   }
 
   /** A copy of its code could not call the protected method. */
-  @Edition(2)
   static class CountedRefund extends UndoFunction<Void, Void> {
     @Override
     public void run(Void none, String key, Void result) {
@@ -162,12 +151,6 @@ class ReactiveTest {
       act("ship", key -> note("ship", 1).block());
     });
     assertEquals(List.of("charge 5", "ship 1"), SEEN);
-  }
-
-  @Test
-  void edition1SubscribesAndAwaitsNoFuture() {
-    Exploration.of(OldOrder.class).failures(0).explore(() -> ref(OldOrder.class, "a").call(OldOrder::run));
-    assertEquals(List.of("old 1"), SEEN);
   }
 
   @Test

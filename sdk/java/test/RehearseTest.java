@@ -21,7 +21,6 @@ class RehearseTest {
 
   @TempDir Path data;
 
-  @Checked
   @Name("order")
   static class Present extends Workflow {
     public void run(int item) {
@@ -32,7 +31,6 @@ class RehearseTest {
     }
   }
 
-  @Checked
   @Name("order")
   static class Changed extends Workflow {
     public void run(int item) {
@@ -46,7 +44,6 @@ class RehearseTest {
     public int of(int item) { return EFFECTS.incrementAndGet(); }
   }
 
-  @Checked
   @Name("order")
   static class Counting extends Workflow {
     public void run(int item) {
@@ -83,7 +80,6 @@ class RehearseTest {
     assertEquals(0, EFFECTS.get());
   }
 
-  @Checked
   @Name("order")
   static class OfText extends Workflow {
     public void run(String item) {}

@@ -40,7 +40,6 @@ class ReleaseTest {
     public String run(Booking booking) throws Exception { return String.valueOf(code.run()); }
   }
 
-  @Checked
   static class Careful extends Plain {}
 
   /** Returns code with a step for each word. A number is added to the tally, and has an undo. */

@@ -27,7 +27,6 @@ class ReleasesTest {
     return actOn(name, String.class, (what, key) -> EFFECTS.add(what) ? "ok" : "", name);
   }
 
-  @Checked
   @Name("order")
   static class Charging extends Workflow {
     public void run(Disk disk) {
@@ -36,7 +35,6 @@ class ReleasesTest {
     }
   }
 
-  @Checked
   @Name("order")
   @FormerStep(was = "charge", is = "collect")
   static class Collecting extends Workflow {
@@ -46,7 +44,6 @@ class ReleasesTest {
     }
   }
 
-  @Checked
   @Name("order")
   static class Screening extends Workflow {
     public void run(Disk disk) {
@@ -56,7 +53,6 @@ class ReleasesTest {
     }
   }
 
-  @Checked
   @Name("order")
   static class Typo extends Workflow {
     public void run(Disk disk) {
@@ -68,7 +64,6 @@ class ReleasesTest {
     }
   }
 
-  @Checked
   @Name("order")
   static class Mounting extends Workflow {
     public void run(Disk disk) {
@@ -78,7 +73,6 @@ class ReleasesTest {
     }
   }
 
-  @Checked
   @Name("order")
   static class Encrypting extends Workflow {
     public void run(EncryptedDisk disk) {

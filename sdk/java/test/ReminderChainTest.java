@@ -10,7 +10,6 @@ import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
 /** A fixed release resumes a chain of reminders, on the real engine. */
-@Edition(3)
 @Timeout(120)
 class ReminderChainTest {
   static final CountDownLatch BUG = new CountDownLatch(1);

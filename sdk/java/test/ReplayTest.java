@@ -28,7 +28,6 @@ class ReplayTest {
   static final Map<String, String> PAID = Collections.synchronizedMap(new LinkedHashMap<>()); // by idempotency key
   static volatile Code<Object, ?> code;
 
-  @Checked
   static class Flow extends Workflow {
     public String run() throws Exception { return String.valueOf(code.run()); }
 

@@ -10,7 +10,6 @@ import org.junit.jupiter.api.Test;
 import pawl.*;
 
 /** Requests between runs, and the ends of requests, on virtual time. */
-@Edition(2)
 class RequestsTest {
   static final Ref<Stock> STOCK = ref(Stock.class, "a");
   static final Ref<Purchase> PURCHASE = ref(Purchase.class, "p");

@@ -10,7 +10,6 @@ import pawl.*;
 
 /** Labels, lists of runs and steps on the real engine, which PAWL_BIN names. */
 class RunsTest {
-  @Checked
   static class Order extends Workflow {
     public String run(String customer) {
       setLabel("customer", customer);

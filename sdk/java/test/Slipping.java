@@ -12,7 +12,6 @@ import javax.sql.DataSource;
 import pawl.*;
 
 /** The workflows of SlipsTest. A line that ends with the name of a slip must be named, and no other line. */
-@Edition(3)
 class Slipping {
   static final Set<String> REGIONS = Set.of("north", "south");
 
@@ -82,13 +81,6 @@ class Slipping {
 
     void step(Callable<String> code) {
       act("step", String.class, key -> code.call());
-    }
-  }
-
-  @Edition(2)
-  static class Released extends Workflow {
-    public void run() {
-      Logger.getLogger("shop").fine(stamp());
     }
   }
 }

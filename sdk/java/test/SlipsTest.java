@@ -6,14 +6,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Logger;
 import java.util.stream.Gatherers;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import pawl.Edition;
 import pawl.Exploration;
 import pawl.Workflow;
 
@@ -36,8 +33,6 @@ class SlipsTest {
     }
   }
 
-  /** It is not in Slipping.java, since the tests of earlier releases depend on the line numbers of that file. */
-  @Edition(3)
   static class Concurrent extends Workflow {
     public List<String> run(List<String> names) {
       ForkJoinPool.commonPool().schedule(() -> {}, 1, TimeUnit.SECONDS);
@@ -57,18 +52,5 @@ class SlipsTest {
   @Test
   void actionsAndSilencedLinesAreNotNamed() {
     Exploration.of(Slipping.Repeatable.class).failures(1).explore(() -> ref(Slipping.Repeatable.class, "1").call(Slipping.Repeatable::run));
-  }
-
-  @Test
-  void edition2OnlyWarns() {
-    var lines = new CopyOnWriteArrayList<String>();
-    Logger logger = Logger.getLogger("pawl");
-    logger.setFilter(line -> lines.add(line.getLevel() + " " + line.getMessage()));
-    try {
-      Exploration.of(Slipping.Released.class).explore(() -> ref(Slipping.Released.class, "1").call(Slipping.Released::run));
-    } finally {
-      logger.setFilter(null);
-    }
-    assertTrue(lines.stream().anyMatch(line -> line.matches("WARNING .*Slipping.java:.* reads the clock with Instant.now.*")), lines.toString());
   }
 }

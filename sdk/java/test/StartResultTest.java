@@ -5,8 +5,7 @@ import static pawl.Pawl.*;
 import org.junit.jupiter.api.Test;
 import pawl.*;
 
-/** In edition 2, a wait for the result of a start gets the result of no other run. */
-@Edition(2)
+/** A wait for the result of a start gets the result of no other run. */
 class StartResultTest {
   static class Child extends Workflow {
     public int run(int n) {

@@ -18,11 +18,10 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
-/** How the tries of edition 3 end, against a slow partner without keys. */
-@Edition(3)
+/** How the tries of actions end, against a slow partner without keys. */
 @Timeout(300)
 class TriesTest {
-  static final Backoff QUICK = EditionTest.QUICK;
+  static final Backoff QUICK = EffectsTest.QUICK;
   static final Backoff SHORT = QUICK.timeout(Partner.LATENCY.dividedBy(2)).attempts(2);
   static final BlockingQueue<String> REFUNDS = new LinkedBlockingQueue<>();
   static volatile Partner partner;
@@ -38,9 +37,6 @@ class TriesTest {
       }
     }
   }
-
-  @Edition(2)
-  static class Older extends Order {}
 
   static class Refund extends UndoFunction<Void, String> {
     public void run(Void input, String key, String receipt) {
@@ -212,11 +208,6 @@ class TriesTest {
   }
 
   @Test
-  void edition2DropsALateValue() {
-    assertEquals("unknown", start(Older.class, handling(key -> partner.sendBlocking("mail"), SHORT)).result());
-  }
-
-  @Test
   void codeThatHasLearntOfItsTimeOutMayHaveHalfAValue() {
     Map<String, Block<Exception>> exports = Map.of(
         "asks Pawl", () -> { while (!cancelled()) Thread.yield(); },
@@ -264,18 +255,6 @@ class TriesTest {
     }, 503);
     REFUNDS.take();
     assertEquals(List.of("970"), partner.landed);
-  }
-
-  @Test
-  void edition2WarnsOfAChangedInput() {
-    var lines = new CopyOnWriteArrayList<String>();
-    EditionTest.LOGGER.setFilter(line -> lines.add(line.getMessage()));
-    try {
-      assertEquals("910 3", start(Older.class, TriesTest::payroll, 503, 503).result());
-    } finally {
-      EditionTest.LOGGER.setFilter(null);
-    }
-    assertEquals(1, lines.stream().filter(line -> line.contains("has changed the input")).count());
   }
 
   @Test

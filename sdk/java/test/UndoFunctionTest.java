@@ -48,7 +48,6 @@ class UndoFunctionTest {
     }
   }
 
-  @Checked
   static class Order extends Workflow {
     public void run(int cents) {
       if (cents < 0) {

@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import pawl.*;
 
 /** Mistakes with the API, which Pawl rejects with an exception. */
-@Edition(3)
 final class JavaMistakes {
   static class Transfer extends Actor {
     public void send(String to, int cents) {}
@@ -59,9 +58,6 @@ final class JavaMistakes {
   static class Export extends Workflow {
     public void run() {}
   }
-
-  @Edition(2)
-  static class Ledger extends Actor {}
 
   static class Invoice extends Workflow {
     public String run() {
@@ -134,7 +130,6 @@ final class JavaMistakes {
     thrown("A workflow has a field", () -> serve(Trial.class));
     thrown("A workflow has two public methods", () -> serve(Signup.class));
     thrown("The timeout of @DefaultPolicy is malformed", () -> serve(Export.class));
-    thrown("Two hosted classes have different editions", () -> serve(Cart.class, Ledger.class));
     thrown("An exploration finds a workflow that reads the clock", () -> Exploration.of(Invoice.class).explore(() -> {}));
     thrown("A test calls advance without an exploration and without pawl-test", () -> Exploration.advance(Duration.ofDays(1)));
   }

@@ -8,7 +8,6 @@ import java.time.Duration;
 import pawl.*;
 
 /** Runs that Pawl parks, with the errors that their clients get. */
-@Edition(3)
 final class JavaRuns {
   /** A change of this name plays a release that renames the step. */
   private static volatile String chargeStep = "charge";

@@ -31,7 +31,6 @@ public class Shop {
   }
 
   @Name("order")
-  @Edition(3)
   @DefaultPolicy(timeout = "5m")
   public static class Order extends Workflow {
     public int run(Purchase purchase) throws Exception {

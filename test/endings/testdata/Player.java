@@ -14,7 +14,6 @@ import org.postgresql.ds.PGSimpleDataSource;
 import pawl.*;
 
 /** The player in Java. See ../doc.go. */
-@Edition(3)
 @DefaultPolicy(max = "2ms", timeout = "5s")
 @SuppressWarnings("serial")
 public class Player {

@@ -49,7 +49,6 @@ class TransactionsTest {
     public void run() throws Exception { code.run(); }
   }
 
-  @Checked
   static class Careful extends Plain {}
 
   static class Clerk extends Actor {

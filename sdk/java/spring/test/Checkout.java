@@ -8,7 +8,7 @@ import pawl.Pawl;
 import pawl.Workflow;
 import pawl.spring.PawlAutoConfiguration;
 
-/** Leaves an open run of a workflow without an edition, whose step has its name from a bean. */
+/** Leaves an open run of a workflow, whose step has its name from a bean. */
 @EnableAutoConfiguration
 public class Checkout {
   public record Bank(String step) {}

@@ -27,7 +27,7 @@ final class ActionExchange implements AutoCloseable {
         turns.queue(goOn);
       }
     });
-    Reply reply = send(keyed(m), done);
+    Reply reply = send(m.with("key", key), done);
     if (key == null) turns.pass();
     else turns.endTry();
     key = null;
@@ -52,15 +52,11 @@ final class ActionExchange implements AutoCloseable {
   Message report(Message acted) {
     if (turns == null) return run.report(acted);
     if (!turns.endTryIfAlone()) return request(acted);
-    if (run.replay != null) keyed(acted).with("now", run.replay.advance());
+    acted.with("key", key).with("now", run.replay.advance());
     key = null;
     Message end = run.report(acted);
     end.members().remove("key"); // in an answer it would permit another attempt
     return end;
-  }
-
-  private Message keyed(Message m) {
-    return run.replay == null ? m : m.with("key", key);
   }
 
   /** Regains the turn after an attempt whose end could not be sent. */

@@ -8,13 +8,12 @@ import java.util.concurrent.CancellationException;
 final class ActionTry {
   final long turn; // tells the attempts of an action apart
   final String key;
-  private final String token; // null with an engine that has no tokens
+  private final String token;
   private final Json saved; // null unless an earlier attempt has saved progress
   volatile long progressedAt = System.nanoTime();
   final boolean finishes; // only its timeout and the end of the attempt interrupt it
   volatile boolean late; // its timeout has passed
   volatile boolean knowsOfStop; // its code has learned of that, or of a cancellation
-  TimeLimit limit; // null without a timeout
   boolean timedOut; // the engine is told that the timeout has ended it
   boolean inTransaction;
   boolean rolledBack; // the database has rejected the work of that transaction, which has certainly not committed
@@ -26,7 +25,7 @@ final class ActionTry {
   ActionTry(Message permit) {
     turn = permit.number("turn");
     key = permit.text("key");
-    token = permit.has("fence") ? permit.text("fence") : null;
+    token = permit.text("fence");
     closesUnless = permit.has("closes_unless") ? permit.text("closes_unless") : null;
     finishes = permit.has("finishes");
     saved = permit.get("value");
@@ -39,31 +38,25 @@ final class ActionTry {
   }
 
   static String token() {
-    var c = running("tryToken");
-    c.run().link.need("try_token");
-    return c.own().token;
+    return running("tryToken").own().token;
   }
 
   static void save(String use, Object progress, boolean commits) {
     var c = running(use);
     Link link = c.run().link;
-    link.need("progress");
     var m = Message.of("progress").with("name", c.action()).with("key", c.own().key).with("turn", c.own().turn).with("value", Codec.loose("the progress", progress));
     c.own().progressedAt = System.nanoTime();
     Run run = c.run();
-    boolean stops = run.type().has(Rule.PROGRESS_STOPS_TRY);
-    if (commits && !(stops && (Pawl.cancelled() || run.over))) {
+    if (commits && !Pawl.cancelled() && !run.over) {
       Context.request(m, run).await();
     } else {
       synchronized (link) { // so that it cannot reach the next connection
-        if (stops ? link.runs.get(run.number) == run : !run.over) link.send(m.with("run", run.number)); // it may be the id of a paid job
+        if (link.runs.get(run.number) == run) link.send(m.with("run", run.number)); // it may be the id of a paid job
       }
       if (commits && run.over) throw run.cancellation(); // no answer confirms the commit
     }
     if (!Pawl.cancelled()) return;
-    if (stops) throw run.over ? run.cancellation() : new CancellationException("the attempt of the action \"" + c.action() + "\" is canceled or has timed out");
-    Misuse.logOnce("progress " + run, "an action of " + run + " saves progress after its attempt was told to stop: end its loop when cancelled() is true, "
-        + "or declare @Edition(3), in which " + use + " throws");
+    throw run.over ? run.cancellation() : new CancellationException("the attempt of the action \"" + c.action() + "\" is canceled or has timed out");
   }
 
   static <T> Optional<T> saved(Codec codec) {
@@ -73,14 +66,13 @@ final class ActionTry {
 
   static <T> Optional<T> undone(Codec codec) {
     Run run = running("undoneProgress").run();
-    run.link.need("undone_progress");
     return read(run, "the progress of the undone action", run.message.get("progress"), codec);
   }
 
   private static <T> Optional<T> read(Run run, String what, Json saved, Codec codec) {
     try {
       T value = saved == null ? null : codec.read(what, saved);
-      List<String> lost = run.has(Rule.WHOLE_READINGS) ? Readings.lost(saved, codec, value, true) : List.of();
+      List<String> lost = Readings.lost(saved, codec, value, true);
       if (!lost.isEmpty()) throw new IllegalStateException(what + " has " + lost.get(0).substring(1) + ", and its type lacks that field: restore the type");
       return Optional.ofNullable(value);
     } catch (RuntimeException e) {

@@ -28,7 +28,7 @@ final class Actions {
   }
 
   static <I, T> T performOn(String name, Codec result, Pawl.ActionOn<I, T, ?> code, I input, Target<?, ?> undo, ActOption... options) {
-    var eachTry = TryInput.ofAction(name, input);
+    var eachTry = new TryInput<>(name, input);
     return on(name, eachTry, result).perform(key -> code.run(eachTry.take(), key), undo, null, options);
   }
 
@@ -37,9 +37,7 @@ final class Actions {
   }
 
   static Actions on(String name, TryInput<?> input, Codec result) {
-    var action = new Actions(name, input.encoded, result);
-    Context.need("replay");
-    return action;
+    return new Actions(name, input.encoded, result);
   }
 
   <T> T performTransaction(Pawl.Action<T> code, Target<?, ?> undo, ActOption[] options) {
@@ -54,13 +52,11 @@ final class Actions {
     List<Backoff> policies = options.stream().filter(Backoff.class::isInstance).map(Backoff.class::cast).toList();
     if (policies.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" has several Backoff options, and can have only one: chain the settings on one Backoff");
     Backoff policy = policies.isEmpty() ? run.type().defaultPolicy : policies.get(0).under(run.type().defaultPolicy);
-    if (policy.members.has("patient") || policy.members.has("key_life")) Context.need("patience");
     List<Limit> limits = options.stream().filter(Limit.class::isInstance).map(Limit.class::cast).toList();
-    if (policy != Backoff.NONE || limits.size() > 1 || limits.stream().anyMatch(Limit::isWeighted)) Context.need("retries");
-    if (policy != Backoff.NONE) begin.with("backoff", policy.members);
+    begin.with("backoff", policy.members);
     if (!limits.isEmpty()) begin.with("under", limits.get(0).members);
     if (limits.size() > 1) begin.with("also", limits.stream().skip(1).map(l -> l.members).toList());
-    begin.with(Declaration.ofAction(run, name, options));
+    begin.with(Declaration.ofAction(name, options));
     OpenTransactions.check(run, "action", name);
     try (exchange) {
       Message reply = open(begin);
@@ -87,7 +83,7 @@ final class Actions {
       Throwable e = Errors.unwrapped(thrown, null);
       if (e instanceof AttemptOver) run.check(); // it is no ending of the attempt
       if (e instanceof ActionFault) throw unfit(new PawlError("bad_method", e.getMessage()));
-      return failed(Ending.of(run, own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && (own.finishes || !run.interrupted)), policy);
+      return failed(Ending.of(own, thrown, policy, strayInterrupt() || e instanceof InterruptedException && (own.finishes || !run.interrupted)), policy);
     }
     Message end = acted().with("value", encode(value));
     return permit.has("quiet") ? orThrow(exchange.report(end)) : request(end);
@@ -120,9 +116,8 @@ final class Actions {
   private Message acted(Ending ending, Throwable e, Backoff policy) {
     var error = new Message().with(Errors.ending(Errors.inDoubt(e, false), null).<Message>get("error"));
     boolean needed = e instanceof Failure f ? f.problem == null && f.getCause() != null : run.isWorkflow() && !(e instanceof Retry);
-    if (needed && run.link.can("replay")) error.with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
-    Message acted = acted().with("error", error).with("ending", ending.members().with("thrown", lastThrown(ending, policy)));
-    return run.link.can("endings") ? acted : acted.with(ending.forOlderEngine(run.type().has(Rule.DECLARED_REFUSALS)));
+    if (needed) error.with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
+    return acted().with("error", error).with("ending", ending.members().with("thrown", lastThrown(ending, policy)));
   }
 
   /** Returns the cause that the code gets if this attempt spends the attempts, or null. A Failure is none, since it would pass for a declared error. */
@@ -138,14 +133,14 @@ final class Actions {
   private Message orThrow(Message answer) {
     if (!(answer.get("error") instanceof Message problem)) return answer;
     if (problem.has("unconfirmed")) throw new InDoubt(problem, run.type());
-    // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has continued with it.
-    if (problem.has("unknown") && !problem.has("pawl") && run.type().has(Rule.DECLARED_REFUSALS) && !answer.has("replays")) throw new InDoubt(problem, run.type());
+    // In old stored runs an error in doubt has its own class. It keeps that class where an earlier attempt has continued with it.
+    if (problem.has("unknown") && !problem.has("pawl") && !answer.has("replays")) throw new InDoubt(problem, run.type());
     Throwable e = Sources.note(exception(problem), problem);
     if (problem.has("undeclared")) Errors.UNDECLARED.add(e instanceof CompletionException && e.getCause() != null ? e.getCause() : e);
     throw Unchecked.rethrow(Errors.inDoubt(e, problem.has("unknown")));
   }
 
-  /** Returns the exception for a recorded error. A workflow that has opted for neither Checked nor actOn may rely on catching Failure. */
+  /** Returns the exception for a recorded error. */
   private Throwable exception(Message problem) {
     Exception plain = Errors.exception(problem, null);
     Thrown thrown = Thrown.of(problem).orElse(null);
@@ -158,8 +153,8 @@ final class Actions {
     Throwable restored = thrown.restore(loader).orElse(null);
     if (restored != null) Sources.note(restored, problem); // the code may take it out of its wrapper
     if (restored != null && plain.getCause() != null) restored.addSuppressed(plain.getCause()); // the stack in the action
-    if (run.replay == null || input == null && !run.type().isChecked) return restored == null ? plain : new Failure(problem, restored);
-    if (restored != null && !problem.has("stack") && run.type().has(Rule.DECLARED_REFUSALS)) Errors.REJECTIONS.add(restored);
+    if (!run.isWorkflow()) return restored == null ? plain : new Failure(problem, restored);
+    if (restored != null && !problem.has("stack")) Errors.REJECTIONS.add(restored);
     if (restored != null) return declarable(restored);
     String why = "the action \"" + name + "\" threw a " + thrown.javaClass() + ", and this release does not have that class: restore the class and resume the run";
     Waivers.parkUnlessWaived(run, "class " + thrown.javaClass(), why);
@@ -189,7 +184,7 @@ final class Actions {
     try {
       T value = result.read(resultPath(), json);
       if (replayed) {
-        for (String member : Readings.lost(json, result, value, run.isChecked())) {
+        for (String member : Readings.lost(json, result, value, true)) {
           Waivers.parkUnlessWaived(run, "member " + member, resultPath() + member + " is recorded, but its type lacks that field: restore the type and resume the run");
         }
       }
@@ -208,20 +203,16 @@ final class Actions {
   /** Reports the exception of an attempt. Returns the answer that permits the next attempt, or throws the error that the method gets. */
   private Message failed(Ending ending, Backoff policy) {
     Throwable e = ending.error();
-    if (run.type().has(Rule.DECLARED_REFUSALS) && ending.isUnexplained()) {
+    if (ending.isUnexplained()) {
       if (logged != e.getClass() && !run.over && !run.interrupted && !(run.link instanceof ExploringLink)) log(e);
       logged = e.getClass();
-    }
-    if (e instanceof Failure f && !ending.selected() && !run.type().finds(f) && !run.link.can("replay")) {
-      e = new PawlError("bad_method", "a later attempt would not find the class of the declared error " + f + ": add it to the throws of " + run);
     }
     try {
       Message answer = request(acted(ending, e, policy));
       if (answer.has("key")) return answer;
       throw Unchecked.rethrow(Errors.inDoubt(declarable(e), answer.has("unknown")));
     } catch (Throwable forMethod) {
-      Throwable live = e;
-      if (!(e instanceof Failure)) run.actionExceptions.put(forMethod, () -> log(live));
+      if (!(e instanceof Failure)) run.actionExceptions.put(forMethod, () -> log(e));
       throw Unchecked.rethrow(forMethod);
     }
   }

@@ -61,7 +61,7 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
     }
     Object value = input.read("input", run.get("input"));
     if (owner.isWorkflow) checkInput(run, value);
-    else if (run.has("from_newer") || run.has("key") && owner.has(Rule.WHOLE_READINGS)) Readings.requireWhole(owner.name + "." + name(), "input", Readings.lost(run.get("input"), input, value, true));
+    else if (run.has("from_newer") || run.has("key")) Readings.requireWhole(owner.name + "." + name(), "input", Readings.lost(run.get("input"), input, value, true));
     return wrapper == Answer.class ? new Answer<>(value, null) : value;
   }
 

@@ -24,9 +24,7 @@ final class ActorType {
   final Class<? extends Actor> of;
   final String name;
   final boolean isWorkflow;
-  final int edition;
   final Backoff defaultPolicy;
-  final boolean isChecked;
   final boolean isUndoFunction;
   final Map<String, ActorMethod> methods = new TreeMap<>();
   private final Map<Class<?>, ActorMethod> byReference = new ConcurrentHashMap<>();
@@ -39,10 +37,7 @@ final class ActorType {
     this.of = of;
     name = Shape.nameOf(of);
     isWorkflow = Workflow.class.isAssignableFrom(of);
-    edition = Editions.of(of);
-    defaultPolicy = Editions.policyOf(of);
-    isChecked = of.isAnnotationPresent(Checked.class) || isWorkflow && has(Rule.CHECKED_REPLAYS);
-    if (isChecked && !isWorkflow) throw new PawlError("bad_method", "@Checked of " + name + " is for a workflow: for an actor there is @ParkOnPanic");
+    defaultPolicy = DefaultPolicies.of(of);
     isUndoFunction = UndoFunction.class.isAssignableFrom(of);
     for (Class<?> c = of; c != Actor.class && c != Workflow.class && c != UndoFunction.class; c = c.getSuperclass()) DroppedWork.warnOf(c);
     if (isUndoFunction) {
@@ -62,14 +57,6 @@ final class ActorType {
       throw new PawlError("bad_method", "the workflow " + name + " must have exactly one public method, but it has " + methods.keySet()
           + ": remove public from helpers. If other code needs to read the workflow's data, keep that data in an actor");
     }
-  }
-
-  boolean isPatient() {
-    return defaultPolicy.members.has("patient");
-  }
-
-  boolean has(Rule rule) {
-    return rule.holdsIn(edition);
   }
 
   ActorMethod named(String method) {

@@ -33,12 +33,12 @@ final class AwaitingCopy {
   }
 
   /** Returns the copy, whose first parameter is this unless the method is static. The verifier rejects a copy that calls super. */
-  static MethodHandle of(MethodBody body, List<MethodBody.Drop> drops, Consumer<Object> finish, Lookup owner) throws IOException, ReflectiveOperationException {
+  static MethodHandle of(MethodBody body, List<MethodBody.Drop> drops, Lookup owner) throws IOException, ReflectiveOperationException {
     if (Modifier.isSynchronized(body.flags()) || body.needsSubclass()) throw new IllegalAccessException("the code is synchronized, or uses a protected member");
     MethodType type = body.typeOf(body.descriptor());
     if (!Modifier.isStatic(body.flags())) type = type.insertParameterTypes(0, body.file().of);
     Lookup defined = owner.defineHiddenClass(new AwaitingCopy(body).classFile(type, drops), true, Lookup.ClassOption.NESTMATE);
-    defined.findStaticVarHandle(defined.lookupClass(), FINISH, Consumer.class).set(finish);
+    defined.findStaticVarHandle(defined.lookupClass(), FINISH, Consumer.class).set((Consumer<Object>) Futures::finish);
     return defined.findStatic(defined.lookupClass(), body.name(), type);
   }
 

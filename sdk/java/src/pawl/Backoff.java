@@ -19,7 +19,8 @@ import java.util.function.Predicate;
  * {@link DefaultPolicy}.
  */
 public final class Backoff implements ActOption {
-  static final Backoff NONE = new Backoff();
+  /** The policy of the actions of a class without a {@link DefaultPolicy}: the engine retries them after every undeclared exception. */
+  static final Backoff PATIENT = new Backoff(new Message().with("patient", true), null, null, e -> false);
 
   final Message members;
   final Duration timeout;
@@ -39,9 +40,9 @@ public final class Backoff implements ActOption {
   }
 
   /**
-   * Limits the number of attempts, including the first. When they are used up, Pawl stops retrying. For an action in edition 3, the last
-   * error then decides. After a network error, a timeout, a {@link Retry}, a {@link NotDone} or an exception that {@link #on} selects, your
-   * code gets an exception. After any other undeclared exception, Pawl parks the invocation.
+   * Limits the number of attempts, including the first. When they are used up, Pawl stops retrying. For an action, the last error then
+   * decides. After a network error, a timeout, a {@link Retry}, a {@link NotDone} or an exception that {@link #on} selects, your code gets an
+   * exception. After any other undeclared exception, Pawl parks the invocation.
    */
   public Backoff attempts(int most) {
     if (most <= 0) throw new IllegalArgumentException("attempts of a backoff must be positive; it is " + most);
@@ -53,7 +54,10 @@ public final class Backoff implements ActOption {
     return new Backoff(with("first", wait), timeout, progressTimeout, on);
   }
 
-  /** Sets the longest wait between two attempts. */
+  /**
+   * Sets the longest wait between two attempts. The default is one minute. For an action, that default grows to a tenth of the time for which
+   * the action has been failing, up to 15 minutes.
+   */
   public Backoff max(Duration wait) {
     return new Backoff(with("max", wait), timeout, progressTimeout, on);
   }
@@ -62,10 +66,10 @@ public final class Backoff implements ActOption {
    * Limits how long one attempt may take. When the time is up, Pawl interrupts the thread. The next attempt starts only after the interrupted
    * code has returned.
    *
-   * <p>An attempt that timed out counts as failed, whatever it returns. There is one exception in edition 3: the late result of an action
+   * <p>An attempt that timed out counts as failed, whatever it returns. There is one exception: the late result of an action
    * counts if its code never noticed the timeout.
    *
-   * <p>In edition 3, a cancellation does not interrupt an action that has this timeout, no {@link #progressTimeout}, and either an undo or
+   * <p>A cancellation does not interrupt an action that has this timeout, no {@link #progressTimeout}, and either an undo or
    * {@link Declaration#AT_MOST_ONCE}. Pawl lets that attempt finish, to learn whether it took effect.
    */
   public Backoff timeout(Duration limit) {
@@ -81,21 +85,10 @@ public final class Backoff implements ActOption {
   }
 
   /**
-   * Retries an action until it returns a value or throws a {@link Failure}, by treating every other exception like a network error. Edition 3
-   * does that for all actions, so you need this method only in older editions.
-   *
-   * <p>Unless you set {@link #max}, the longest wait grows to a tenth of the time for which the action has been failing, up to 15 minutes. If
-   * your provider takes no idempotency key, a retry could repeat the effect: give that action {@link Declaration#AT_MOST_ONCE}.
-   */
-  public Backoff patient() {
-    return new Backoff(new Message().with(members).with("patient", true), timeout, progressTimeout, on);
-  }
-
-  /**
    * Sets how long your provider remembers an idempotency key. After that time, a retry could repeat the effect. So if the action is still in
    * doubt (it may or may not have taken effect), Pawl parks the invocation until an operator settles the action by stating what happened.
    *
-   * <p>The default is 23 hours in edition 3 and with {@link #patient}. Otherwise there is no limit.
+   * <p>The default is 23 hours.
    */
   public Backoff keyLife(Duration life) {
     return new Backoff(with("key_life", positive("keyLife", life)), timeout, progressTimeout, on);
@@ -112,8 +105,7 @@ public final class Backoff implements ActOption {
   }
 
   static Backoff of(DefaultPolicy declared) {
-    Backoff b = declared.patient() ? NONE.patient() : NONE;
-    if (declared.attempts() != 0) b = b.attempts(declared.attempts());
+    Backoff b = declared.attempts() == 0 ? PATIENT : PATIENT.attempts(declared.attempts());
     return b.parsed(Backoff::first, declared.first()).parsed(Backoff::max, declared.max())
         .parsed(Backoff::timeout, declared.timeout()).parsed(Backoff::keyLife, declared.keyLife());
   }
@@ -124,7 +116,6 @@ public final class Backoff implements ActOption {
 
   /** Returns this policy with the settings that it leaves to a default policy. A default wait yields to a contradicting own wait. */
   Backoff under(Backoff defaults) {
-    if (defaults == NONE) return this;
     Message theirs = defaults.members;
     Duration limit = timeout != null || progressTimeout != null ? timeout : defaults.timeout;
     var both = new Message().with("timeout", limit);

@@ -82,12 +82,6 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
     return error;
   }
 
-  /** Throws if the engine lacks an ability. */
-  static void need(String ability) {
-    Run run = get().run;
-    (run == null ? App.link() : run.link).need(ability);
-  }
-
   /** Sends a request, from a method or from outside. */
   static Reply request(Message m) {
     return request(m, maybeRunning(m.text("op")));

@@ -45,13 +45,13 @@ final class Copies {
     }
   }
 
-  /** Reports the copies that have changed after the last write of their entries. */
+  /** Fails the method if a copy has changed after the last write of its entry. */
   synchronized void check(Run run) {
     for (var copy : all.values()) {
       if (!lost(copy)) continue;
-      Misuse.suspected(run, run + copy.map, new PawlError("bad_payload",
+      throw run.mistake = new PawlError("bad_payload",
           copy.map + "[" + copy.key + "] is a copy, and its change is not recorded: call put with the changed value. "
-              + "If you do not want to store the change, change a copy of your own"));
+              + "If you do not want to store the change, change a copy of your own");
     }
   }
 }

@@ -232,7 +232,7 @@ public final class Database {
   }
 
   private <I, T> T transactOn(String name, Codec result, StatementsOn<I, T> code, I input, Target<?, ?> undo, ActOption[] options) {
-    var eachRun = TryInput.ofAction(name, input);
+    var eachRun = new TryInput<>(name, input);
     Pawl.Action<T> action = committing(name, result, tx -> code.run(tx, eachRun.take()));
     try {
       return Actions.on(name, eachRun, result).performTransaction(action, undo, options);

@@ -26,7 +26,7 @@ public enum Declaration implements ActOption {
    * <p>After a crash or an attempt without a response, your code gets a RuntimeException for which {@link Pawl#outcomeUnknown} is true. If you
    * do not catch it, Pawl parks the invocation until an operator settles the action by stating what happened.
    *
-   * <p>It implies {@link #KEEP_STEP}, and needs edition 2 or later.
+   * <p>It implies {@link #KEEP_STEP}.
    */
   AT_MOST_ONCE("at_most_once");
 
@@ -39,20 +39,15 @@ public enum Declaration implements ActOption {
   /** Returns the field {@code declared} of a step. */
   String member() {
     if (this == AT_MOST_ONCE) throw new PawlError("bad_method", "only an action can be AT_MOST_ONCE: declare this step with KEEP_STEP");
-    Context.need("declare");
     return word;
   }
 
   /** Returns the fields of the message "act" for the declarations among its options. */
-  static Message ofAction(Run run, String name, List<ActOption> options) {
+  static Message ofAction(String name, List<ActOption> options) {
     boolean once = options.contains(AT_MOST_ONCE);
     List<Declaration> given = options.stream().filter(o -> o instanceof Declaration && !(once && o == KEEP_STEP)).map(Declaration.class::cast).toList();
     if (given.size() > 1) throw new PawlError("bad_method", "the action \"" + name + "\" has several Declaration options, and can have only one: remove the others");
     if (!once) return new Message().with("declared", given.isEmpty() ? null : given.get(0).member());
-    if (!run.type().has(Rule.AT_MOST_ONCE)) {
-      throw new PawlError("bad_method", "the action \"" + name + "\" is AT_MOST_ONCE, which needs edition 2 or later: declare @Edition(3)");
-    }
-    Context.need("tries");
     return new Message().with(AT_MOST_ONCE.word, true);
   }
 }

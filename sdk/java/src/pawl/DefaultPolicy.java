@@ -9,8 +9,8 @@ import java.lang.annotation.RetentionPolicy;
  * Sets the retry policy of all actions, including transactions and undo functions. Use it above all to give them a timeout, because an attempt
  * otherwise has none: {@code @DefaultPolicy(timeout = "10s")}.
  *
- * <p>Put it next to {@code @Edition(3)}. It covers the same classes as that annotation. Write durations like {@code 500ms}, {@code 10s} or
- * {@code 1h30m}.
+ * <p>Put it in the {@code package-info.java} of your application's top package. It then covers the packages below too. On a class, it covers
+ * the nested classes and the subclasses. Write durations like {@code 500ms}, {@code 10s} or {@code 1h30m}.
  *
  * <p>An action's own {@link Backoff} overrides only the settings that it has. An action with its own {@link Backoff#progressTimeout} does not
  * get the default timeout.
@@ -19,12 +19,6 @@ import java.lang.annotation.RetentionPolicy;
 @Retention(RetentionPolicy.RUNTIME)
 @java.lang.annotation.Target({ElementType.PACKAGE, ElementType.TYPE})
 public @interface DefaultPolicy {
-  /**
-   * In edition 2, retries every exception other than a Failure: see {@link Backoff#patient}. Edition 3 always does that, and ignores this
-   * setting.
-   */
-  boolean patient() default false;
-
   /** The most attempts of an action, or 0 for no limit. See {@link Backoff#attempts}. */
   int attempts() default 0;
 

@@ -10,9 +10,7 @@ import java.lang.reflect.Method;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -25,12 +23,12 @@ import java.util.stream.Stream;
  */
 final class DroppedWork {
   /** Code that drops work. The handle runs it, and returns or awaits the work. It is null if there is an obstacle. */
-  private record Source(String text, Class<?> dropped, boolean isLazy, MethodHandle handle, Throwable obstacle) {
+  private record Source(String text, boolean isLazy, MethodHandle handle, Throwable obstacle) {
     static Optional<Source> of(String text, Class<?> dropped, Callable<MethodHandle> find) {
       try {
-        return Optional.of(new Source(text, dropped, Publishers.isLazy(dropped), find.call(), null));
+        return Optional.of(new Source(text, Publishers.isLazy(dropped), find.call(), null));
       } catch (Exception | LinkageError e) {
-        return Optional.of(new Source(text, dropped, Publishers.isLazy(dropped), null, e));
+        return Optional.of(new Source(text, Publishers.isLazy(dropped), null, e));
       }
     }
   }
@@ -51,24 +49,18 @@ final class DroppedWork {
     if (source == null || !canAwait(source)) return false;
     Stream<Object> captured = formOf(code).map(form -> IntStream.range(0, form.getCapturedArgCount()).mapToObj(form::getCapturedArg)).orElse(Stream.of(code));
     try {
-      finisher(code, source.dropped).accept(source.handle.invokeWithArguments(Stream.concat(captured, Stream.of(arguments)).toArray()));
+      Futures.finish(source.handle.invokeWithArguments(Stream.concat(captured, Stream.of(arguments)).toArray()));
     } catch (Throwable e) {
       throw Unchecked.rethrow(e);
     }
     return true;
   }
 
-  /** Release 0.8 has awaited only the CompletionStage of an action. The declared type decides, as it did there. */
-  private static Consumer<Object> finisher(Object code, Class<?> dropped) {
-    boolean isAction = code instanceof Pawl.VoidAction || code instanceof Pawl.VoidActionOn;
-    return isAction && CompletionStage.class.isAssignableFrom(dropped) ? Futures::finish : Futures::finishJob;
-  }
-
   /** The work of a future happens anyway, so only lazy work parks the invocation. */
   private static boolean canAwait(Source source) {
-    if (source.handle != null && (source.isLazy || Context.get().run().type().has(Rule.AWAITED_FUTURES))) return true;
+    if (source.handle != null) return true;
     if (source.isLazy) throw new ActionFault(source.text + ", and Pawl cannot subscribe to it: wait for it, as with block() (" + source.obstacle + ")");
-    Misuse.logOnce(source.text, source.text + ", and loses its error: call join() or get()" + (source.handle == null ? " (" + source.obstacle + ")" : ", or declare @Edition(3)"));
+    Misuse.logOnce(source.text, source.text + ", and loses its error: call join() or get() (" + source.obstacle + ")");
     return false;
   }
 
@@ -105,7 +97,7 @@ final class DroppedWork {
       SerializedLambda form = formOf(code).orElse(null);
       if (form != null) return ofLambda(code, form);
       List<Method> runs = Stream.of(code.getClass().getMethods()).filter(m -> m.getName().equals("run") && m.getParameterCount() == parameters && !m.isBridge()).toList();
-      return runs.size() != 1 ? Optional.empty() : ofBody(code, runs.get(0).getDeclaringClass(), "run", MethodType.methodType(void.class, runs.get(0).getParameterTypes()));
+      return runs.size() != 1 ? Optional.empty() : ofBody(runs.get(0).getDeclaringClass(), "run", MethodType.methodType(void.class, runs.get(0).getParameterTypes()));
     } catch (ReflectiveOperationException | IOException | LinkageError | RuntimeException e) {
       Log.warn("Pawl cannot tell whether " + code.getClass().getName() + " drops a future or a publisher: wait for those, as with join() or block() (" + e + ")");
       return Optional.empty();
@@ -117,7 +109,7 @@ final class DroppedWork {
     String name = form.getImplMethodName(), capturing = form.getCapturingClass().replace('/', '.');
     Class<?> owner = Class.forName(form.getImplClass().replace('/', '.'), false, loader);
     var type = MethodType.fromMethodDescriptorString(form.getImplMethodSignature(), loader);
-    if (!Futures.isUnfinished(type.returnType())) return name.startsWith("lambda$") ? ofBody(code, owner, name, type) : Optional.empty();
+    if (!Futures.isUnfinished(type.returnType())) return name.startsWith("lambda$") ? ofBody(owner, name, type) : Optional.empty();
     return Source.of(describe(capturing, type.returnType(), name), type.returnType(), () -> {
       var caller = MethodHandles.privateLookupIn(Class.forName(capturing, false, loader), MethodHandles.lookup());
       boolean isStatic = form.getImplMethodKind() == MethodHandleInfo.REF_invokeStatic;
@@ -125,15 +117,14 @@ final class DroppedWork {
     });
   }
 
-  private static Optional<Source> ofBody(Object code, Class<?> owner, String name, MethodType type) throws IOException {
+  private static Optional<Source> ofBody(Class<?> owner, String name, MethodType type) throws IOException {
     if (!Actor.class.isAssignableFrom(owner)) warnOf(owner);
     for (MethodBody body : ClassBytes.bodiesOf(owner)) {
       if (!body.name().equals(name) || !body.descriptor().equals(type.descriptorString())) continue;
       var drops = body.drops().stream().filter(MethodBody.Drop::isLast).toList();
       if (drops.isEmpty()) break;
       var worst = drops.stream().filter(drop -> Publishers.isLazy(drop.type())).findFirst().orElse(drops.get(0));
-      Consumer<Object> finish = finisher(code, worst.type());
-      return Source.of(describe(body, worst), worst.type(), () -> AwaitingCopy.of(body, drops, finish, MethodHandles.privateLookupIn(owner, MethodHandles.lookup())));
+      return Source.of(describe(body, worst), worst.type(), () -> AwaitingCopy.of(body, drops, MethodHandles.privateLookupIn(owner, MethodHandles.lookup())));
     }
     return Optional.empty();
   }

@@ -8,17 +8,17 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
   enum Kind { REFUSAL, NETWORK, RETRY, NOT_DONE, MISUSE, UNKNOWN }
 
   /** {@code interrupted} is true if another party than Pawl has interrupted the thread. */
-  static Ending of(Run run, ActionTry own, Throwable thrown, Backoff policy, boolean interrupted) {
+  static Ending of(ActionTry own, Throwable thrown, Backoff policy, boolean interrupted) {
     Throwable e = Errors.unwrapped(thrown, null);
     Duration wait = e instanceof NotDone named && named.after != null ? named.after : HttpAnswer.retryAfter(e);
-    return new Ending(interrupted ? Kind.RETRY : kindOf(run, e), e, policy.selects(thrown), wait, own);
+    return new Ending(interrupted ? Kind.RETRY : kindOf(e), e, policy.selects(thrown), wait, own);
   }
 
-  private static Kind kindOf(Run run, Throwable e) {
-    if (e instanceof NotDone && run.link.can("tries")) return Kind.NOT_DONE;
+  private static Kind kindOf(Throwable e) {
+    if (e instanceof NotDone) return Kind.NOT_DONE;
     if (e instanceof Retry || Errors.OF_PARKED_RUN.remove(e)) return Kind.RETRY;
     if (Network.caused(e)) return Kind.NETWORK;
-    if (Pawl.isRefusal(run.type().has(Rule.DECLARED_REFUSALS) ? e : Errors.inDoubt(e, false))) return Kind.REFUSAL;
+    if (Pawl.isRefusal(e)) return Kind.REFUSAL;
     return Errors.isMistake(e) ? Kind.MISUSE : Kind.UNKNOWN;
   }
 
@@ -34,15 +34,6 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
   /** Reports whether nothing is known of the exception. */
   boolean isUnexplained() {
     return kind == Kind.UNKNOWN && !selected && retryAfter == null && !own.rolledBack && !isOverload();
-  }
-
-  /** Returns the fields of an acted for an engine up to 0.7, which leaves the decision to the SDK. */
-  Message forOlderEngine(boolean declaresRefusals) {
-    if (declaresRefusals && isUnexplained()) return new Message().with("retry", true).with("unexpected", true);
-    if (kind == Kind.RETRY || kind == Kind.NETWORK || selected || isOverload() || declaresRefusals && retryAfter != null) {
-      return new Message().with("retry", true).with("after", after() != null ? after() : retryAfter);
-    }
-    return new Message().with("rolled_back", flag(own.rolledBack)).with("happened", flag(declaresRefusals && kind == Kind.MISUSE));
   }
 
   private boolean isOverload() {

@@ -95,7 +95,7 @@ final class Errors {
   /** Returns the record of a Failure whose class the running actor cannot find by its code, and otherwise null. */
   private static Json distant(Failure f) {
     Run run = Context.get().run();
-    return run == null || run.type().finds(f) || !run.link.can("replay") ? null : Thrown.encode(f, run.type().of.getClassLoader());
+    return run == null || run.type().finds(f) ? null : Thrown.encode(f, run.type().of.getClassLoader());
   }
 
   static Message again(Throwable e) {
@@ -128,12 +128,12 @@ final class Errors {
     return exception(problem, callee) instanceof Failure known ? known : inDoubt(Sources.note(new Failure(problem), problem), problem.has("unknown"));
   }
 
-  /** Returns the exception that the code gets for an error: since edition 2, one in doubt is no Failure. The callee may be null. */
+  /** Returns the exception that the code gets for an error: one in doubt is no Failure. The callee may be null. */
   static Exception forCode(Exception e, ActorMethod callee) {
     Run run = Context.get().run();
     ActorType type = run != null ? run.type() : callee == null ? null : callee.owner();
     boolean bare = e instanceof Failure f && f.problem != null && f.code().isEmpty() && !f.problem.has("stack") && !f.problem.has("thrown");
-    return bare && doubted(e) && type != null && type.has(Rule.DECLARED_REFUSALS) ? new InDoubt(((Failure) e).problem, type) : e;
+    return bare && doubted(e) && type != null ? new InDoubt(((Failure) e).problem, type) : e;
   }
 
   /** Reports whether an error is one of Pawl that only a change of the code ends. */

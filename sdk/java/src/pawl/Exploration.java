@@ -113,7 +113,7 @@ public final class Exploration {
    *
    * <p>Before that, it searches the workflows for nondeterministic code outside of actions: the clock, random values, timers, threads, the
    * network, databases, and the iteration order of a {@code Set.of}. To silence a harmless finding, put the comment {@code // pawl:ignore} and
-   * a reason on that line or above it. A finding is only a warning in edition 2, or if its source file is not under the working directory.
+   * a reason on that line or above it. A finding is only a warning if its source file is not under the working directory.
    *
    * @throws AssertionError with those findings, or with the timeline of the first run that fails
    */

@@ -39,7 +39,6 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
       throw new PawlError("bad_method", request.text("op") + " cannot be used in a method or a workflow, because it would block the actor: "
           + "subscribe to a Topic instead");
     }
-    link.need("live");
     this.request = request.with("reader", READERS.incrementAndGet());
     this.convert = convert;
   }

@@ -14,7 +14,7 @@ final class Finding {
   static Message verdictOn(Run run, Message finding, Codec result) {
     String reason;
     try {
-      reason = finding.has("refusal") ? unknownClass(run, finding.text("refusal")) : unfitValue(run, finding, result);
+      reason = finding.has("refusal") ? unknownClass(run, finding.text("refusal")) : unfitValue(finding, result);
     } catch (RuntimeException e) {
       reason = e instanceof Mismatch ? e.getMessage() : e.toString();
     }
@@ -26,16 +26,15 @@ final class Finding {
     return "no Failure with the code " + code + " is in the throws or the package of " + run.type().of.getSimpleName() + ": use such a class, or Failure for a declared error without a class";
   }
 
-  private static String unfitValue(Run run, Message finding, Codec result) {
+  private static String unfitValue(Message finding, Codec result) {
     Json given = finding.get("value");
-    boolean strict = finding.has("strict");
     Object value = result.read(RESULT, given);
     if (given == null || value == null) {
-      return strict && !NULLABLE.contains(result.type) ? RESULT + " is null, and the code needs a " + result.type.getSimpleName() : null;
+      return !NULLABLE.contains(result.type) ? RESULT + " is null, and the code needs a " + result.type.getSimpleName() : null;
     }
-    List<String> gaps = LostMembers.gaps(given, result.writeUncompared(RESULT, value), strict);
+    List<String> gaps = LostMembers.gaps(given, result.writeUncompared(RESULT, value));
     if (!gaps.isEmpty()) return RESULT + " lacks fields of " + result.type.getSimpleName() + ": " + String.join(", ", gaps);
-    List<String> lost = Readings.lost(given, result, value, strict || run.isChecked());
+    List<String> lost = Readings.lost(given, result, value, true);
     return lost.isEmpty() ? null : RESULT + lost.get(0) + " is not a field of its type";
   }
 }

@@ -19,15 +19,14 @@ final class ForeignThreads {
     CREATOR.set(null);
   }
 
-  /** Checks a request from outside of methods that has an effect and no key. Since edition 2 it is rejected, and the run is parked. */
+  /** Checks a request from outside of methods that has an effect and no key. One from a workflow is rejected, and its run is parked. */
   static void check(Message request) {
     if (request.text("method").equals(Workflow.METHOD)) return; // the id of a run is its key
     var exploring = App.exploring;
     Run run = CREATOR.get() == null ? null : CREATOR.get().get();
     if (!isBusy(run) && exploring != null) run = exploring.runs().stream().filter(r -> isBusy(r) && isOnStack(r.type().of)).findAny().orElse(null);
     if (!isBusy(run) || exploring != null && exploring.isScenario()) return;
-    var error = Context.stray("the workflow " + run + " uses " + request.text("op") + " on a thread that Pawl did not start, so each replay repeats it: use parallel or parallelMap");
-    if (run.type().has(Rule.MISUSE_IS_ERROR)) throw run.mistake = error;
+    throw run.mistake = Context.stray("the workflow " + run + " uses " + request.text("op") + " on a thread that Pawl did not start, so each replay repeats it: use parallel or parallelMap");
   }
 
   private static boolean isBusy(Run run) {

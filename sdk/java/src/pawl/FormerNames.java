@@ -24,7 +24,7 @@ final class FormerNames {
     collect(root);
   }
 
-  /** Returns nothing for a type without former names. It logs and ignores a name that cannot work, since a released program may have one. */
+  /** Returns nothing for a type without former names. It logs and ignores a name that cannot work. */
   static Optional<FormerNames> of(Shape shape) {
     return Optional.of(new FormerNames(shape)).filter(names -> !names.pairs.isEmpty());
   }

@@ -29,21 +29,10 @@ final class Futures {
     return value instanceof CompletionStage<?> stage ? get(stage.toCompletableFuture()) : value;
   }
 
-  /** Waits for the end of unfinished work, and throws its error. Edition 1 waits for no future. */
+  /** Waits for the end of unfinished work, and throws its error. */
   static void finish(Object work) {
     if (work == null || work instanceof RunnableScheduledFuture<?> timer && timer.isPeriodic()) return;
-    if (Publishers.isLazy(work.getClass()) || Context.get().run().type().has(Rule.AWAITED_FUTURES)) Unchecked.call(() -> get(futureOf(work)));
-  }
-
-  /**
-   * Is finish for work that release 0.8 left running. Programs of edition 2 have timeouts that only allow for the start of such a job, and
-   * would repeat a longer job without end. A publisher is no job, since it never ran without Pawl's subscription.
-   */
-  static void finishJob(Object work) {
-    var c = Context.get();
-    boolean isRunning = work != null && !Publishers.isLazy(work.getClass());
-    if (isRunning && c.own().limit != null && !c.run().type().has(Rule.JOBS_TIME_OUT)) c.own().limit.lift();
-    finish(work);
+    Unchecked.call(() -> get(futureOf(work)));
   }
 
   private static Future<?> futureOf(Object work) throws ReflectiveOperationException {

@@ -47,9 +47,9 @@ final class Guard {
       int i = after == null ? -1 : Arrays.mismatch(before, after);
       if (i >= 0) {
         String field = instance.hosted.cells.get(i).path();
-        Misuse.suspected(run, field, new PawlError("read_only", "the action \"" + action + "\" changes " + field
+        throw run.mistake = new PawlError("read_only", "the action \"" + action + "\" changes " + field
             + ". That change would be lost if the method runs again and skips the action: "
-            + "return the value from the action, and assign it afterwards"));
+            + "return the value from the action, and assign it afterwards");
       }
     }
   }

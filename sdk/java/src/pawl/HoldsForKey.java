@@ -10,9 +10,9 @@ import java.lang.annotation.RetentionPolicy;
  * provider returns the same response whenever it sees the same key.
  *
  * <p>Suppose the first attempt of a transfer succeeds, but its response is lost, and the retry fails with "insufficient funds". If your code
- * believed that error and charged another account, the customer would pay twice. So from edition 2 on, Pawl does not trust a Failure that
- * follows a crash or a lost response: your code gets an exception for which {@link Pawl#outcomeUnknown} is true. With this annotation, your
- * code gets the Failure itself.
+ * believed that error and charged another account, the customer would pay twice. So Pawl does not trust a Failure that follows a crash or a
+ * lost response: your code gets an exception for which {@link Pawl#outcomeUnknown} is true. With this annotation, your code gets the Failure
+ * itself.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

@@ -1,6 +1,6 @@
 package pawl;
 
-/** Since edition 2, the error of an action that may have happened. It is no Failure, so no handler of declared errors gets it. */
+/** The error of an action that may have happened. It is no Failure, so no handler of declared errors gets it. */
 @SuppressWarnings("serial")
 final class InDoubt extends RuntimeException {
   final boolean undeclared; // it parks the invocation if it escapes

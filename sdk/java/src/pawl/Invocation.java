@@ -64,17 +64,16 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
    * Returns true if this start created the workflow's run. It returns false if a run with this id already existed, in which case Pawl ignored
    * your input. It throws the error {@code bad_method} where the answer is unknown, as in a method of an actor.
    *
-   * <p>In a workflow of edition 3, each call is a recorded step. Suppose such a workflow starts a run that has already ended or has a
+   * <p>In a workflow, each call is a recorded step. Suppose such a workflow starts a run that has already ended or has a
    * different input, and never calls this method. That is often a mistake, so Pawl lists a {@code dropped_start} in {@code pawl problems}.
    */
   public boolean began() {
     if (began != null) return began;
     Run run = start == null ? null : Context.maybeRunning("began");
-    if (run == null || !run.has(Rule.START_REPLIES)) {
+    if (run == null) {
       throw new PawlError("bad_method", "began cannot tell whether this start created a run. "
-          + "Call it only on the result of starting a workflow, from a client or from a workflow of edition 3. It needs an engine newer than 0.7");
+          + "Call it only on the result of starting a workflow, from a client or from a workflow");
     }
-    run.link.need("own_runs");
     return Context.request(Message.of("began").with("start", start), run).<Boolean>value(Codec.of(boolean.class), null);
   }
 
@@ -88,7 +87,6 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
 
   /** Returns the current state of the invocation, without waiting for its end. */
   public Status status() {
-    Context.need("cancel");
     Described d = Context.request(Message.of("status").with("inv", id).with("run_token", runToken)).value(Codec.of(Described.class), null);
     return new Status(d.status, d.why == null ? "" : d.why, d.type + "/" + d.actor, d.method, d.step, d.attempts, d.deadline, d.progress);
   }
@@ -107,7 +105,6 @@ public final class Invocation<O, X extends Exception> implements Pending<O, X> {
   }
 
   static void stop(List<String> ids, String runToken, String reason) {
-    Context.need("cancel");
     if (!ids.isEmpty()) Context.request(Message.of("stop").with("invs", ids).with("run_token", runToken).with("reason", reason)).await();
   }
 }

@@ -106,12 +106,8 @@ class Layout {
         .with("limits", limits.members().isEmpty() ? null : limits)
         .with("backoff", policies.members().isEmpty() ? null : policies)
         .with("indexes", indexes.isEmpty() ? null : indexes)
-        .with("park_on_panic", type.of.isAnnotationPresent(ParkOnPanic.class) ? Boolean.TRUE : null)
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds())
-        .with("edition", type.has(Rule.ENGINE_KNOWS_EDITION) ? type.edition : null)
-        .with("patient", type.isPatient() ? Boolean.TRUE : null)
-        .with("checked", type.isChecked ? Boolean.TRUE : null)
         .with("former_steps", formerSteps())
         .with("suspend_after", type.isWorkflow ? Durations.parse("PAWL_SUSPEND_AFTER", System.getenv("PAWL_SUSPEND_AFTER")) : null)
         .with("limit_runs", limitOnRuns())
@@ -140,12 +136,6 @@ class Layout {
   private Message limitOnRuns() {
     var named = type.of.getAnnotation(LimitRuns.class);
     return named == null ? null : constant(type.of, "@LimitRuns of " + type.name, named.value(), Limit.class).members;
-  }
-
-  /** Reports whether the type needs the ability retries of the engine. */
-  boolean needsRetries() {
-    Message limits = description.get("limits");
-    return description.has("backoff") || limits != null && limits.members().values().stream().anyMatch(l -> ((Message) l).has("rate_each"));
   }
 
   /** Returns the value of the static field that an annotation names. */

@@ -60,11 +60,6 @@ public final class Limit implements ActOption {
     return new Limit(copy().with("cost", n));
   }
 
-  /** Reports whether it needs the ability retries of the engine. */
-  boolean isWeighted() {
-    return members.has("cost") || members.has("rate_each");
-  }
-
   private Message copy() {
     return new Message().with(members);
   }

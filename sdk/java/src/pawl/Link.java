@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,15 +18,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
-import java.util.stream.Stream;
 
 /**
  * The connection to the engine, over all reconnects: requests, runs, and the actors in memory. One thread connects and
  * reads, and runs no code of the application. Any thread may send. The link's monitor guards its tables.
  */
 class Link {
+  private static final int PROTOCOL = 2;
   private static final Duration PATIENCE = Duration.ofMinutes(5);
-  private static final List<String> ABILITIES = List.of("cancel", "decode", "replay", "ahead", "dry_pass", "edition", "log", "undone_progress", "tries", "sources", "findings"); // the newer ops that this package understands
   private static final Set<String> KEYED = Set.of("call", "start", "publish", "offer");
 
   final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -42,10 +40,8 @@ class Link {
   final Map<Long, Map<String, Hosted>> rehearsals = new ConcurrentHashMap<>(); // types that the engine may run without any effect
   private final Map<String, Hosted> types = new LinkedHashMap<>();
   final Deactivations deactivations = new Deactivations();
-  private final Set<String> needed = new LinkedHashSet<>(); // while the abilities of the engine are unknown
   private LineWriter writer; // null without a connection
   private int hellos; // unanswered
-  private List<String> abilities; // of the engine; null until it has answered on this connection
   private Instant lostAt; // null while the engine answers
 
   private final Callable<Connection> dial;
@@ -65,24 +61,12 @@ class Link {
   }
 
   synchronized void host(List<Hosted> more) {
-    Editions.requireOne(Stream.concat(types.values().stream(), more.stream()).map(hosted -> hosted.type).toList());
-    needLimitsOnRuns(more.stream());
     for (var hosted : more) {
       if (types.computeIfAbsent(hosted.type.name, name -> hosted).type != hosted.type) {
         throw new PawlError("bad_method", "two classes have the name " + hosted.type.name + ", and Pawl identifies a class by its simple name: give one of them a different name with @Name");
       }
     }
-    if (more.stream().anyMatch(hosted -> hosted.type.has(Rule.ENGINE_KNOWS_EDITION))) need("edition");
-    if (more.stream().anyMatch(hosted -> hosted.type.isPatient())) need("patience");
     hello();
-    if (more.stream().anyMatch(Layout::needsRetries)) need("retries");
-    if (more.stream().anyMatch(hosted -> hosted.type.isWorkflow)) need("workflows");
-    if (more.stream().anyMatch(hosted -> hosted.type.isChecked)) need("replay");
-  }
-
-  /** An older engine would ignore such a limit, so each connection checks for the ability. */
-  private void needLimitsOnRuns(Stream<Hosted> hosted) {
-    if (hosted.anyMatch(layout -> layout.description.has("limit_runs"))) need("limit_runs");
   }
 
   /** Returns the layout of a class. That of a hosted one leaves out the services that its factory knows. */
@@ -95,21 +79,7 @@ class Link {
     var descriptions = new Message();
     types.forEach((name, hosted) -> descriptions.with(name, hosted.description));
     hellos++;
-    send(Message.of("hello").with("v", 2).with("full", true).with("sdk", "java").with("can", ABILITIES).with("version", options.version).with("runs", options.runs).with("types", descriptions));
-  }
-
-  /** Throws if the engine lacks an ability. Call it before sending an op or a field that older engines do not know. */
-  synchronized void need(String ability) {
-    if (abilities == null) {
-      needed.add(ability);
-      send(Message.of("need").with("name", ability));
-    } else if (!abilities.contains(ability)) {
-      throw new PawlError("bad_method", "the engine lacks the ability " + ability + ": use an engine that is as new as the SDK");
-    }
-  }
-
-  synchronized boolean can(String ability) {
-    return abilities != null && abilities.contains(ability);
+    send(Message.of("hello").with("v", PROTOCOL).with("sdk", "java").with("full", true).with("version", options.version).with("runs", options.runs).with("types", descriptions));
   }
 
   /** Waits until the engine knows all hosted types. */
@@ -256,10 +226,7 @@ class Link {
     if (leaving) throw new EOFException();
     writer = new LineWriter(connection);
     hellos = 0;
-    abilities = null;
     hello();
-    needed.forEach(ability -> send(Message.of("need").with("name", ability)));
-    needLimitsOnRuns(types.values().stream());
     replies.values().forEach(reply -> writer.add(reply.line()));
     writer.flush(false);
   }
@@ -306,14 +273,12 @@ class Link {
       case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
-      case "again", "skip" -> {}
       case "log" -> engineLog.add(m);
+      case "again", "skip" -> {} // this package has no use for them
       case "ping" -> send(Message.of("pong"));
       case "drain" -> leave(m.has("within") ? Scalars.duration(m.get("within")) : App.GRACE);
       case "hello" -> {
         hellos--;
-        abilities = m.has("can") ? m.get("can") : List.of();
-        needed.clear();
         lostAt = null;
         notifyAll();
       }

@@ -45,19 +45,19 @@ final class LostMembers {
     return members(known).entrySet().stream().anyMatch(member -> !before.containsKey(member.getKey()) || lacksMember(before.get(member.getKey()), member.getValue()));
   }
 
-  /** Returns the paths at which decoding has made up a 0 or a false. If strict, each absent field counts. */
-  static List<String> gaps(Json given, Json known, boolean strict) {
-    return gaps(Stream.ofNullable(given.tree()).toList(), Stream.ofNullable(known.tree()).toList(), strict);
+  /** Returns the paths of the absent fields, and those at which decoding has made up a 0 or a false. */
+  static List<String> gaps(Json given, Json known) {
+    return gaps(Stream.ofNullable(given.tree()).toList(), Stream.ofNullable(known.tree()).toList());
   }
 
-  private static List<String> gaps(List<Object> given, List<Object> known, boolean strict) {
+  private static List<String> gaps(List<Object> given, List<Object> known) {
     Map<Object, List<Object>> before = members(given);
     var paths = new ArrayList<String>();
     members(known).forEach((name, values) -> {
       List<Object> stated = before.getOrDefault(name, List.of());
       boolean madeUp = countPresent(stated) < countPresent(values) && values.stream().anyMatch(LostMembers::isZero);
-      if (madeUp || strict && stated.size() < values.size()) paths.add(name.toString());
-      else gaps(stated, values, strict).forEach(inner -> paths.add(name + "." + inner));
+      if (madeUp || stated.size() < values.size()) paths.add(name.toString());
+      else gaps(stated, values).forEach(inner -> paths.add(name + "." + inner));
     });
     return paths;
   }

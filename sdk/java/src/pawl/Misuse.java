@@ -17,15 +17,6 @@ final class Misuse {
     return error;
   }
 
-  /**
-   * Reports a habit that is often, but not always, a mistake. Since edition 2 and in an exploration it fails the method, even if that
-   * catches the error. Otherwise it is logged once for each subject.
-   */
-  static void suspected(Run run, String subject, PawlError error) {
-    if (run.type().has(Rule.MISUSE_IS_ERROR) || run.link instanceof ExploringLink) throw run.mistake = error;
-    logOnce(error.code() + subject, "in " + run + ", " + error.getMessage());
-  }
-
   static void logOnce(String key, String text) {
     if (LOGGED.size() < MAX_LOGGED && LOGGED.add(key)) Log.warn(text);
   }

@@ -31,12 +31,12 @@ final class OpenTransactions {
     return used == null ? null : used.current();
   }
 
-  /** Checks a step before it begins. Unchecked code of edition 1 is only warned, since its results are right unless the transaction is cut off. */
+  /** Checks a step before it begins. */
   static void check(Run run, String kind, String name) {
     if (current() == null) return;
     String message = "the " + kind + " \"" + name + "\" is inside a transaction of the database, which a long wait or a crash rolls back: " + ADVICE;
-    if (run.isChecked()) Waivers.parkUnlessWaived(run, "a step in a transaction", message + ". Then resume the run");
-    else Misuse.suspected(run, "transaction " + run, new PawlError("bad_method", message));
+    if (run.isWorkflow()) Waivers.parkUnlessWaived(run, "a step in a transaction", message + ". Then resume the run");
+    else throw run.mistake = new PawlError("bad_method", message);
   }
 
   /** Checks a request that is about to be sent. */

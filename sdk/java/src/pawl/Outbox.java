@@ -50,9 +50,8 @@ public final class Outbox {
 
   private static void add(Connection tx, Row row) throws SQLException {
     if (tx.getAutoCommit()) {
-      var error = Misuse.refused(new PawlError("bad_method", "the outbox has a connection in auto-commit mode, so a rollback would not undo the tell: "
+      throw Misuse.refused(new PawlError("bad_method", "the outbox has a connection in auto-commit mode, so a rollback would not undo the tell: "
           + "pass the connection of your transaction, after setAutoCommit(false), or in Spring pass the Database"));
-      if (row.type.has(Rule.MISUSE_IS_ERROR) || App.exploring != null) throw error;
     }
     insert(tx, row);
   }
@@ -101,26 +100,26 @@ public final class Outbox {
     }
   }
 
-  private record Row(ActorType type, List<String> to, String method, Json input, Map<String, String> labels) {
+  private record Row(List<String> to, String method, Json input, Map<String, String> labels) {
     static Row of(Target<?, ?> target) {
       if (target.within != null) throw new IllegalArgumentException("a tell in the outbox can have no deadline");
       Message m = target.members;
-      return new Row(target.method.owner(), m.get("to"), m.text("method"), m.get("input"), Objects.requireNonNullElse(Context.get().labels(), Map.of()));
+      return new Row(m.get("to"), m.text("method"), m.get("input"), Objects.requireNonNullElse(Context.get().labels(), Map.of()));
     }
 
     static Row ofOffer(Ref<?> actor, String name, Object value, String key) {
-      return new Row(actor.actorType(), actor.to(), "@offer", Codec.loose("the event", value), Map.of("name", name, "key", Objects.requireNonNullElse(key, "")));
+      return new Row(actor.to(), "@offer", Codec.loose("the event", value), Map.of("name", name, "key", Objects.requireNonNullElse(key, "")));
     }
 
     static Row ofNextRun(Target<?, ?> run, String name, Object value, String key) {
       Message start = run.startOfOffer("offerOrStartNext");
       String input = start.has("input") ? Recorded.text(start.get("input")) : "";
       var labels = Map.of("name", name, "key", Objects.requireNonNullElse(key, ""), "input", input);
-      return new Row(run.method.owner(), start.get("to"), "@offer_next_run", Codec.loose("the event", value), labels);
+      return new Row(start.get("to"), "@offer_next_run", Codec.loose("the event", value), labels);
     }
 
     static Row ofCancel(Ref<?> run, String reason) {
-      return new Row(run.actorType(), run.to(), "@cancel", Json.of(Objects.requireNonNullElse(reason, "")), Map.of());
+      return new Row(run.to(), "@cancel", Json.of(Objects.requireNonNullElse(reason, "")), Map.of());
     }
   }
 

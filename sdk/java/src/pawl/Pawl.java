@@ -32,7 +32,7 @@ public final class Pawl {
 
   /**
    * The code of an action that has no result, for {@link #act}. If its last call returns a publisher such as a {@code Mono}, Pawl subscribes
-   * and waits for the end. From edition 2 on, Pawl also waits for a future.
+   * and waits for the end. Pawl also waits for a future.
    */
   public interface VoidAction extends Serializable {
     void run(String key) throws Exception;
@@ -272,8 +272,7 @@ public final class Pawl {
    *   <li>A {@link Failure} is a declared (non-retryable) error, such as a declined card. It says that the action had no effect. Pawl records
    *       it, drops the action's undo, and throws it to your code.
    *   <li>After a network error or a {@link Retry}, Pawl runs the code again.
-   *   <li>After any other exception, edition 3 also runs the code again, and your code does not see the exception. In edition 2 without
-   *       {@link Backoff#patient}, the tenth such exception parks the invocation (pauses it until a fix or an operator's command).
+   *   <li>After any other exception, Pawl also runs the code again, and your code does not see the exception.
    * </ul>
    *
    * <p>Suppose one attempt times out, and the next one throws a Failure. The first attempt may have taken effect, so Pawl keeps the undo and
@@ -382,7 +381,6 @@ public final class Pawl {
     if (run.isWorkflow()) {
       throw new PawlError("bad_method", "clearState is for actors, and a workflow has no state: use @Keep to limit how long an ended run stays");
     }
-    run.link.need("clear_state");
     run.instance.clear(run);
   }
 
@@ -452,7 +450,7 @@ public final class Pawl {
    * <p>A {@link Workflow} looks up the recorded result by name and input, so it never gets the result that belongs to a different order.
    *
    * @param name the name of the step. In a method of an actor, each action needs its own name
-   * @param input a value that Pawl can store as JSON. Operators can see it. In edition 3, each attempt gets its own copy
+   * @param input a value that Pawl can store as JSON. Operators can see it. Each attempt gets its own copy
    * @param undo the compensation, which Pawl runs if the invocation later fails with a declared error or is canceled; or null. See
    *     {@link #undo}
    * @param options one {@link Backoff}, one {@link Declaration}, and up to four {@link Limit}s
@@ -517,7 +515,7 @@ public final class Pawl {
    * Returns an undo (compensation) to pass to a step such as {@link #actOn}. If the run later fails with a declared error or is canceled, Pawl
    * runs the function with the step's input, key and result. Pass the function's class to {@link #serve} too.
    *
-   * <p>An unexpected exception, such as a NullPointerException, does not run the undos in edition 3. Pawl parks the run instead, so that you
+   * <p>An unexpected exception, such as a NullPointerException, does not run the undos. Pawl parks the run instead, so that you
    * can deploy a fix.
    */
   public static Target<?, ?> undo(Class<? extends UndoFunction<?, ?>> function) {
@@ -713,7 +711,6 @@ public final class Pawl {
    */
   public static <X extends Exception> void cleanUp(Block<X> code) throws X {
     Run run = Context.running("cleanUp");
-    Context.need("replay");
     new Context(run, Context.get().labels(), null, null, true).within(() -> {
       code.run();
       return null;
@@ -729,7 +726,6 @@ public final class Pawl {
    */
   public static void dropUndos() {
     Run run = Context.running("dropUndos");
-    Context.need("replay");
     Context.request(Message.of("drop_undos"), run).await();
   }
 

@@ -85,7 +85,6 @@ public final class PawlLog<V> implements Iterable<V> {
     }
     if (text.isEmpty()) return;
     Link link = c.run().link;
-    link.need("live");
     var m = message("preview").with("run", c.run().number).with("name", c.action()).with("turn", c.own().turn);
     String key = c.run().number + " " + c.own().turn + " " + c.action();
     synchronized (link) { // so that it cannot reach the next connection
@@ -144,7 +143,6 @@ public final class PawlLog<V> implements Iterable<V> {
   private Run run() {
     Run run = Context.running("a log");
     if (run.instance.actor != owner) throw new PawlError("not_in_method", "a PawlLog can be used only by the methods of its own actor: call one of those methods");
-    run.link.need("live");
     return run;
   }
 }

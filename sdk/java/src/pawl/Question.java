@@ -44,7 +44,6 @@ public final class Question<T> {
 
   static <T> Question<List<T>> askBatch(String name, Class<T> event, Batch batch, Duration within) {
     Run run = Context.inWorkflow("receiveBatch");
-    run.link.need("replies");
     var m = Message.of("ask").with("name", name).with("within", within).with("shape", AnswerSchema.of(event)).with("batch", batch.members());
     return new Question<>(name, Context.request(m, run).id(), Codec.of(event), null, null, 0);
   }
@@ -96,7 +95,6 @@ public final class Question<T> {
    */
   public void close() {
     Run closing = Context.inWorkflow("close");
-    closing.link.need("events");
     Context.request(Message.of("close").with("inv", id()), closing).await();
   }
 
@@ -106,7 +104,6 @@ public final class Question<T> {
    */
   public void reply(Object value) {
     Run replying = Context.inWorkflow("reply");
-    replying.link.need("replies");
     Context.request(Message.of("reply").with("inv", id()).with("value", Codec.loose("the reply", value)), replying).await();
   }
 
@@ -150,7 +147,7 @@ public final class Question<T> {
   /** Lets the sender of a request learn why its event does not decode. */
   private void reportRejection(PawlError e) {
     Run reading = Context.get().workflow();
-    if (isDelegate() || reading == null || reading.over || !e.code().equals("bad_payload") || !reading.link.can("requests")) return;
+    if (isDelegate() || reading == null || reading.over || !e.code().equals("bad_payload")) return;
     reading.effect(Message.of("reject").with("inv", id).with("text", e.getMessage()));
   }
 

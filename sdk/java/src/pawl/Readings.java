@@ -14,16 +14,16 @@ final class Readings {
 
   /** Tells the engine which fields an event lost, or the input if the wait's id is null. It parks the run if a release loses a further one. */
   static void report(Run run, String question, Json recorded, Json known) {
-    if (run.replay == null || !run.message.has("edition")) return;
+    if (run.replay == null) return;
     List<String> lost = LostMembers.find(recorded, known, true);
     if (lost.isEmpty() && run.replay.replays) return;
     boolean renamed = LostMembers.lacksMember(recorded, known);
     run.effect(Message.of("members").with("inv", question).with("lost", lost.stream().map(path -> path.substring(1)).toList()).with("renamed", renamed ? Boolean.TRUE : null));
   }
 
-  /** Since edition 2, parks a run whose replay reads the result of a call or a child under a renamed field. A waiver notes the losses of the first reading. */
+  /** Parks a run whose replay reads the result of a call or a child under a renamed field. A waiver notes the losses of the first reading. */
   static void checkResult(Run run, ActorMethod callee, Json recorded, Object value) {
-    if (run == null || run.replay == null || !run.has(Rule.WHOLE_READINGS)) return;
+    if (run == null || run.replay == null) return;
     String name = callee.owner().name + "." + callee.reflected().getName();
     for (String member : lost(recorded, callee.result(), value, false)) {
       String cause = "member " + callee.owner().name + member;

@@ -231,7 +231,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    * @param key an idempotency key, such as the webhook's id: of several events with the same key, only the first counts. It may be null
    */
   public void offer(String name, Object value, String key) {
-    Context.need("offers");
     Context.change(offerOf(name, value, key).with("to", to()));
   }
 
@@ -240,7 +239,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    * again. See {@link Declaration}.
    */
   public void offer(String name, Object value, String key, Declaration declared) {
-    Context.need("offers");
     Context.change(offerOf(name, value, key).with("to", to()).with("declared", declared.member()));
   }
 
@@ -251,7 +249,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    * <p>It does not throw if the run already received an event with this name and key. Only a client can call it, not a workflow or an actor.
    */
   public void offerUnlessEnded(String name, Object value, String key) {
-    Context.need("events");
     Context.change(offerOf(name, value, key).with("to", to()).with("unless_ended", true));
   }
 
@@ -295,7 +292,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
     offer.with("within", timeout);
     if (code.run() != null && code.action() == null) return replyToStep(offer, reply);
     if (code.own() != null) offer.with("of", code.run().number).with("action", code.own().key);
-    App.link().need("replies");
     boolean isRepeatable = offer.has("key") && code.run() != null && code.run().isWorkflow();
     try {
       return Context.request(offer.with("reply", true), null).value(Codec.of(reply), null);
@@ -311,7 +307,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
           + "because it takes effect at once, even if the method then fails: call it inside act, or in a workflow"));
     }
     Run run = Context.inWorkflow("request");
-    run.link.need("requests");
     OpenTransactions.check(run, "wait for", offer.text("name"));
     return Context.request(offer.with("op", "request"), run).value(Codec.of(reply), null);
   }
@@ -339,7 +334,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
 
   /** Cancels the run of a workflow, like {@link #cancel}, and returns whether there was an open run. */
   public boolean cancelRun(String reason) {
-    Context.need("cancel");
     String[] ids = Context.request(Message.of("holders").with("to", to())).value(Codec.of(String[].class), null);
     Invocation.stop(List.of(ids), null, reason);
     return ids.length > 0;
@@ -352,7 +346,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    * has already ended, or does not start within 7 days, Pawl lists the cancellation in {@code pawl problems}.
    */
   public boolean cancelRunOrWait(String reason) {
-    Context.need("replies");
     boolean found = cancelRun(reason);
     if (!found) Context.change(Message.of("offer").with("to", to()).with("cancels", true).with("reason", reason));
     return found;
@@ -366,7 +359,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    */
   public void defer(Void1<A, Answer<Void>, ?> method) {
     Run run = Context.running("defer");
-    run.link.need("cancel");
     run.effect(Message.of("defer").with(target(method, null).members));
   }
 
@@ -455,7 +447,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   private <O, X extends Exception> Invocation<O, X> findRun(Serializable function) {
     ActorMethod method = ActorType.of(type).referred(function);
     if (!method.owner().isWorkflow) throw new PawlError("bad_method", method.owner().name + " is not a workflow: call Pawl.attach with the id of the Invocation that start returned");
-    Context.need("workflows");
     return new Invocation<>(Context.request(Message.of("find").with("to", to()).with("method", method.name())).id(), method.result(), method);
   }
 

@@ -24,13 +24,14 @@ final class Rehearser {
   }
 
   static Rehearsal ofEngine(List<Hosted> code, int sample, List<String> ignore) {
-    return onRecordedData(link -> rehearse(link, code, Message.of("rehearse").with("sample", Integer.toString(sample)).with("ignore", ignore)));
+    Message request = Message.of("rehearse").with("sample", Integer.toString(sample)).with("ignore", ignore);
+    return onRecordedData(link -> requestWithCode(link, code, request, Rehearsal.class));
   }
 
   /** Replays a saved run beside an empty engine. */
   static Rehearsal ofFile(List<Hosted> code, Path file, List<String> ignore) throws IOException {
     Message request = Message.of("rehearse").with("file", Files.readString(file)).with("ignore", ignore);
-    return onEmptyEngine(link -> rehearse(link, code, request));
+    return onEmptyEngine(link -> requestWithCode(link, code, request, Rehearsal.class));
   }
 
   /** Uses the link of the process, or an empty engine in place of a data directory that does not exist. */
@@ -57,11 +58,6 @@ final class Rehearser {
     }
   }
 
-  private static Rehearsal rehearse(Link link, List<Hosted> code, Message request) {
-    link.need("rehearse");
-    return requestWithCode(link, code, request, Rehearsal.class);
-  }
-
   /** Returns the answer to a request that describes types. The engine may meanwhile run the workflows that have a factory. */
   static <T> T requestWithCode(Link link, List<? extends Layout> layouts, Message request, Class<T> answer) {
     var types = new Message();
@@ -72,8 +68,6 @@ final class Rehearser {
       if (layout instanceof Hosted hosted) code.put(layout.type.name, hosted);
       else without.add(layout.type.name);
     }
-    Editions.requireOne(layouts.stream().map(layout -> layout.type).toList());
-    if (layouts.stream().anyMatch(layout -> layout.type.has(Rule.ENGINE_KNOWS_EDITION))) link.need("edition");
     long number = NUMBERS.incrementAndGet();
     link.rehearsals.put(number, code);
     T found = link.request(request.with("types", types).with("rehearsal", number).with("without", without), null).value(Codec.of(answer), null);

@@ -24,7 +24,7 @@ final class Replay {
     update(run);
   }
 
-  /** Returns null in an action, outside of workflows, and with an engine that lacks the ability replay. */
+  /** Returns null in an action, and outside of workflows. */
   static Replay current() {
     Run run = Context.get().workflow();
     return run == null ? null : run.replay;
@@ -64,7 +64,6 @@ final class Replay {
   }
 
   private static ByteBuffer draw(String name) {
-    Context.need("replay");
     Replay replay = current();
     String source = replay.seed + "\n" + name + "\n" + replay.draws.merge(Objects.requireNonNull(name), 1, Integer::sum);
     return ByteBuffer.wrap(Unchecked.call(() -> MessageDigest.getInstance("SHA-256")).digest(source.getBytes(UTF_8)));
@@ -72,7 +71,6 @@ final class Replay {
 
   static boolean patched(String name) {
     if (Context.get().workflow() == null) return true;
-    Context.need("replay");
     return Context.request(Message.of("patched").with("name", Objects.requireNonNull(name)).with("stack", stack())).value(Codec.of(Boolean.class), null);
   }
 

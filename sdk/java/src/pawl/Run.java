@@ -20,7 +20,7 @@ final class Run implements Runnable {
   final Map<Long, Message> requests = new LinkedHashMap<>(); // unanswered; guarded by the link
   volatile Ahead ahead; // null unless the unanswered idle has come with answers
   final Turns turns; // null unless it is a workflow
-  final Replay replay; // null unless it is a workflow, and the engine has the ability replay
+  final Replay replay; // null unless it is a workflow
   volatile boolean over; // it has ended, or no longer counts
   volatile PawlError mistake; // it fails the method, even if that catches it
   /** Logs the exception of an action as it was thrown, by the exception that the method has received for it. */
@@ -43,8 +43,9 @@ final class Run implements Runnable {
     this.instance = instance;
     this.message = message;
     number = message.number("run");
-    replay = message.has("seed") ? new Replay(message) : null;
-    turns = message.text("method").equals(Workflow.METHOD) ? new Turns(replay != null, this::confirmIdle) : null;
+    boolean isWorkflow = message.text("method").equals(Workflow.METHOD);
+    replay = isWorkflow ? new Replay(message) : null;
+    turns = isWorkflow ? new Turns(this::confirmIdle) : null;
   }
 
   boolean isWorkflow() {
@@ -75,15 +76,6 @@ final class Run implements Runnable {
     reply.complete(done);
     turns.askIdle();
     return true;
-  }
-
-  /** The rules of a replay follow the run, which keeps its edition under older code. */
-  boolean has(Rule rule) {
-    return type().has(rule) || message.has("edition") && rule.holdsIn(message.number("edition"));
-  }
-
-  boolean isChecked() {
-    return type().isChecked || isWorkflow() && has(Rule.CHECKED_REPLAYS);
   }
 
   /** Returns Type/id. */
@@ -298,7 +290,7 @@ final class Run implements Runnable {
 
   /** Tells the engine of a recorded field that the type of a field lacks. The engine reports that to operators. */
   void reportUnknown(String field, Message finding) {
-    if (link.can("unknown_fields")) writer.add(Message.of("unknown_field").with("run", number).with("name", field).with(finding).line());
+    writer.add(Message.of("unknown_field").with("run", number).with("name", field).with(finding).line());
   }
 
   /** Sends something that is recorded with the outcome, or in a workflow at once. */

@@ -267,14 +267,12 @@ public final class Runs {
 
   /** Calls a function of operators in the engine. */
   private <T> T operate(String name, Message input, Class<T> result) {
-    Context.need("operate");
     return Context.request(Message.of("operate").with("name", name).with("input", input.with("workflow", Shape.nameOf(workflow)))).value(Codec.of(result), null);
   }
 
   static void setLabel(String key, String value) {
     Run run = Context.maybeRunning("setLabel");
     if (run == null || !run.isWorkflow()) throw Misuse.refused(new PawlError("bad_method", "setLabel works only in a workflow. To find actors, mark a field with @Indexed"));
-    Context.need("operate");
     run.effect(Message.of("label").with("name", Objects.requireNonNull(key, "the key of a label")).with("text", value));
   }
 }

@@ -35,12 +35,12 @@ final class Slips {
   static void check(List<Hosted> classes) {
     var errors = new ArrayList<String>();
     for (Hosted hosted : classes) {
-      if (!hosted.type.isWorkflow || !hosted.type.has(Rule.SLIPS_ARE_NAMED)) continue;
+      if (!hosted.type.isWorkflow) continue;
       for (Finding found : new Slips(hosted).findings) {
         if (found.line.isSilenced()) continue;
         String text = found.line + ": the workflow " + hosted.type.name + " " + found.slip.describe(found.subject)
             + ". If it is harmless, add the comment \"// pawl:ignore\" with a reason";
-        if (hosted.type.has(Rule.SLIPS_FAIL) && found.line.exists()) errors.add(text);
+        if (found.line.exists()) errors.add(text);
         else Misuse.logOnce(text, text);
       }
     }

@@ -62,9 +62,8 @@ public final class Target<O, X extends Exception> {
 
   /** Returns the field undo for a target, which may be null. */
   static Message undoOf(Target<?, ?> undo, Json inputOfStep) {
-    if (undo != null && undo.method.owner().isUndoFunction) undo.requireFit(inputOfStep);
     if (undo == null) return null;
-    if (undo.members.has("finally") || undo.method.owner().isUndoFunction) Context.need("finally");
+    if (undo.method.owner().isUndoFunction) undo.requireFit(inputOfStep);
     return undo.members;
   }
 
@@ -156,8 +155,6 @@ public final class Target<O, X extends Exception> {
    */
   public Question<O> delegate(String name, Duration after, Target<?, ?> undo) {
     Run run = Context.running("delegate");
-    run.link.need("offers");
-    if (undo != null) run.link.need("delegate_undo");
     run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after).with("undo", undoOf(undo, members.get("input"))));
     return Question.delegate(name, method, run);
   }
@@ -165,7 +162,6 @@ public final class Target<O, X extends Exception> {
   /** Ends the running method with a wait for all or any of some questions and delegates. */
   O waitFor(String member, List<? extends Question<?>> questions) {
     Run run = Context.running("a wait for many");
-    run.link.need("offers");
     return tail(new Message().with(member, questions.stream().map(q -> q.part(run)).toList()));
   }
 
@@ -238,7 +234,6 @@ public final class Target<O, X extends Exception> {
    * for the parameters.
    */
   public void startAndOffer(String name, Object value, String key) {
-    Context.need("events");
     Context.change(Ref.offerOf(name, value, key).with(startOfOffer("startAndOffer")));
   }
 
@@ -247,7 +242,6 @@ public final class Target<O, X extends Exception> {
    * receiving the event, Pawl starts the next run with this id.
    */
   public void offerOrStartNext(String name, Object value, String key) {
-    Context.need("replies");
     Context.change(Ref.offerOf(name, value, key).with(startOfOffer("offerOrStartNext")).with("next_run", true));
   }
 
@@ -277,9 +271,6 @@ public final class Target<O, X extends Exception> {
    * If the schedule is unchanged, it does nothing, so you can call it at every start of your program.
    */
   public void schedule(String name, When when) {
-    if (when.members.has("months")) Context.need("retries");
-    if (when.members.has("overlap")) Context.need("overlap");
-    if (when.members.has("each_within")) Context.need("schedules");
     Context.change(message("schedule").with("name", name).with(when.members));
   }
 
@@ -293,18 +284,16 @@ public final class Target<O, X extends Exception> {
     return new Feed<>(message("watch"), sent -> method.result().read("the result", Feed.value(sent)));
   }
 
-  /** Since edition 2, rejects a step whose undo function could not read its whole input. So a lost field always means another release. */
+  /** Rejects a step whose undo function could not read its whole input. So a lost field always means another release. */
   private void requireFit(Json input) {
     Codec codec = method.input();
-    if (!method.owner().has(Rule.WHOLE_READINGS) || input == null || !input.hasParts() || codec.type == Void.class) return;
+    if (input == null || !input.hasParts() || codec.type == Void.class) return;
     List<String> lost = LostMembers.find(input, codec.recode("input", input), true);
     if (lost.isEmpty()) return;
     throw Misuse.refused(new PawlError("bad_method", "the undo function " + method.owner().name + " would lose input" + lost.get(0) + ": give it the type of its step's input"));
   }
 
   private Message message(String op) {
-    if (within != null) Context.need("cancel");
-    if (method.owner().isWorkflow) Context.need("workflows");
     return Message.of(op).with(members).with("within", within).with("declared", declared == null ? null : declared.member());
   }
 
@@ -339,7 +328,6 @@ public final class Target<O, X extends Exception> {
   }
 
   private Message newRun(String key) {
-    Context.need("new_run");
     return message("start").with("key", Objects.requireNonNull(key, "the key of a new run")).with("new_run", true);
   }
 

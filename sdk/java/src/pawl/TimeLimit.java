@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /**
  * Enforces the timeout and the progressTimeout of a policy on one attempt of an action.
  *
- * <p>Since edition 3 a late ending counts if the code has not learned of its timeout. A virtual thread does not show
+ * <p>A late ending counts if the code has not learned of its timeout. A virtual thread does not show
  * that, so each interrupt counts as received, and none is sent during a call that would ignore it.
  */
 final class TimeLimit {
@@ -20,7 +20,6 @@ final class TimeLimit {
   private final Run run;
   private final ActionTry own;
   private final Backoff policy;
-  private final boolean countsLate;
   private final Thread acting = Thread.currentThread();
   private final CompletableFuture<String> late = new CompletableFuture<>(); // what the attempt has done; null if it is in time
   private boolean interrupted; // guarded by this, as the next one
@@ -30,7 +29,6 @@ final class TimeLimit {
     this.run = run;
     this.own = own;
     this.policy = policy;
-    countsLate = run.type().has(Rule.LATE_ENDINGS_COUNT);
   }
 
   /** Runs the code of an attempt. One that its timeout has ended throws Retry. */
@@ -39,7 +37,6 @@ final class TimeLimit {
   }
 
   private <T> T call(Callable<T> code) throws Exception {
-    own.limit = this;
     late.thenRun(this::interrupt);
     Duration timeout = policy.timeout;
     if (timeout != null) late.completeOnTimeout("timed out after " + Scalars.seconds(timeout), NANOSECONDS.convert(timeout), NANOSECONDS);
@@ -52,20 +49,15 @@ final class TimeLimit {
     } finally {
       close();
     }
-    own.timedOut = run.link.can("tries");
+    own.timedOut = true;
     throw new Retry("the attempt " + late.join() + "s");
-  }
-
-  /** Ends both timeouts for the rest of the attempt, unless one has passed. */
-  synchronized void lift() {
-    late.complete(null);
   }
 
   private synchronized boolean endingCounts() {
     ended = true;
     late.complete(null);
     if (late.join() == null) return true;
-    return countsLate && !own.knowsOfStop && !interrupted;
+    return !own.knowsOfStop && !interrupted;
   }
 
   private synchronized void close() {
@@ -78,8 +70,7 @@ final class TimeLimit {
   private synchronized void interrupt() {
     if (ended || late.join() == null) return;
     own.late = true;
-    StackTraceElement[] stack = countsLate ? acting.getStackTrace() : new StackTraceElement[0];
-    if (ignoresInterrupts(stack)) {
+    if (ignoresInterrupts(acting.getStackTrace())) {
       CompletableFuture.delayedExecutor(RECHECK_MILLIS, MILLISECONDS, Runnable::run).execute(this::interrupt);
       return;
     }

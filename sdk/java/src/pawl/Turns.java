@@ -12,7 +12,6 @@ import java.util.concurrent.CompletableFuture;
  * the next line. So the scheduler of the JVM has no say. The waits ignore interrupts, which a replay would not repeat.
  */
 final class Turns {
-  private final boolean ordered; // the engine has the ability replay
   private final Runnable confirmIdle;
   private final Queue<CompletableFuture<Void>> queued = new ArrayDeque<>();
   private boolean taken = true; // at first by the workflow's function
@@ -21,8 +20,7 @@ final class Turns {
   private int acting; // counts the actions whose code runs
 
   /** ConfirmIdle sends the answer to the engine's question. It must not block. */
-  Turns(boolean ordered, Runnable confirmIdle) {
-    this.ordered = ordered;
+  Turns(Runnable confirmIdle) {
     this.confirmIdle = confirmIdle;
   }
 
@@ -96,10 +94,9 @@ final class Turns {
 
   private void confirmIfIdle() {
     synchronized (this) {
-      if (!asked || (ordered ? taken : !allWait())) return;
+      if (!asked || taken) return;
       asked = false;
-      if (!ordered) confirmIdle.run(); // such an engine may send an answer at any time
     }
-    if (ordered) confirmIdle.run(); // it may need the link's monitor, which is taken before this one
+    confirmIdle.run(); // it may need the link's monitor, which is taken before this one
   }
 }

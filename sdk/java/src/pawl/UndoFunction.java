@@ -57,15 +57,11 @@ public abstract class UndoFunction<I, R> extends Actor {
     Codec results = Codec.of(Shape.of(getClass()).resolve(RUN.getGenericParameterTypes()[2]), "the result that " + name + " takes");
     I input = read(method.input(), "input", run.get("input"));
     R result = read(results, "the result", run.get("value"));
-    if (run.has("from_newer") || method.owner().has(Rule.WHOLE_READINGS)) {
-      Readings.requireWhole(name, "input", Readings.lost(run.get("input"), method.input(), input, true));
-      Readings.requireWhole(name, "the result", Readings.lost(run.get("value"), results, result, run.has("from_newer")));
-    }
-    TryInput<I> inputs = TryInput.decoded("the input", input, method.input());
-    TryInput<R> values = TryInput.decoded("the result", result, results);
+    Readings.requireWhole(name, "input", Readings.lost(run.get("input"), method.input(), input, true));
+    Readings.requireWhole(name, "the result", Readings.lost(run.get("value"), results, result, run.has("from_newer")));
     Actions.perform(name, Codec.of(Void.class), ownKey -> {
-      I ownInput = inputs.take();
-      R ownResult = values.take();
+      I ownInput = Structure.copyOf(input);
+      R ownResult = Structure.copyOf(result);
       if (!DroppedWork.runAndAwait(this, ownInput, run.text("key"), ownResult)) run(ownInput, run.text("key"), ownResult);
       return null;
     }, null, null, options().toArray(ActOption[]::new));

@@ -47,7 +47,6 @@ public final class WebConsole {
     if (r.body.length > BODY_LIMIT) return new Response(413, Map.of(), new byte[0]);
     String name = user == null ? "" : user.name, role = user == null ? "" : user.role.name().toLowerCase(Locale.ROOT);
     var relayed = new Relayed(name, role, r.method, r.url, r.prefix, r.headers, r.body);
-    App.link().need("console");
     return Context.request(Message.of("console").with("value", Codec.of(Relayed.class).write("the request", relayed)), null).value(Codec.of(Response.class), null);
   }
 }

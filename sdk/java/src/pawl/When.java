@@ -82,7 +82,7 @@ public final class When {
   /** Sets what happens if the schedule fires while its previous run is still open. The default is {@link Overlap#ALLOW}. */
   public When overlap(Overlap overlap) {
     var changed = new Message().with(members).with("overlap", overlap.name().toLowerCase(Locale.ROOT));
-    if (overlap == Overlap.ALLOW) changed.members().remove("overlap"); // so an older engine takes the schedule
+    if (overlap == Overlap.ALLOW) changed.members().remove("overlap"); // the protocol leaves the default out
     return new When(changed);
   }
 }

@@ -11,7 +11,7 @@ import java.util.Objects;
  * function as the only public method of a subclass, and pass the class to {@link Pawl#serve}.
  *
  * <pre>{@code
- * public @Edition(3) class Trial extends Workflow {
+ * public class Trial extends Workflow {
  *   public String run(String email) {
  *     sleep("trial", Duration.ofDays(3));
  *     return receive("paid", Payment.class, Duration.ofDays(7)).plan();
@@ -31,7 +31,7 @@ import java.util.Objects;
  *
  * <p>Keep state in local variables. The class may have only static fields, transient fields, and injected beans and settings.
  *
- * <p>If the function throws a {@link Failure}, the run fails and Pawl runs its undos (compensations). In edition 3, Pawl treats an undeclared
+ * <p>If the function throws a {@link Failure}, the run fails and Pawl runs its undos (compensations). Pawl treats an undeclared
  * exception as a bug: it parks the run (pauses it until a fix or an operator's command) and runs no undo. After a cancellation, each wait
  * throws a {@link PawlError} with the code {@code canceled}.
  *
@@ -150,7 +150,6 @@ public abstract class Workflow extends Actor {
    */
   public static void refuseRequests(String name) {
     Run run = Context.inWorkflow("refuseRequests");
-    run.link.need("requests");
     Context.request(Message.of("refuse").with("name", name), run).await();
   }
 
@@ -174,7 +173,7 @@ public abstract class Workflow extends Actor {
    * Waits until the first of the given events, timers and children is done, with a value or an error, and returns that one. Call
    * {@link Question#await} on it to get the value. Pawl records which one was first, so each replay agrees.
    *
-   * <p>The other children are canceled, and in edition 3 this call returns only when they have ended. The other timers and waits for events
+   * <p>The other children are canceled, and this call returns only when they have ended. The other timers and waits for events
    * stay open. You can wait for them again, continue a wait by using its name again, or end it with {@link Question#close}.
    */
   public static <Q extends Question<?>> Q any(List<Q> questions) {

@@ -1,3 +1,2 @@
-@pawl.Edition(3)
 @pawl.DefaultPolicy(timeout = "10s")
 package bookings;

@@ -17,10 +17,9 @@ import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
-/** Edition 2, on the real engine. Each case is judged by the effects that the outside has seen. */
-@Edition(2)
+/** Actions, replays and undos on the real engine. Each case is judged by the effects that the outside has seen. */
 @Timeout(300)
-class EditionTest {
+class EffectsTest {
   static final List<String> EFFECTS = new CopyOnWriteArrayList<>();
   static final LinkedBlockingQueue<RuntimeException> ERRORS = new LinkedBlockingQueue<>(); // of the next tries
   static final Backoff QUICK = new Backoff().first(Duration.ofMillis(1)).max(Duration.ofMillis(1));
@@ -148,15 +147,6 @@ class EditionTest {
     assertEquals("done [look, mail, look]", settled());
   }
 
-  @Edition(1)
-  static class Older extends Actor {}
-
-  @Test
-  void aProgramHasOneEdition() {
-    assertTrue(assertThrows(PawlError.class, () -> deploy("v1", Order.class, Older.class)).getMessage().contains("a program has one edition"));
-    assertDoesNotThrow(() -> deploy("v1", Order.class, editions.below.Till.class));
-  }
-
   @Test
   void anActionOutlastsAShortOutage() {
     assertEquals("done [try, try, try]", outcome(Order.class, new IllegalStateException("503"), new NullPointerException()));
@@ -167,10 +157,14 @@ class EditionTest {
     assertEquals("done [try, second card]", outcome(Order.class, new Failure("declined")));
   }
 
+  @Name("order")
+  @DefaultPolicy(attempts = 10)
+  static class BoundedOrder extends Order {}
+
   @Test
-  void tenUnexpectedErrorsParkTheRunAndOneIsLogged() {
+  void unexpectedErrorsThatSpendTheAttemptsParkTheRunAndOneIsLogged() {
     var error = new IllegalStateException("the bank answers 503");
-    assertEquals("parked " + Collections.nCopies(10, "try"), outcome(Order.class, Collections.nCopies(11, error).toArray(RuntimeException[]::new)));
+    assertEquals("parked " + Collections.nCopies(10, "try"), outcome(BoundedOrder.class, Collections.nCopies(11, error).toArray(RuntimeException[]::new)));
     close();
     List<LogRecord> thrown = lines.stream().filter(line -> line.getThrown() == error).toList();
     assertEquals(1, thrown.size());
@@ -188,7 +182,7 @@ class EditionTest {
   @Test
   void exploreFailsWithTheErrorOfAnActionThatWouldBeParked() {
     ERRORS.addAll(Collections.nCopies(10, new IllegalStateException("a typo")));
-    var exploration = Exploration.of(Order.class, Refund.class).failures(0);
+    var exploration = Exploration.of(BoundedOrder.class, Refund.class).failures(0);
     assertTrue(assertThrows(AssertionError.class, () -> exploration.explore(() -> ref(Order.class, "1").call(Order::run))).getMessage().contains("a typo"));
   }
 
@@ -301,14 +295,6 @@ class EditionTest {
     }
   }
 
-  @Edition(1)
-  @Name("order")
-  static class OlderPaying extends Paying {}
-
-  @Edition(1)
-  @Name("order")
-  static class OlderPayingRenamed extends PayingRenamed {}
-
   @Name("order")
   static class Batching extends Workflow {
     public void run() {
@@ -340,7 +326,7 @@ class EditionTest {
   }
 
   @Test
-  void aRenamedStepDiffersWithoutAnyOption() {
+  void aRenamedStepDiffers() {
     assertEquals("parked [bill]", upgraded(Billing.class, Invoicing.class));
   }
 
@@ -352,11 +338,6 @@ class EditionTest {
   @Test
   void aRenamedFieldOfAnEventDiffers() {
     assertEquals("parked []", upgraded(Paying.class, PayingRenamed.class));
-  }
-
-  @Test
-  void itDiffersInEdition1Too() {
-    assertEquals("parked []", upgraded(OlderPaying.class, OlderPayingRenamed.class));
   }
 
   @Test

@@ -1,2 +1,0 @@
-@pawl.Edition(2)
-package editions;

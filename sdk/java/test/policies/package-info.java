@@ -1,0 +1,2 @@
+@pawl.DefaultPolicy(attempts = 2)
+package policies;
