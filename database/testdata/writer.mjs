@@ -66,7 +66,7 @@ const statuses = workflow('statuses', async () => {
   const insert = async (tx, status) => void (await query(tx, `INSERT INTO entries (name) VALUES ('${status}')`))
   for (const status of process.env.STATUSES.split(' ')) await db.transactOn('status', insert, status)
   return receive('go')
-}, { checked: true })
+})
 
 connect({ engine: ENGINE, outbox: OUTBOX })
 await serve(Writer, statuses)

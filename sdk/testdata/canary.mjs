@@ -1,8 +1,7 @@
 // A release for TestRetriesFollowARollBack, whose action always fails in v2; canary.py has the same.
 
-import { act, Actor, edition, retry, schedule, serve, workflow } from 'pawl'
+import { act, Actor, retry, schedule, serve, workflow } from 'pawl'
 
-edition(3)
 const version = process.env.PAWL_APP_VERSION
 
 function pay(caller, ...actor) {

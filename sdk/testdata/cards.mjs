@@ -1,8 +1,6 @@
 // Each run has two steps with equal errors, and then fails as its input says.
 
-import { actOn, Actor, delegate, edition, Failure, receive, serve, sleep, start, workflow } from 'pawl'
-
-edition(3)
+import { actOn, Actor, delegate, Failure, receive, serve, sleep, start, workflow } from 'pawl'
 
 class Declined extends Failure {}
 class Rejected extends Failure {}

@@ -26,6 +26,6 @@ async function play() {
   await actOn('die', die, total)
 }
 
-const rounds = workflow('rounds', play, { checked: true })
+const rounds = workflow('rounds', play)
 await serve(Echo, rounds)
 await (await start(rounds.ref('a'))).result()

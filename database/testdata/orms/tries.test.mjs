@@ -1,11 +1,11 @@
-// The tries of a transaction in edition 3.
+// The tries of a transaction.
 import assert from 'node:assert/strict'
 import { after, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
 import * as pawl from 'pawl'
 import pg from 'pg'
 
-pawl.edition(3, pawl.backoff({ timeout: '1m' }))
+pawl.defaultPolicy(pawl.backoff({ timeout: '1m' }))
 
 const pool = new pg.Pool({ connectionString: process.env.DATABASE })
 const db = pawl.database(pool)

@@ -1,4 +1,4 @@
-// The loop with an approval of docs/guides/agents.md, over releases: node vercel_approvals.mjs EDITION.
+// The loop with an approval of docs/guides/agents.md, over releases: node vercel_approvals.mjs.
 
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -13,7 +13,6 @@ import { advance, explore } from 'pawl/testing'
 import { durable, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
 
-pawl.edition(Number(process.argv[2]))
 process.env.PAWL_SUSPEND_AFTER = '0'
 
 const refunds = new Map()

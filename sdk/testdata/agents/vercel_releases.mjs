@@ -32,7 +32,7 @@ let workflows = 0
 /** Runs the code until its run is on disk. Returns the workflow for other code, and a function that continues the run with other code. */
 async function suspended(first) {
   const name = `flow${++workflows}`
-  const release = code => pawl.workflow(name, () => code().then(async result => (await pawl.receive('go'), result)), { checked: true })
+  const release = code => pawl.workflow(name, () => code().then(async result => (await pawl.receive('go'), result)))
   let present = first
   const flow = release(() => present())
   model.doGenerateCalls.length = 0

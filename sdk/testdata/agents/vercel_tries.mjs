@@ -1,4 +1,4 @@
-// The tries of models and tools in edition 3.
+// The tries of models and tools.
 
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -12,7 +12,7 @@ import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
 import { durable } from 'pawl/vercel-ai'
 
-pawl.edition(3, pawl.backoff({ timeout: '1m' }))
+pawl.defaultPolicy(pawl.backoff({ timeout: '1m' }))
 
 let dir, sent, lines
 beforeEach(() => ([dir, sent, lines] = [mkdtempSync(join(tmpdir(), 'pawl-')), [], []]))

@@ -23,7 +23,7 @@ const weekly = workflow('weekly', async () => {
     await sleep('week', '7d')
   }
   return texts
-}, { checked: true })
+})
 
 await explore([weekly], async () => assert.deepEqual(await weekly.ref('a')(), ['done', 'done']), { failures: 0 })
 assert.deepEqual([model.doGenerateCalls.length, keys.length, new Set(keys).size], [4, 2, 2])

@@ -3,11 +3,11 @@
 import * as pawl from 'pawl'
 import { advance } from 'pawl/testing'
 
-const { act, actOn, Actor, all, answer, backoff, close, connect, delegate, edition, offer, receive, serve, sleep, start, tail, tell, undo, undoFunction, workflow } = pawl
+const { act, actOn, Actor, all, answer, backoff, close, connect, defaultPolicy, delegate, offer, receive, serve, sleep, start, tail, tell, undo, undoFunction, workflow } = pawl
 
 let noteLine = () => {}
 connect({ logger: (_, message) => noteLine(message) })
-edition(3, backoff({ timeout: '10s' }))
+defaultPolicy(backoff({ timeout: '10s' }))
 
 const print = (situation, text) => console.log(JSON.stringify({ situation, text }))
 
@@ -24,8 +24,8 @@ await printErrors({
   'An option of backoff is misspelled.': () => backoff({ retries: 3 }),
   'An option of limit is misspelled.': () => pawl.limit('bank', { concurrency: 3 }),
   'An option of workflow is misspelled.': () => workflow('order', () => {}, { schema: {} }),
-  'Two modules declare different default policies.': () => edition(3, backoff({ timeout: '1m' })),
-  'The default policy turns off retrying until there is an answer.': () => edition(3, backoff({ patient: false })),
+  'Two modules declare different default policies.': () => defaultPolicy(backoff({ timeout: '1m' })),
+  'The default policy turns off retrying until there is an answer.': () => defaultPolicy(backoff({ patient: false })),
   'An id is a number.': () => workflow('order').ref(17),
   'A web handler calls sleep.': () => sleep('pause', '1s'),
   'A web handler calls tell.': () => tell(workflow('order').ref('17')),

@@ -18,7 +18,6 @@ import * as pawl from 'pawl'
 import pg from 'pg'
 import pino from 'pino'
 
-pawl.edition(3)
 process.env.PAWL_SUSPEND_AFTER = '0'
 const warnings = []
 pawl.connect({ engine: 'clocks', logger: (_, message) => warnings.push(message) })
@@ -68,7 +67,7 @@ test('axios outside of an action is logged', async () => {
 })
 
 test("with runClock, pino has the run's time outside of actions", async () => {
-  pawl.edition(3, undefined, { runClock: true })
+  pawl.defaultPolicy(undefined, { runClock: true })
   logged.length = 0
   const [{ now }] = await twice('logging', () => (log.info('in the workflow'), pawl.act('log', () => pause(5).then(() => log.info('in the action')))))
   assert.deepEqual(logged.map(time => Math.sign(time - now)), [0, 1, 0])

@@ -1,9 +1,7 @@
 // A workflow that catches a failure by its class. Prints the effects, or why Pawl has stopped it.
 
-import { act, edition, Failure, undo, undoFunction, workflow } from 'pawl'
+import { act, Failure, undo, undoFunction, workflow } from 'pawl'
 import { explore } from 'pawl/testing'
-
-edition(2)
 
 class Taken extends Failure {}
 

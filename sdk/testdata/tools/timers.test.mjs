@@ -1,10 +1,8 @@
 // explore and the embedded engine under the fake timers of vitest.
 
-import { act, backoff, close, edition, serve, sleep, start, workflow } from 'pawl'
+import { act, backoff, close, serve, sleep, start, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import { expect, test, vi } from 'vitest'
-
-edition(2)
 
 const trial = workflow('trial', async (time) => {
   await sleep('trial', time)

@@ -8,10 +8,9 @@ import * as Sentry from '@sentry/node'
 import axios from 'axios'
 import got from 'got'
 import ky from 'ky'
-import { act, backoff, close, connect, edition, serve, workflow } from 'pawl'
+import { act, backoff, close, connect, serve, workflow } from 'pawl'
 import pino from 'pino'
 
-edition(2)
 after(() => close())
 
 const events = []

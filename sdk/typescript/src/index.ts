@@ -10,7 +10,7 @@ export { atMostOnce, keepStep, readStep, repeatStep, type Declaration } from './
 export { check } from './app/check.js'
 export { rehearse, type Rehearsal, type RehearseOptions, type Verdict } from './app/rehearse.js'
 export { around, current, label, now, outside, signal, withLabel, type Current, type Hook, type Operation } from './running/context.js'
-export { edition } from './app/edition.js'
+export { defaultPolicy } from './app/defaultpolicy.js'
 export { Expired, Failure, isRefusal, notDone, outcomeUnknown, PawlError, retry } from './wire/errors.js'
 export { count, find, type Found, type Range } from './calls/find.js'
 export { act, actionKey, actOn, answer, ask, onAnswer, undoneId } from './calls/flow.js'

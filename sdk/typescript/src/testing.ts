@@ -7,7 +7,6 @@ import { typeOf, type Servable } from './app/type.js'
 import { exploration, fixture as installed } from './calls/process.js'
 import { clock } from './running/context.js'
 import type { Hosted } from './running/execution.js'
-import { hasRule } from './wire/edition.js'
 import { PawlError } from './wire/errors.js'
 import { child, type Connection } from './wire/transport.js'
 import { seconds, type Duration, type Message } from './wire/messages.js'
@@ -64,7 +63,7 @@ let previous: Promise<unknown> = Promise.resolve()
  *
  * If an execution fails, it throws an error with a timeline of what happened. The scenario runs many times, so reset your mocks at its top.
  *
- * In edition 3 it also replays each workflow after each step. If the workflow uses a timer, a thread or the network outside of an action,
+ * It also replays each workflow after each step. If the workflow uses a timer, a thread or the network outside of an action,
  * the test fails with the file and line. To allow such a use, put the comment `pawl:ignore` and a reason on that line or the line above.
  */
 export function explore(classes: Servable[], scenario: () => unknown, options: ExploreOptions = {}): Promise<Report> {
@@ -138,7 +137,7 @@ class Exploration extends KitLink {
   #restart(): void {
     for (const run of this.runs.values()) {
       this.ended(run)
-      if (hasRule('deathsStopTries')) run.stopTries(new PawlError('fenced', 'the process has died in the exploration'))
+      run.stopTries(new PawlError('fenced', 'the process has died in the exploration'))
     }
     for (const [n, wait] of this.waits) if (wait.background) this.waits.delete(n)
     this.instances.clear()

@@ -1,11 +1,9 @@
-// In edition 3, explore replays a run after each step.
+// explore replays a run after each step.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
 import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
-
-pawl.edition(3)
 
 class Counter extends pawl.Actor {
   sum = 0

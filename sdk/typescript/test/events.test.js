@@ -13,7 +13,7 @@ test('every request gets one reply', () => {
       if ((await add) === 0n) return sum
       await add.reply((sum += await add))
     }
-  }, { checked: true })
+  })
   const asker = workflow('asker', () => act('ask', key => request(sums.ref('a'), 'add', 5n, { key })))
   return explore([sums, asker], async () => {
     const ref = sums.ref('a')
@@ -35,7 +35,7 @@ test('a digest gets its notes in batches, and a late note starts the next run', 
     const times = await notes
     await act('mail', key => void mails.set(key, `${to} ${times}`))
     await sleep('mailing', '1h')
-  }, { checked: true })
+  })
   return explore([digest], async () => {
     mails.clear()
     for (const n of [1, 2, 3]) await offer(digest.ref('a'), 'note', { at: new Date(n) }, { key: `${n}`, orStart: `for ${n}`, nextRun: true })
@@ -70,7 +70,7 @@ test('an event that the schema rejects leaves the others of its batch', () => {
     const error = await counts.catch(e => e)
     await sleep('replay', '1d')
     return [error instanceof RejectedEvents, error.code, error.accepted, error.rejected]
-  }, { checked: true })
+  })
   return explore([tally], async () => {
     for (const n of [1, 2, 3]) await offer(tally.ref('a'), 'count', n, { key: `${n}` })
     assert.deepEqual(await tally.ref('a')(), [true, 'bad_payload', [1, 3], [2]])

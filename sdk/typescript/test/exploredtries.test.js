@@ -1,4 +1,4 @@
-// The tries of edition 3 in the test kit: their waits, their inputs, and deaths.
+// The tries of actions in the test kit: their waits, their inputs, and deaths.
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -7,7 +7,7 @@ import { setTimeout as pause } from 'node:timers/promises'
 import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
 
-pawl.edition(3, pawl.backoff({ timeout: '1m' }))
+pawl.defaultPolicy(pawl.backoff({ timeout: '1m' }))
 
 class Declined extends pawl.Failure {}
 

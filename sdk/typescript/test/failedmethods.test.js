@@ -6,8 +6,6 @@ import { setTimeout as pause } from 'node:timers/promises'
 import * as pawl from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
-pawl.edition(3)
-
 class Declined extends pawl.Failure {}
 
 let seen, downUntil

@@ -1,4 +1,4 @@
-// Explores checked workflows, with a suspension at every wait and a death at every point.
+// Explores workflows, with a suspension at every wait and a death at every point.
 
 import assert from 'node:assert/strict'
 import * as pawl from 'pawl'
@@ -21,7 +21,7 @@ export const desk = Desk.ref('d')
 
 /** The scenario gets the started run, and the workflow. */
 export function play(code, scenario, { failures = 1, given = () => 0, ...options } = {}) {
-  const flow = pawl.workflow('flow', code, { checked: true, ...options })
+  const flow = pawl.workflow('flow', code, options)
   return explore([flow, Desk], async () => {
     forgetPayments()
     await scenario(await pawl.start(flow.ref('a'), given()), flow)

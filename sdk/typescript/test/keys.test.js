@@ -5,8 +5,6 @@ import { test } from 'node:test'
 import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
 
-pawl.edition(3)
-
 async function warningsOf(t, step) {
   const { mock } = t.mock.method(console, 'warn', () => {})
   const flow = pawl.workflow('flow', step)

@@ -1,4 +1,4 @@
-// An async function that loses a race and then takes an event, in edition 2 on the real engine.
+// An async function that loses a race and then takes an event, on the real engine.
 
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
@@ -6,9 +6,8 @@ import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
-import { actOn, any, close, connect, edition, offer, receive, serve, sleep, start, workflow } from 'pawl'
+import { actOn, any, close, connect, offer, receive, serve, sleep, start, workflow } from 'pawl'
 
-edition(2)
 process.env.PAWL_SUSPEND_AFTER = '0'
 const data = mkdtempSync(join(tmpdir(), 'pawl-'))
 connect({ engine: `local:${data}?durability=process` })

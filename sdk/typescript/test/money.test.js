@@ -25,7 +25,6 @@ class Order extends pawl.Actor {
 }
 
 class Invoice extends Order {
-  static parkOnPanic = true
 }
 
 /** Returns the error of a script, and the number of refunds after it. */

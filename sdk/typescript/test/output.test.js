@@ -11,8 +11,8 @@ let dir
 beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'pawl'))))
 afterEach(() => rmSync(dir, { recursive: true }))
 
-function stderrOf(code, { edition = 'pawl.edition(2)', engine = `local:${dir}/my%20data?durability=process` } = {}) {
-  const input = `import * as pawl from 'pawl'; ${edition}
+function stderrOf(code, { engine = `local:${dir}/my%20data?durability=process` } = {}) {
+  const input = `import * as pawl from 'pawl'
     const [order, refund] = ['order', 'refund'].map(name => pawl.workflow(name, () => pawl.receive('go')))
     ${code}; await pawl.close()`
   const { status, stderr } = spawnSync(process.execPath, ['--input-type=module'], { input, encoding: 'utf8', env: { ...process.env, PAWL_ENGINE: engine } })
@@ -20,11 +20,7 @@ function stderrOf(code, { edition = 'pawl.edition(2)', engine = `local:${dir}/my
   return stderr
 }
 
-test('workflows without an edition get one warning', () => {
-  const serve = 'await pawl.serve(order); await pawl.serve(refund)'
-  assert.equal(stderrOf(serve, { edition: '' }).match(/pay twice/g)?.length, 1)
-  assert.equal(stderrOf(serve), '')
-})
+test('serving workflows prints nothing', () => assert.equal(stderrOf('await pawl.serve(order); await pawl.serve(refund)'), ''))
 
 test('a check creates no data directory', () => {
   for (const engine of [join(dir, 'data'), undefined]) {

@@ -1,4 +1,4 @@
-// The starts of edition 3: their answers, their ids, their handles and their inputs.
+// The starts of runs: their answers, their ids, their handles and their inputs.
 
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -9,8 +9,6 @@ import { setTimeout as pause } from 'node:timers/promises'
 import * as pawl from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import { z } from 'zod'
-
-pawl.edition(3)
 
 let dir
 beforeEach(() => { dir = mkdtempSync(join(tmpdir(), 'pawl')) })

@@ -6,7 +6,7 @@ import * as pawl from 'pawl'
 import * as tracer from 'tracer'
 
 const [dir, id, option] = process.argv.slice(2)
-pawl.edition(3, undefined, { runClock: option === 'runClock' })
+pawl.defaultPolicy(undefined, { runClock: option === 'runClock' })
 
 const seen = { warnings: [] }
 let woken

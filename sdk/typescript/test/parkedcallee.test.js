@@ -1,4 +1,4 @@
-// In edition 2, a run stops and continues with its parked callee.
+// A run stops and continues with its parked callee.
 
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -7,7 +7,7 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import * as pawl from 'pawl'
 
-pawl.edition(2, pawl.backoff({ attempts: 1 }))
+pawl.defaultPolicy(pawl.backoff({ attempts: 1 }))
 
 const effects = []
 let isUp = false

@@ -8,8 +8,6 @@ import { test } from 'node:test'
 import { setTimeout } from 'node:timers/promises'
 import * as pawl from 'pawl'
 
-pawl.edition(2)
-
 async function serving(t, options) {
   const dir = mkdtempSync(join(tmpdir(), 'pawl'))
   pawl.connect({ engine: `local:${dir}?durability=process` })

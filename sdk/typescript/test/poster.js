@@ -3,7 +3,7 @@
 import * as pawl from 'pawl'
 
 const [dir, url] = process.argv.slice(2)
-pawl.edition(3, pawl.backoff({ timeout: '1m' }))
+pawl.defaultPolicy(pawl.backoff({ timeout: '1m' }))
 process.stdin.resume().on('end', () => process.exit(1)) // the test has gone
 
 const post = async path => (await fetch(`${url}/${path}`, { method: 'POST' })).text()

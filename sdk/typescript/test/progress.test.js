@@ -20,7 +20,7 @@ const importPages = save => async () => {
 }
 
 for (const save of [pawl.saveProgress, pawl.commitProgress]) {
-  const copy = pawl.workflow('copy', () => pawl.act('copy', importPages(save)), { checked: true })
+  const copy = pawl.workflow('copy', () => pawl.act('copy', importPages(save)))
   class Copier extends pawl.Actor {
     copy() {
       return pawl.act('copy', importPages(save))
@@ -41,7 +41,7 @@ test('a try that saves no progress is ended and repeated', async t => {
       pawl.saveProgress(1)
       await once(pawl.signal(), 'abort')
       return 'late'
-    }, pawl.backoff({ first: '1ms', progressTimeout: '50ms' })), { checked: true })
+    }, pawl.backoff({ first: '1ms', progressTimeout: '50ms' })))
   const data = mkdtempSync(join(tmpdir(), 'pawl-'))
   t.after(() => pawl.close().then(() => rmSync(data, { recursive: true })))
   pawl.connect({ engine: `local:${data}?durability=process` })
@@ -59,7 +59,7 @@ test('an undo reads the progress of its action, and has its own', async () => {
       await pawl.commitProgress({ job: 'j1', since: day })
       throw new pawl.Failure('no quota')
     }, pawl.undo(stop))
-  }, { checked: true })
+  })
   await explore([renders, stop], async () => {
     seen = []
     await assert.rejects(renders.ref('a')(), /no quota/)

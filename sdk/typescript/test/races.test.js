@@ -13,7 +13,7 @@ function play(firstRound, expected) {
   const flow = workflow('flow', async first => {
     if (!first) return tail(flow.ref('a'), [(await firstRound()) ?? 'none'])
     return [...first, await receive('note', { within: '1h' }).catch(() => 'none')]
-  }, { checked: true })
+  })
   return explore([flow], async () => {
     const run = await start(flow.ref('a'))
     await advance('90m')

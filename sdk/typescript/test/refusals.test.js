@@ -22,16 +22,14 @@ const firstCards = {
 for (const [name, [firstCard, want]] of Object.entries(firstCards)) {
   test(`only a refusal leads to the second card: ${name}`, async t => {
     logged(t, 'warn')
-    for (const checked of [true, false]) {
-      await play(async () => {
-        const e = await act('first', firstCard, backoff({ attempts: 1 })).catch(thrown => thrown)
-        if (isRefusal(e)) await charge('second')
-        await nap()
-      }, async run => {
-        await run.result()
-        assert.deepEqual(paid(), want)
-      }, { checked, failures: 0 })
-    }
+    await play(async () => {
+      const e = await act('first', firstCard, backoff({ attempts: 1 })).catch(thrown => thrown)
+      if (isRefusal(e)) await charge('second')
+      await nap()
+    }, async run => {
+      await run.result()
+      assert.deepEqual(paid(), want)
+    }, { failures: 0 })
   })
 }
 
@@ -44,21 +42,19 @@ test('an error of Pawl is no refusal', () => play(
 test('an error whose class is not listed keeps its code and its cause', async t => {
   logged(t, 'warn')
   const errors = [[new LibraryError('no', { cause: new RangeError('limit') }), 'Declined', 'limit'], [new DOMException('no', 'DataCloneError'), 25]]
-  for (const checked of [true, false]) {
-    for (const [error, code, cause] of errors) {
-      const seen = []
-      await play(async () => {
-        const e = await act('card', () => Promise.reject(error)).catch(thrown => thrown)
-        seen.push([e.code, e.cause?.message, e instanceof Declined])
-        await nap()
-      }, run => run.result(), { checked, failures: 0 })
-      assert.ok(seen.length > 1)
-      for (const one of seen) assert.deepEqual(one, [code, cause, false])
-    }
+  for (const [error, code, cause] of errors) {
+    const seen = []
+    await play(async () => {
+      const e = await act('card', () => Promise.reject(error)).catch(thrown => thrown)
+      seen.push([e.code, e.cause?.message, e instanceof Declined])
+      await nap()
+    }, run => run.result(), { failures: 0 })
+    assert.ok(seen.length > 1)
+    for (const one of seen) assert.deepEqual(one, [code, cause, false])
   }
 })
 
 test('the code of a library does not make its error a decision of the run', t => {
   logged(t, 'warn')
-  return assert.rejects(play(() => act('card', () => Promise.reject(new LibraryError('no'))), () => advance(), { checked: false, failures: 0 }), /is parked/)
+  return assert.rejects(play(() => act('card', () => Promise.reject(new LibraryError('no'))), () => advance(), { failures: 0 }), /is parked/)
 })

@@ -20,7 +20,7 @@ const release = ({ audited, most = Infinity }) => pawl.workflow('order', async i
   asked()
   await go.wait()
   await pawl.actOn('ship', () => ++effects, item)
-}, { checked: true })
+})
 
 const [present, changed] = [release({}), release({ audited: 2, most: 250 })]
 
@@ -41,7 +41,7 @@ test('check counts the runs by verdict', async () => {
 
 test('check shows no value that a schema refuses', async () => {
   const quoting = { '~standard': { version: 1, vendor: 'test', validate: value => ({ issues: [{ message: `Expected a date but received "no ${value}"` }] }) } }
-  const next = pawl.workflow('order', item => pawl.actOn('charge', () => ++effects, 100 * item, quoting), { checked: true })
+  const next = pawl.workflow('order', item => pawl.actOn('charge', () => ++effects, 100 * item, quoting))
   const misfits = (await pawl.check([next])).join('\n')
   assert.match(misfits, /the action "charge" is not compatible with the code: .*Expected a date but received \.\.\./)
   assert.doesNotMatch(misfits, /no \d/)
@@ -51,7 +51,7 @@ test('a new step with a schema hides no later difference', async () => {
   const next = pawl.workflow('order', async item => {
     await pawl.actOn('audit', () => 'receipt', item, z.string())
     await Promise.all([pawl.actOn('charge', () => ++effects, 1), pawl.actOn('reserve', () => ++effects, item)])
-  }, { checked: true })
+  })
   assert.match((await pawl.check([next], { ignore: ['order.audit'] })).join(), /would park at "charge"/)
 })
 

@@ -1,10 +1,9 @@
-// A release for editions.test.js: node release.js EDITION DIRECTORY ID.
+// A release for bundles.test.js: node release.js VERSION DIRECTORY ID.
 // It starts the run or wakes it, and prints the values of that attempt, the number of its requests and its warnings.
 
 import * as pawl from 'pawl'
 
-const [edition, dir, id] = process.argv.slice(2)
-pawl.edition(Number(edition))
+const [version, dir, id] = process.argv.slice(2)
 
 const seen = { values: [], requests: 0, warnings: [] }
 globalThis.fetch = async () => seen.requests++
@@ -18,7 +17,7 @@ const flow = pawl.workflow('flow', async () => {
   for (;;) await pawl.actOn('wake', pid => void (pid === process.pid && woken()), await pawl.receive('go'))
 })
 
-pawl.connect({ engine: `local:${dir}?durability=process`, version: `v${edition}`, logger: (_, message) => seen.warnings.push(message) })
+pawl.connect({ engine: `local:${dir}?durability=process`, version, logger: (_, message) => seen.warnings.push(message) })
 await pawl.serve(flow)
 await pawl.start(flow.ref(id))
 await pawl.offer(flow.ref(id), 'go', process.pid)

@@ -18,7 +18,7 @@ const act = (name, result = { clean: true }) => pawl.actOn(name, () => (effects.
 async function deploy(version, code, options) {
   await pawl.close(0)
   pawl.connect({ engine: `local:${dir}?durability=process`, version })
-  const order = pawl.workflow('order', code, { checked: true, ...options })
+  const order = pawl.workflow('order', code, options)
   await pawl.serve(order)
   return order
 }
@@ -110,7 +110,7 @@ test('old code does not lose a member of an input', async () => {
 })
 
 for (const [kind, amount] of [['a default', z.number().default(0)], ['no default', z.number()], ['no value', z.number().optional()]]) {
-  test(`a renamed member of a received event, with ${kind}, parks the run in edition 1 too`, async () => {
+  test(`a renamed member of a received event, with ${kind}, parks the run`, async () => {
     const paying = schema => async () => {
       await pawl.receive('claim', { schema })
       await pawl.receive('go')

@@ -8,8 +8,6 @@ import { join } from 'node:path'
 import { test } from 'node:test'
 import * as pawl from 'pawl'
 
-pawl.edition(3)
-
 const outside = new EventEmitter()
 let hasBug = true
 

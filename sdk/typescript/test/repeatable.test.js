@@ -1,4 +1,4 @@
-// Date, Math.random, crypto.randomUUID and fetch in edition 3, on the real engine.
+// Date, Math.random, crypto.randomUUID and fetch in a workflow, on the real engine.
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -13,7 +13,6 @@ import { Replay } from '../dist/running/replay.js'
 import { library } from './library.js'
 
 const NativeDate = Date
-pawl.edition(3)
 
 process.env.PAWL_SUSPEND_AFTER = '0'
 const dir = mkdtempSync(join(tmpdir(), 'pawl'))

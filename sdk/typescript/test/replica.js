@@ -4,7 +4,6 @@ import { createInterface } from 'node:readline'
 import { fileURLToPath } from 'node:url'
 import * as pawl from 'pawl'
 
-pawl.edition(3)
 const isOld = process.argv[1] === fileURLToPath(import.meta.url)
 const gates = new Map()
 

@@ -1,12 +1,10 @@
-// Requests between runs, and the ends of requests, in edition 2 on virtual time.
+// Requests between runs, and the ends of requests, on virtual time.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { actOn, cancelRun, edition, Expired, receive, refuseRequests, request, sleep, start, tail, undo, undoFunction, workflow } from 'pawl'
+import { actOn, cancelRun, Expired, receive, refuseRequests, request, sleep, start, tail, undo, undoFunction, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import { z } from 'zod'
-
-edition(2)
 
 const effects = new Map()
 const effect = (name, key) => void effects.set(key, name)

@@ -10,7 +10,6 @@ import { setTimeout as pause } from 'node:timers/promises'
 import * as pawl from 'pawl'
 import { z } from 'zod'
 
-pawl.edition(2)
 const [dir, effects] = [mkdtempSync(join(tmpdir(), 'pawl')), []]
 after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
 

@@ -9,7 +9,7 @@ import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
 import { library } from './library.js'
 
-pawl.edition(3, undefined, { runClock: true })
+pawl.defaultPolicy(undefined, { runClock: true })
 
 const dir = mkdtempSync(join(tmpdir(), 'pawl'))
 pawl.connect({ engine: `local:${dir}?durability=process` })
@@ -67,7 +67,6 @@ for (const from of ['', 'first', 'second']) {
   })
 }
 
-test('runClock needs edition 3, and a misspelled option is refused', () => {
-  assert.throws(() => pawl.edition(2, undefined, { runClock: true }), /needs edition 3/)
-  assert.throws(() => pawl.edition(3, undefined, { runclock: true }), /has no option runclock/)
+test('a misspelled option is refused', () => {
+  assert.throws(() => pawl.defaultPolicy(undefined, { runclock: true }), /has no option runclock/)
 })

@@ -13,7 +13,7 @@ const order = pawl.workflow('order', async customer => {
   await pawl.actOn('charge', cents => cents + 1, 5)
   await pawl.receive('packed')
   return pawl.act('ship', () => 'parcel')
-}, { checked: true })
+})
 
 const audit = pawl.workflow('audit', id => pawl.act('look', async () => [(await order.runs({ id }))[0].labels, (await order.steps(id))[0].name]))
 

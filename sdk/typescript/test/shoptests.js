@@ -9,7 +9,6 @@ import { promisify } from 'node:util'
 import * as pawl from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
-pawl.edition(3)
 pawl.connect({ engine: process.env.SHOP_ENGINE, outbox: process.env.SHOP_OUTBOX })
 
 let bank = () => {}

@@ -16,8 +16,6 @@ import { advance, explore } from 'pawl/testing'
 import pg from 'pg'
 import { library } from './library.js'
 
-pawl.edition(3)
-
 const web = http.createServer((_, response) => response.end()).listen(0, '127.0.0.1')
 const readyForQuery = Buffer.from('Z\0\0\0\x05I')
 const postgres = net.createServer(socket => socket.on('error', () => {}).on('data', () => socket.write(readyForQuery))).listen(0, '127.0.0.1')

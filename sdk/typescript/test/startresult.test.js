@@ -1,11 +1,9 @@
-// In edition 2, a wait for the result of a start gets the result of no other run.
+// A wait for the result of a start gets the result of no other run.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { edition, sleep, start, workflow } from 'pawl'
+import { sleep, start, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
-
-edition(2)
 
 const child = workflow('child', async n => n)
 const parent = workflow('parent', async position => {

@@ -1,4 +1,4 @@
-// The end of a try in edition 3, on the real engine. Each case is judged by the effects that stand at a slow partner.
+// The end of a try, on the real engine. Each case is judged by the effects that stand at a slow partner.
 
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
@@ -13,7 +13,7 @@ import { promisify } from 'node:util'
 import * as pawl from 'pawl'
 import { Partner } from './partner.js'
 
-pawl.edition(3, pawl.backoff({ timeout: '1m', first: '1ms', max: '1ms' }))
+pawl.defaultPolicy(pawl.backoff({ timeout: '1m', first: '1ms', max: '1ms' }))
 
 class Declined extends pawl.Failure {}
 

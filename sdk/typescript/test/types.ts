@@ -94,7 +94,7 @@ export const order = workflow('order', async (cents: number, _id, run) => {
   ;(await actOn('double', n => 2 * n, cents)) satisfies number
   // @ts-expect-error: a string is no number
   await actOn('charge', charge, 'five')
-}, { checked: true, errors: [RangeError] })
+}, { errors: [RangeError] })
 
 export const trial = workflow('trial', async (days: number, id): Promise<string> => {
   const first = await any({ paid: receive<number>('paid'), late: sleep('grace', new Date()), ok: await ask<boolean>('ok') })

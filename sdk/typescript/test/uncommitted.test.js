@@ -5,8 +5,6 @@ import { test } from 'node:test'
 import * as pawl from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
-pawl.edition(3)
-
 /** A pool whose every key is new. */
 const client = { query: async () => ({ rows: [{ state: 'new' }] }), release() {}, on() {}, off() {} }
 const db = pawl.database({ connect: async () => client })

@@ -34,7 +34,7 @@ async function order(cents) {
 
 /** Checks what the outside has seen, in each schedule. */
 function play(code, input, want, failures = 1) {
-  const flow = workflow('flow', code, { checked: true })
+  const flow = workflow('flow', code)
   return explore([flow, refund, unlock, Porter], async () => {
     outside.clear()
     await start(flow.ref('a'), input)

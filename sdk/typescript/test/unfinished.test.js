@@ -18,7 +18,7 @@ const forms = {
 }
 
 function run(code, ...others) {
-  const flow = workflow('flow', code, { checked: true })
+  const flow = workflow('flow', code)
   return explore([flow, ...others], () => flow.ref('a')(), { failures: 0 })
 }
 

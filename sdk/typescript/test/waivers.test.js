@@ -27,7 +27,7 @@ async function rolledBack(result, recordedAs, readAs) {
     await pawl.receive('go')
     for (let i = 0; i < 2; i++) await pawl.sleep('nap', 50)
     return quote
-  }, { checked: true })
+  })
   await pawl.serve(flow)
   const ended = new Promise(resolve => (onEnd = resolve))
   const run = await pawl.start(flow.ref('a'))

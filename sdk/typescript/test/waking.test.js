@@ -25,7 +25,7 @@ let workflows = 0
 
 async function serve(code, options, suspendAfter = '0') {
   process.env.PAWL_SUSPEND_AFTER = suspendAfter
-  const flow = pawl.workflow(`flow${++workflows}`, code, { checked: true, ...options })
+  const flow = pawl.workflow(`flow${++workflows}`, code, options)
   await pawl.serve(flow, Desk)
   return flow
 }

@@ -5,7 +5,7 @@ import { createInterface } from 'node:readline'
 import { setTimeout } from 'node:timers/promises'
 import * as pawl from 'pawl'
 
-pawl.edition(3, pawl.backoff({ timeout: '5m' }))
+pawl.defaultPolicy(pawl.backoff({ timeout: '5m' }))
 
 const { SHOP_DIR, SHOP_NAME } = process.env
 

@@ -7,7 +7,7 @@ import { durable, toolKey } from 'pawl/vercel-ai'
 import pg from 'pg'
 import { z } from 'zod'
 
-pawl.edition(process.env.RULES === '3' ? 3 : 2, process.env.RULES ? pawl.backoff({ patient: true, max: '2ms', timeout: '5s' }) : undefined)
+pawl.defaultPolicy(pawl.backoff({ max: '2ms', timeout: '5s' }))
 
 const { BANK, DATABASE, LOCKED_OUT } = process.env
 const pool = new pg.Pool({ connectionString: DATABASE })
@@ -81,7 +81,7 @@ const order = pawl.workflow('order', async (input, id) => {
     if (!input.catches) throw e
     return pawl.isRefusal(e) ? 'refused' : pawl.outcomeUnknown(e) ? 'in doubt' : 'failed'
   }
-}, { errors: [AxiosError, ...(process.env.RULES === '3' ? [Declined] : [])] })
+}, { errors: [AxiosError, Declined] })
 
 await pawl.serve(order, release, refund)
 console.log('the player is ready')

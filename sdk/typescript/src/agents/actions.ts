@@ -4,7 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { Actor } from '../calls/actor.js'
 import { atMostOnce, callbackHint, readHint, type Declaration } from '../calls/declaration.js'
 import { act, actOn, ofTool, type ActOption } from '../calls/flow.js'
-import { backoff, isPatient, withDefaults, type Backoff } from '../running/backoff.js'
+import { backoff, withDefaults, type Backoff } from '../running/backoff.js'
 import { context, countsLate, inMethodOf, leaveAction, signal, signalForPawl, unrepeated } from '../running/context.js'
 import { describe, recordedAs } from '../running/ending.js'
 import { inputOfTries } from '../running/inputs.js'
@@ -14,7 +14,6 @@ import { misuse } from '../running/misuse.js'
 import { needsResult } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { isData } from '../values/data.js'
-import { hasRule } from '../wire/edition.js'
 import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, problems, Retry, undeclaredOfAgents } from '../wire/errors.js'
 import type { Description } from '../wire/messages.js'
 import { fromSteps, stepsOf } from '../wire/sources.js'
@@ -44,10 +43,7 @@ export interface DurableOptions {
    * the model would call the tool again.
    */
   atMostOnce?: readonly string[]
-  /**
-   * How to retry a failed model call. By default the first retry comes after 500 ms. Edition 3 retries until the model answers; older
-   * editions make 8 attempts.
-   */
+  /** How to retry a failed model call. By default the first retry comes after 500 ms, and Pawl retries until the model answers. */
   modelPolicy?: Backoff
   /** How to retry a failed tool. The default is the same as for `modelPolicy`. */
   toolPolicy?: Backoff
@@ -66,10 +62,10 @@ export class Stopped<Message = unknown> extends PawlError {
   }
 }
 
-const defaultPolicy = backoff({ attempts: 8, first: '500ms' })
+const defaultPolicy = backoff({ first: '500ms' })
 
 /** A model may think for minutes, so it does not get the time-out that is meant for the application's other partners. */
-const policyOfStep = (policy: Backoff, isModel: boolean): Backoff => withDefaults(policy === defaultPolicy && isPatient() ? backoff({ first: '500ms' }) : policy, !isModel)
+const policyOfStep = (policy: Backoff, isModel: boolean): Backoff => withDefaults(policy, !isModel)
 
 /** The error that ends the framework's own retries only stands for those of the provider. */
 const isOfFramework = (e: unknown): boolean => e instanceof Error && e.name.startsWith('AI_') && e.name !== 'AI_RetryError'
@@ -95,8 +91,8 @@ function withMarksOf(failure: Raised | undefined, e: unknown): unknown {
 
 /** Says how the journal keeps the exception of a nested step, which is no action of its own. */
 function nestedEnding({ kind, selected }: Description, step: Step): End {
-  if (hasRule('declaredRefusals') && step.isLasting && kind !== 'refusal') return { temporary: true, openKey: step.key }
-  return { temporary: kind === 'retry' || kind === 'not_done' || kind === 'network' || !!selected || (kind === 'unknown' && isPatient()) }
+  if (step.isLasting && kind !== 'refusal') return { temporary: true, openKey: step.key }
+  return { temporary: kind === 'retry' || kind === 'not_done' || kind === 'network' || kind === 'unknown' || !!selected }
 }
 
 /** A model call, a tool or a callback. */
@@ -159,7 +155,7 @@ export class AgentActions {
   begin(identity: Identity): AgentActions {
     const first = this.#first
     first.#prompt = digestOf(JSON.stringify(identity.prompt ?? null))
-    if (this.parent || context.getStore()?.action || !this.#run.replay || !this.#run.link.can('agent_runs')) return first
+    if (this.parent || context.getStore()?.action || !this.#run.replay) return first
     const own = (first.#latest = new AgentActions(this.#actor, this.options))
     own.#first = first
     own.#prompt = first.#prompt
@@ -243,7 +239,7 @@ export class AgentActions {
     if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callTool(tool, callId, input, caller, shared, execute)
     const name = counted(this.#counts, `tool ${this.#modelCalls} ${tool} ${callId}`) // some servers give all calls the same id
     const call = this.#inDoubt.begin(this.#modelCalls, tool, input)
-    const nextInput = inputOfTries(`the tool ${tool}`, input)
+    const nextInput = inputOfTries(input)
     const hint = this.options.atMostOnce.includes(tool) ? atMostOnce : undefined
     try {
       return restored(await this.#perform({ name, code: async takeSignal => recorded(await execute(nextInput(), takeSignal)), policy: this.options.toolPolicy, hint, call, caller, shared }))
@@ -258,7 +254,7 @@ export class AgentActions {
    * replay runs a callback that has waited for nothing and has taken no key.
    */
   async callBack(callback: string, callId: string | undefined, shared: unknown, call: () => unknown): Promise<unknown> {
-    if (this.options.plainTools.includes(callback) || !this.#run.link.can('replay') || this.#run.stage !== 'running') return call()
+    if (this.options.plainTools.includes(callback) || this.#run.stage !== 'running') return call()
     if (this.#identity && this.#owner !== this) return (await this.#findOwner(this.#identity)).callBack(callback, callId, shared, call)
     let result: Promise<unknown> | undefined
     const code = async (_: unknown, step: Step): Promise<End> => {
@@ -276,8 +272,8 @@ export class AgentActions {
   #perform({ name, code, policy: own, limits = [], hint, call, caller, shared, again }: Work): Promise<End> {
     const policy = policyOfStep(own, hint === readHint)
     const { parent } = this
-    const { errors, checked } = this.#run.type
-    const journal = parent?.journal ?? new Journal(!!again && !checked, this.#inherits && !again, hint === atMostOnce)
+    const { errors } = this.#run.type
+    const journal = parent?.journal ?? new Journal(!!again && !this.#run.inWorkflow, this.#inherits && !again, hint === atMostOnce)
     const path = parent ? `${this.#ownLane().name}/${name}` : ''
     return (parent ?? this.#namesakes).memory.tracking(shared, async tracked => {
       let ran: { error?: unknown } | undefined
@@ -296,7 +292,7 @@ export class AgentActions {
           return end.again || !shared ? end : { ...end, changes: tracked.changes() }
         } catch (error) {
           const meaning = meaningOf(error)
-          if (hasRule('mistakesStop') && meaning instanceof PawlError) addAdvice(meaning) // it parks the invocation with this text
+          if (meaning instanceof PawlError) addAdvice(meaning) // it parks the invocation with this text
           const described: Description = caller?.aborted ? { kind: 'aborted', framework: true } : { ...describe(this.#run, meaning, policy), framework: isOfFramework(meaning) }
           if ((stop.aborted && !(thisTry && countsLate(thisTry))) || (!parent && (described.kind === 'retry' || described.kind === 'not_done' || inherits(meaning, Failure)))) throw error
           ran = { error }
@@ -340,8 +336,7 @@ export class AgentActions {
       const lane = this.#ownLane()
       const name = `${lane.name}/${step}`
       if (this.#run.replay) return (await actOn(name, (_, key) => code(key), lane.number, ...options)) ?? needsResult(this.#run) // the lanes of a workflow share their names
-      const actor = this.#actor ?? (hasRule('actionsNameActor') ? (this.#run.actor as unknown as Actor) : undefined)
-      return await (actor ? act(actor, name, code, ...options) : act(name, code, ...options))
+      return await act(this.#actor ?? (this.#run.actor as unknown as Actor), name, code, ...options)
     } catch (e) {
       if (!(e instanceof PawlError)) throw e
       addAdvice(e)

@@ -4,7 +4,6 @@
 
 import { createHash } from 'node:crypto'
 import { isData, isRecord } from '../values/data.js'
-import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 import { context } from '../running/context.js'
@@ -129,9 +128,9 @@ export class Memory {
   }
 }
 
-/** The rule mistakesStop stops the run, whose replay would continue with another context. */
+/** Stops the run, whose replay would continue with another context. */
 function reportLoss(text: string): void {
   const run = context.getStore()?.run
-  if (run && hasRule('mistakesStop')) run.complain('bad_payload', text)
+  if (run) run.complain('bad_payload', text)
   else logOnce('warn', text)
 }

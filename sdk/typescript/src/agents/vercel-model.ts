@@ -3,7 +3,6 @@
 // The types name only the fields of the SDK's provider specification that this file reads. The package then needs no
 // dependency on `ai`, and passes on all other fields unchanged.
 
-import { hasRule } from '../wire/edition.js'
 import { Retry, ServerRetry } from '../wire/errors.js'
 import type { AgentActions } from './actions.js'
 
@@ -66,7 +65,7 @@ async function retrying<T>(request: () => PromiseLike<T>): Promise<T> {
   } catch (e) {
     const error = e as ProviderError | undefined
     if (!error?.isRetryable || isLasting(error.data?.error)) throw e
-    throw hasRule('serverWaits') ? new ServerRetry(e, retryAfter(error)) : new Retry(e, retryAfter(error))
+    throw new ServerRetry(e, retryAfter(error))
   }
 }
 

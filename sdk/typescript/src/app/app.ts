@@ -2,7 +2,6 @@
 
 import { warnOfMisfits } from './check.js'
 import { leave, link, warnOfRealWork } from '../calls/process.js'
-import { Workflow } from '../calls/workflow.js'
 import { typeOf, type Servable } from './type.js'
 import { seconds, type Duration } from '../wire/messages.js'
 
@@ -21,7 +20,6 @@ export async function serve(...classes: Servable[]): Promise<void> {
   const hosted = host.host(classes.map(typeOf))
   for (const name of ['SIGTERM', 'SIGINT', 'SIGBREAK'] as const) process.off(name, onSignal).prependOnceListener(name, onSignal)
   await hosted
-  if (classes.some(c => c instanceof Workflow)) host.need('workflows')
   await warnOfMisfits(host, classes)
 }
 

@@ -51,7 +51,6 @@ export function webConsole<R extends IncomingMessage = IncomingMessage>(
       const { originalUrl: url = request.url, baseUrl: prefix } = request as { originalUrl?: string; baseUrl?: string }
       const headers = Object.fromEntries(Object.entries(request.headers).filter(([key]) => !ownHeaders.test(key)).map(([key, text]) => [key, String(text)]))
       const engine = link()
-      engine.need('console')
       const value = { name: name ?? '', role: role ?? '', method: request.method, url, prefix: prefix ?? '', headers, body: body.toString('base64') }
       const answer = (await engine.value({ op: 'console', value })) as { status: number; headers: Record<string, string>; body: string }
       response.writeHead(answer.status, answer.headers).end(Buffer.from(answer.body, 'base64'))

@@ -5,7 +5,7 @@ import { clock } from '../running/context.js'
 import { releaseGlobals } from '../running/globals.js'
 import { placeOf } from '../running/place.js'
 import { SlipFinder } from '../running/slipfinder.js'
-import type { Message, Problem } from '../wire/messages.js'
+import { workflowMethod, type Message, type Problem } from '../wire/messages.js'
 import { setImmediate } from '../wire/timers.js'
 
 /** Of the event loop, after which a method that has given up its open actions has sent its end. */
@@ -19,7 +19,7 @@ export abstract class KitLink extends Link {
   protected override take(m: Message): void {
     clock.virtual = m.at ?? clock.virtual
     if (m.op === 'ping') return this.#pong(turns)
-    if (m.op === 'run' && m.exact) this.slips.beginAttempt(m.inv)
+    if (m.op === 'run' && m.method === workflowMethod) this.slips.beginAttempt(m.inv)
     super.take(m)
   }
 

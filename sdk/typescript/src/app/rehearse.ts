@@ -6,7 +6,6 @@ import { join } from 'node:path'
 import { Link } from '../calls/link.js'
 import { link, missingDirectory } from '../calls/process.js'
 import type { Hosted } from '../running/execution.js'
-import { hasRule } from '../wire/edition.js'
 import { errorOf } from '../wire/errors.js'
 import { logLine } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
@@ -65,10 +64,7 @@ export interface RehearseOptions {
  */
 export async function rehearse(workflows: Servable[], { sample = 0, file, ignore = [] }: RehearseOptions = {}): Promise<Rehearsal> {
   const request = { op: 'rehearse', sample: String(sample), ignore, file: file === undefined ? file : await readFile(file, 'utf8') }
-  const ask = (own: Link): Promise<Rehearsal> => {
-    own.need('rehearse')
-    return requestWithCode(own, workflows.map(typeOf), request)
-  }
+  const ask = (own: Link): Promise<Rehearsal> => requestWithCode(own, workflows.map(typeOf), request)
   return file === undefined ? onRecordedData(ask) : onEmptyEngine(ask)
 }
 
@@ -76,7 +72,6 @@ let rehearsals = 0
 
 /** @internal Returns the answer to a request that describes types. The engine may run their workflows meanwhile. */
 export async function requestWithCode<T>(own: Link, types: Hosted[], request: Fields): Promise<T> {
-  if (hasRule('declared')) own.need('edition')
   const rehearsal = ++rehearsals
   own.rehearsals.set(rehearsal, new Map(types.map(t => [t.name, t])))
   const reply = await own.request({ ...request, rehearsal, types: Object.fromEntries(types.map(t => [t.name, t.description])) })

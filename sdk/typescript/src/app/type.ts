@@ -3,7 +3,7 @@ import { act, undoneId } from '../calls/flow.js'
 import { nameOf } from '../calls/names.js'
 import { UndoFunction } from '../calls/undofunction.js'
 import { noFields, Workflow, WorkflowRun } from '../calls/workflow.js'
-import { backoffsOf, isPatient } from '../running/backoff.js'
+import { backoffsOf, noteDefined } from '../running/backoff.js'
 import { context } from '../running/context.js'
 import type { Hosted } from '../running/execution.js'
 import { inputOfTries } from '../running/inputs.js'
@@ -14,7 +14,6 @@ import { State } from '../running/state.js'
 import { finish } from '../running/unfinished.js'
 import { received } from '../values/data.js'
 import { pathsOf, whyIgnored } from '../values/former.js'
-import { declaredEdition, hasRule, noteDefined } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
 
@@ -31,21 +30,19 @@ export function typeOf(servable: Servable): Hosted {
 /** A link tells by the identity of `of` whether a name is served again, or by another class or workflow. */
 const declaredTypes = new WeakMap<Workflow | UndoFunction, Hosted>()
 
-const rulesOfTypes = (): { edition?: number; patient?: true } => ({ edition: hasRule('declared') ? declaredEdition : undefined, patient: isPatient() || undefined })
-
 function undoType({ name, code, options, input: schema }: UndoFunction): Hosted {
   if (!code) throw new TypeError(`the undo function ${name} is declared without its code, so this process cannot host it: write undoFunction(name, (input, key, result) => ...)`)
   const method = (input: unknown) => {
     const [key, result] = [undoneId(), received('the result', context.getStore()!.run!.message.value)]
-    const nextArguments = inputOfTries(`the undo function ${name}`, [input, key, result] as const)
+    const nextArguments = inputOfTries([input, key, result] as const)
     return act(name, async () => finish(code(...nextArguments())), ...options)
   }
   const of = { input: schema && { [undoMethod]: schema } }
-  return { name, of, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod], ...rulesOfTypes() }, make: () => new State(name, {}) }
+  return { name, of, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod] }, make: () => new State(name, {}) }
 }
 
 function workflowType(workflow: Workflow): Hosted {
-  const { name, code, options: { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was } } = workflow
+  const { name, code, options: { keep, input, retried, limit, limitRuns, errors, was } } = workflow
   if (!code) throw new TypeError(`the workflow ${name} is declared without its function, so this process cannot host it: write workflow(name, async input => { ... })`)
   const byMethod = <V>(value?: V) => value && { [workflowMethod]: value }
   const of = { input: byMethod(input), limits: byMethod(limit), retried: byMethod(retried) }
@@ -58,8 +55,7 @@ function workflowType(workflow: Workflow): Hosted {
     name,
     of,
     file: workflow.file,
-    checked: checked || hasRule('checkedRuns'),
-    errors: errors ?? (checked || hasRule('checkedRuns') ? [] : undefined),
+    errors: errors ?? [],
     methods: new Map([[workflowMethod, method]]),
     description: {
       methods: [workflowMethod],
@@ -67,10 +63,7 @@ function workflowType(workflow: Workflow): Hosted {
       limit_runs: limitRuns?.members,
       limits: of.limits && limitsOf(of.limits),
       backoff: of.retried && backoffsOf(of.retried),
-      park_on_panic: parkOnPanic,
-      checked,
       former_steps: was,
-      ...rulesOfTypes(),
     },
     make: () => new State(name, {}),
   }
@@ -106,7 +99,7 @@ class Type implements Hosted {
     for (const [path, former] of paths) {
       const field = path.split('.')[0]!
       const reason = fields.includes(field) ? whyIgnored(path, former, paths, object) : `the class has no field ${field}. Begin the path with a field, or remove the declaration`
-      if (reason) logOnce('warn', `was of ${this.name} ignores ${path}: ${reason}`) // no error, since a released program may have such a path
+      if (reason) logOnce('warn', `was of ${this.name} ignores ${path}: ${reason}`)
     }
     this.description = {
       methods: [...this.methods.keys()],
@@ -118,9 +111,7 @@ class Type implements Hosted {
       indexes: of.indexes,
       was: of.was && Object.fromEntries(Object.entries(of.was).filter(([name]) => !paths.some(([path]) => path === name))),
       idle: of.idle && seconds(of.idle),
-      park_on_panic: of.parkOnPanic,
       actions_only: of.actionsOnly,
-      ...rulesOfTypes(),
     }
   }
 

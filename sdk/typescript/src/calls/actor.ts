@@ -53,12 +53,6 @@ export interface ActorClass {
   input?: Record<string, Schema>
   /** How long an unused actor stays in memory. Default: 5 minutes. */
   idle?: Duration
-  /**
-   * Parks an invocation that has undos when it throws an unexpected exception, instead of running those undos.
-   *
-   * Deprecated: declare `edition(3)`, which does that for every class.
-   */
-  parkOnPanic?: boolean
   /** Promises that the methods have side effects only inside actions. A call then needs one commit instead of two, so it is faster. */
   actionsOnly?: boolean
 }

@@ -70,7 +70,6 @@ export function receiveBatch<T = unknown>(name: string, options: BatchOptions<T>
   for (const other in options) if (!names.includes(other)) throw new TypeError(`receiveBatch has no option ${other}: use ${names.join(', ')}`)
   const [quiet, longest] = [options.quiet, options.longest].map(time => (time === undefined ? time : seconds(time)))
   const validator = validatorOf(options.schema)
-  run.link.need('replies')
   const m = { ...questionOf(run, name, undefined, options), batch: { most: options.most, quiet, longest } }
   return countListeners(begin(run, 'receiveBatch', m, validator && listOf(validator)))
 }

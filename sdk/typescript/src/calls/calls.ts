@@ -5,7 +5,6 @@ import type { Run } from '../running/run.js'
 import { data } from '../values/data.js'
 import { statusOf, stop, type Status } from './cancel.js'
 import { Declaration, declaredOf } from './declaration.js'
-import { link } from './process.js'
 import { call, request } from './request.js'
 import { UndoFunction } from './undofunction.js'
 import { PawlError } from '../wire/errors.js'
@@ -41,7 +40,7 @@ export function tell<I extends unknown[]>(declared: Declaration, method: Method<
 export function tell(first: Fn | Declaration, ...rest: unknown[]): void {
   const run = running('tell', ': elsewhere use await start(method, input)')
   const [declared, method, input] = first instanceof Declaration ? [first, rest[0] as Fn, rest[1]] : [undefined, first, rest[0]]
-  run.effect({ op: 'tell', ...targetOf(method, input), clean_up: context.getStore()?.cleansUp, declared: declaredOf(run, declared) })
+  run.effect({ op: 'tell', ...targetOf(method, input), clean_up: context.getStore()?.cleansUp, declared: declaredOf(declared) })
 }
 
 /**
@@ -78,13 +77,13 @@ export class Undo {
  * Attaches an undo (compensation) to a step: `await actOn('charge', charge, cents, undo(refund))`. Declare `refund` with `undoFunction`.
  * You can pass the result to `act`, `actOn`, `once` and `delegate`.
  *
- * Pawl runs the undo if the workflow or method later fails, for example with a `Failure` or a cancellation. In edition 3 an undeclared
+ * Pawl runs the undo if the workflow or method later fails, for example with a `Failure` or a cancellation. An undeclared
  * error, such as a `TypeError`, does not run it: Pawl parks the run until you deploy a fix.
  */
 export function undo(declared: UndoFunction): Undo
 /**
  * Attaches an undo (compensation) that calls a method of an actor: `undo(stock.put, 2)`. Pawl runs it if the workflow or method later
- * fails, for example with a `Failure` or a cancellation. In edition 3 an undeclared error parks the run instead.
+ * fails, for example with a `Failure` or a cancellation. An undeclared error parks the run instead.
  */
 export function undo<I extends unknown[]>(method: Method<I>, ...input: Args<I>): Undo
 export function undo(method: Fn | UndoFunction, input?: unknown): Undo {
@@ -114,7 +113,6 @@ export function undoFinally(method: Fn | UndoFunction, input?: unknown): Undo {
 export function undoOf(run: Run, option?: Undo, bound = false): Target | undefined {
   if (option === undefined) return undefined
   if (!(option instanceof Undo)) throw new TypeError('an undo is a method of an actor: write undo(this.refund, input)')
-  if (option.finally || option.function) run.link.need('finally')
   if (!option.function && (objectOf(option.method, bound ? undefined : option.actor) ?? run.actor) !== run.actor) {
     throw misuse('bad_method', `an undo of another actor is used in the context of ${run.name}, as happens behind a shared queue: write act(this, name, ...)`)
   }
@@ -137,7 +135,7 @@ export function once(...args: unknown[]): Promise<unknown> {
   const run = running('once', ': elsewhere use start(method, input, { key })')
   const unnamed = run.inWorkflow && typeof args[0] === 'function'
   const [name, method, input, option] = (unnamed ? [undefined, ...args] : args) as [string, Fn, unknown, (Undo | Declaration)?]
-  const members = option instanceof Declaration ? { declared: declaredOf(run, option) } : { undo: undoOf(run, option) }
+  const members = option instanceof Declaration ? { declared: declaredOf(option) } : { undo: undoOf(run, option) }
   if (typeof name === 'function') throw new TypeError('in a method of an actor, once needs a name first: write once(name, method, input)')
   return call({ op: 'call', ...targetOf(method, input), name: unnamed ? undefined : text('the name of a call', name), ...members })
 }
@@ -177,7 +175,7 @@ export interface Invocation<O> {
   readonly began: boolean
   /**
    * Resolves to true if this `start` created the workflow run, and to false if a run with that id already existed. It works in clients and
-   * in workflows of edition 3, where each call is a recorded step.
+   * in workflows, where each call is a recorded step.
    *
    * Suppose a workflow's start finds a run that has ended or has a different input. That is often a mistake, so unless you call `hasBegun`,
    * Pawl lists a `dropped_start` in `pawl problems`.
@@ -210,12 +208,10 @@ export interface Invocation<O> {
  */
 export function start<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [options?: StartOptions]>): Promise<Invocation<Awaited<O>>>
 export function start(method: Fn, input?: unknown, { key, after, within, newRun }: StartOptions = {}): Promise<Invocation<unknown>> {
-  const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
-  if (deadline) link().need('cancel')
+  const deadline = within === undefined ? undefined : seconds(within)
   const m: Fields = { op: 'start', ...targetOf(method, input), key: key === undefined ? key : text('a key', key), ...moment(after), within: deadline }
   if (newRun !== undefined) {
     if (key !== undefined) throw new TypeError('newRun is the key of its start: leave key out')
-    link().need('new_run')
     Object.assign(m, { key: text('the key in newRun', newRun), new_run: true })
   }
   const inWorkflow = !!callingWorkflow()
@@ -232,13 +228,12 @@ function refuseResult(): never {
 }
 
 function refuseBegan(): never {
-  throw new PawlError('bad_method', 'it is unknown whether this start created a run. Read began only in a client, on the result of starting a workflow, with an engine newer than 0.7. In a workflow of edition 3, use await invocation.hasBegun()')
+  throw new PawlError('bad_method', 'it is unknown whether this start created a run. Read began only in a client, on the result of starting a workflow. In a workflow, use await invocation.hasBegun()')
 }
 
 function askWhetherBegan(startedBy: unknown): Promise<boolean> {
   const run = maybeRunning('hasBegun')
-  if (startedBy === undefined || !run?.hasRule('startReplies')) refuseBegan()
-  run.link.need('own_runs')
+  if (startedBy === undefined || !run) refuseBegan()
   return request({ op: 'began', start: startedBy }, Boolean) // a placeholder becomes a boolean too
 }
 

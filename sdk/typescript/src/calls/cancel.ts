@@ -27,13 +27,11 @@ const reasonOf = (reason?: string): string | undefined => (reason === undefined 
 
 /** @internal */
 export function stop(id: string, token?: string, reason?: string): Promise<void> {
-  link().need('cancel')
   return request({ op: 'stop', invs: [text('an id', id)], run_token: token, reason: reasonOf(reason) }, () => {})
 }
 
 /** @internal */
 export function statusOf(id: string, token?: string): Promise<Status> {
-  link().need('cancel')
   return request({ op: 'status', inv: text('an id', id), run_token: token }, value => {
     const { status, why = '', type, actor, method, step, attempts, deadline, progress } = value as Fields
     return { status, why, actor: `${type}/${actor}`, method, step, attempts, deadline: deadline && new Date(deadline as string), ...(progress ? { progress } : {}) } as Status
@@ -58,13 +56,11 @@ export function cancel(actor: object, reason?: string): Promise<void> {
  * code starts. If the run has already ended, or does not start within 7 days, Pawl lists that in `pawl problems`.
  */
 export function cancelRun(run: Fn, reason?: string, { orWait = false }: { orWait?: boolean } = {}): Promise<boolean> {
-  if (orWait) link().need('replies')
   return cancelHolders(run, reason, orWait, found => found)
 }
 
 function cancelHolders<T>(actor: object, reason: string | undefined, waits: boolean, result: (found: boolean) => T): Promise<T> {
   const [run, to, why] = [maybeRunning('cancel'), actorOf(actor), reasonOf(reason)]
-  link().need('cancel')
   const work = (async () => {
     const invs = (await link().value({ op: 'holders', to }, run)) as string[]
     const waiting = { op: 'offer', to, cancels: true, reason: why }
@@ -84,6 +80,5 @@ function cancelHolders<T>(actor: object, reason: string | undefined, waits: bool
  */
 export function defer(method: (end: { value: undefined; error?: undefined } | { value?: undefined; error: Failure }) => unknown): void {
   const run = running('defer')
-  run.link.need('cancel')
   run.effect({ op: 'defer', ...targetOf(method) })
 }

@@ -14,7 +14,7 @@ import { request } from './request.js'
  * calls, waits and children are stopped only by a forced cancellation, so give each wait a time limit.
  */
 export function cleanUp<T>(code: () => T): T {
-  running('cleanUp').link.need('replay')
+  running('cleanUp')
   return context.run({ ...context.getStore(), cleansUp: true }, code)
 }
 
@@ -26,6 +26,6 @@ export function cleanUp<T>(code: () => T): T {
  * `undoFinally` of the completed steps runs now, and `dropUndos` waits for it.
  */
 export function dropUndos(): Promise<void> {
-  runningWorkflow('dropUndos', 'return a value and continue with a tell').link.need('replay')
+  runningWorkflow('dropUndos', 'return a value and continue with a tell')
   return request({ op: 'drop_undos' }, () => {})
 }

@@ -15,7 +15,6 @@ import { misuse } from '../running/misuse.js'
 export function clearState(): void {
   const run = running('clearState') as Execution
   if (run.inWorkflow) throw misuse('bad_method', 'clearState is for actors, and a workflow has no state: use the option keep to limit how long an ended run stays')
-  run.link.need('clear_state')
   const state = run.instance.state!
   const blank = run.type.make(run.message.to[1])
   for (const name of Object.getOwnPropertyNames(state.object)) {

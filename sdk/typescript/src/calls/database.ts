@@ -13,7 +13,6 @@ import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient
 import { finish } from '../running/unfinished.js'
 import { data, present } from '../values/data.js'
 import { plainAnswer } from '../values/statements.js'
-import { hasRule } from '../wire/edition.js'
 import { ActionFault, PawlError } from '../wire/errors.js'
 import { logOnce } from '../wire/logging.js'
 import { fromRecorded, recorded } from '../wire/marks.js'
@@ -95,7 +94,7 @@ export class Database<C> {
    * Pawl parks the undo if you revert a committed transaction a second time, or if its row in `pawl_transactions` may have been pruned.
    */
   revert<T>(owner: Owner, name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
-  /** `revert` without an owner. From edition 2 on, a method of an actor must pass `this` first. */
+  /** `revert` without an owner. A method of an actor must pass `this` first. */
   revert<T>(name: string, code: (tx: C, result: T) => unknown, ...options: Option[]): Promise<void>
   revert(...args: unknown[]): Promise<unknown> {
     return actWith([...args, transaction], (_, code, key) => {
@@ -188,7 +187,7 @@ export async function outboxCancel(tx: Queryable | OrmTransaction, run: Fn, reas
 async function insert(tx: object, row: unknown[]): Promise<void> {
   const problem = 'the outbox is used outside of a transaction, so a rollback would not remove its row: give it the client that has sent BEGIN, or the tx of your ORM'
   const sql = queryableOf(tx)
-  if (hasRule('mistakesStop') && autocommits(tx)) {
+  if (autocommits(tx)) {
     await sql.query('SELECT 1') // a BEGIN that is not awaited may still be in the client's queue
     if (autocommits(tx)) throw misuse('bad_method', problem)
   }

@@ -1,8 +1,6 @@
 // Declares whether a step runs again when a workflow rewinds past it.
 
 import { misuse } from '../running/misuse.js'
-import type { Run } from '../running/run.js'
-import { hasRule } from '../wire/edition.js'
 import type { Fields } from '../wire/messages.js'
 
 /**
@@ -13,8 +11,7 @@ import type { Fields } from '../wire/messages.js'
  * Without a declaration Pawl cannot know whether repeating the step is safe, so an operator has to decide.
  */
 export class Declaration {
-  /** An older engine may ignore a hint. */
-  constructor(readonly word: 'read' | 'repeat' | 'keep' | 'callback', readonly isHint = false) {}
+  constructor(readonly word: 'read' | 'repeat' | 'keep' | 'callback') {}
 }
 
 /** A step option: the step only reads, like a query. A redo runs it again; a retry of the run keeps its recorded result. */
@@ -32,30 +29,27 @@ export const keepStep: Declaration = new Declaration('keep')
  * does not catch it, the run is parked until an operator says what happened, with `pawl runs settle`. Throw `notDone` to allow a retry when
  * you know that nothing happened.
  *
- * It implies `keepStep`, and needs edition 2 or 3.
+ * It implies `keepStep`.
  */
 export const atMostOnce: Declaration = new Declaration('keep')
 
 /** @internal The call of a model by an agent. */
-export const readHint = new Declaration('read', true)
+export const readHint = new Declaration('read')
 /** @internal No cancellation reaches the callback of an agent, although it is no clean-up. */
-export const callbackHint = new Declaration('callback', true)
+export const callbackHint = new Declaration('callback')
 
 /** @internal Returns the field `declared` of a step. */
-export function declaredOf(run: Run, declaration: Declaration | undefined): string | undefined {
+export function declaredOf(declaration: Declaration | undefined): string | undefined {
   if (declaration === atMostOnce) throw misuse('bad_method', 'atMostOnce is only for an action: give it to the action that calls the partner, and keepStep to this step')
-  if (declaration && !declaration.isHint) run.link.need('declare')
   return declaration?.word
 }
 
 /** @internal Returns the fields of an `act` for its declarations. */
-export function declaredOfAction(run: Run, name: string, declarations: Declaration[]): Fields {
+export function declaredOfAction(name: string, declarations: Declaration[]): Fields {
   const isAtMostOnce = declarations.includes(atMostOnce)
   if (isAtMostOnce ? declarations.some(d => d.word !== 'keep') : declarations.length > 1) {
     throw new TypeError(`the action "${name}" can have one of readStep, repeatStep and keepStep, which atMostOnce implies`)
   }
-  if (!isAtMostOnce) return { declared: declaredOf(run, declarations[0]) }
-  if (!hasRule('atMostOnce')) throw misuse('bad_method', `the action "${name}" is atMostOnce, which edition 1 lacks: declare edition(3)`)
-  run.link.need('tries')
+  if (!isAtMostOnce) return { declared: declaredOf(declarations[0]) }
   return { at_most_once: true }
 }

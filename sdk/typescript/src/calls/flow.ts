@@ -15,9 +15,8 @@ import { warnOfKeyParameter } from '../running/keyparameter.js'
 import { misuse } from '../running/misuse.js'
 import { comparable, present } from '../values/data.js'
 import type { DecimalResult, IfDecimal } from '../values/decimal.js'
-import { hasRule } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
-import { Backoff, defaultPolicy, withDefaults } from '../running/backoff.js'
+import { Backoff, defaults, withDefaults } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
 import type { Run } from '../running/run.js'
 import { handOver } from '../running/schemas.js'
@@ -76,14 +75,13 @@ export function act<T>(name: string, code: (key: string) => T, ...options: WithD
  * - It throws a declared error, meaning a `Failure` or a class in the workflow's option `errors`: this says that nothing happened. Pawl
  *   records the error and throws it to you. But if an earlier attempt may have taken effect, you get a plain `Error` for which
  *   `outcomeUnknown` is true, and the undo and the key are kept.
- * - It throws anything else, including `retry` and `notDone`: Pawl retries it. Edition 3 retries until it has an answer, whereas edition 2
- *   parks the invocation after ten unexpected exceptions.
+ * - It throws anything else, including `retry` and `notDone`: Pawl retries it until it has an answer.
  *
  * A cancellation aborts `signal()`. If `code` still returns a value, Pawl records it. Otherwise `act` throws a `PawlError` with the code
  * `canceled`, and so do all later actions.
  *
- * An attempt is not interrupted by a cancellation or a failure if it has a `timeout`, no `progressTimeout`, and either `atMostOnce` or (in
- * edition 3) an undo. That way the undo cannot overtake it. After a cancellation the undo gets the value, and `act` throws `canceled`.
+ * An attempt is not interrupted by a cancellation or a failure if it has a `timeout`, no `progressTimeout`, and either `atMostOnce` or an undo.
+ * That way the undo cannot overtake it. After a cancellation the undo gets the value, and `act` throws `canceled`.
  *
  * Await every action. Once the method has returned or failed, no further attempt starts, and a failure aborts the `signal()` of the running
  * attempts. The method ends only after those attempts.
@@ -120,7 +118,7 @@ export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: st
  * catch it. See `act` for cancellation and the other details.
  *
  * The input and the result must be data. A replay matches the step by its name and its input, and parks the run if the input has changed.
- * In edition 3, each attempt gets its own copy of the input as it was at this call.
+ * Each attempt gets its own copy of the input as it was at this call.
  *
  * @param options In any order: an `undo`, a `backoff`, a declaration such as `atMostOnce`, up to four limits, and a schema of the result.
  */
@@ -136,10 +134,10 @@ export function actOn(...args: unknown[]): Promise<unknown> {
 /** @internal Is `actOn` with its arguments, for an attempt that may call the code more than once. */
 export function actOnCopies(args: unknown[], oneTry: (code: Fn, nextInput: () => unknown, key: string) => unknown): Promise<unknown> {
   return withOwner('actOn', args, (bound, [name, code, input, ...options]) => {
-    running('actOn').link.need('replay')
+    running('actOn')
     if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function, and then its input: write actOn(name, (input, key) => ..., input)`)
     const recorded = comparable(`the input of the action "${name}"`, input)
-    const nextInput = inputOfTries(`the action "${name}"`, input)
+    const nextInput = inputOfTries(input)
     return begin(bound, [name, (key: string) => oneTry(code as Fn, nextInput, key), ...options], recorded)
   })
 }
@@ -155,7 +153,7 @@ function withOwner<T>(what: string, args: unknown[], use: (bound: boolean, rest:
 /** Behind a shared queue the context may be that of another method, whose record would get the action and its undo. */
 function withoutOwner<T>(args: unknown[], use: (bound: boolean, rest: unknown[]) => T): T {
   const { run, action } = context.getStore() ?? {}
-  if (hasRule('actionsNameActor') && run?.actor instanceof Actor && !action) {
+  if (run?.actor instanceof Actor && !action) {
     throw misuse('bad_method', `the action "${args[0]}" in ${run.name} does not name its actor: pass this first, as in act(this, name, ...)`)
   }
   return use(false, args)
@@ -171,12 +169,10 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   warnOfKeyParameter(name, code, 0)
   const [limits, policies] = [options.filter(o => o instanceof Limit).map(l => l.members), options.filter(o => o instanceof Backoff)]
   const schemas = options.filter(isSchema)
-  const declared = declaredOfAction(run, name, options.filter(o => o instanceof Declaration))
+  const declared = declaredOfAction(name, options.filter(o => o instanceof Declaration))
   const undos = options.filter(o => o && o !== transaction && o !== ofTool && !(o instanceof Limit || o instanceof Backoff || o instanceof Declaration || isSchema(o))) as Undo[]
   if (undos.length > 1 || policies.length > 1 || schemas.length > 1) throw new TypeError(`the action "${name}" can have one undo(...), one backoff(...), and limits, and one schema: remove the duplicate or unknown option`)
-  if (policies[0] || limits.length > 1 || limits.some(l => l['cost'] || l['rate_each'])) run.link.need('retries')
-  const policy = policies[0] ? withDefaults(policies[0]) : defaultPolicy
-  if (policy?.members['patient'] || policy?.members['key_life']) run.link.need('patience')
+  const policy = policies[0] ? withDefaults(policies[0]) : defaults
   const also = limits.length > 1 ? limits.slice(1) : undefined
   const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, tool: options.includes(ofTool) || undefined, undo: undoOf(run, undos[0], bound), ...declared, under: limits[0], also, backoff: policy?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
   const action = new Action(run, name, code, policy, schemas[0])
@@ -187,7 +183,7 @@ const racing = new WeakMap<Fn, boolean>()
 
 /**
  * Reports whether the running method races promises, as for a time-out. Such a time would begin again after a rest.
- * This guess from the code is no model to follow. It stays because the release 624c154e has promised it to its programs.
+ * This guess from the code is no model to follow.
  */
 function hasTimer(run: Run): boolean {
   const method = run.type.methods.get(run.message.method)
@@ -231,7 +227,6 @@ function continuation(run: Run, method: Fn, questions: object[], named: boolean)
 /** @internal Ends the method with a wait for all or any of some questions and delegates. */
 export function waitFor(what: string, member: 'all' | 'any', questions: Iterable<Question<unknown>>, method: Fn): unknown {
   const run = running(what)
-  run.link.need('offers')
   const all = [...questions]
   const listed = all.map(q => {
     if (q instanceof Delegated && q.run !== run) throw new PawlError('tail_misuse', `${what} got a child of another attempt of the method: call delegate(...) in the same method, and keep its result in a local variable`)

@@ -39,7 +39,6 @@ class Reader {
   #closed = false
 
   constructor(request: Fields) {
-    this.#link.need('live')
     this.#request = { ...request, reader: ++readers }
   }
 

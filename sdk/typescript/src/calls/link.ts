@@ -6,8 +6,6 @@ import { Deactivations } from '../running/deactivations.js'
 import { placeholder } from '../running/placeholder.js'
 import { valueOf } from '../values/data.js'
 import { suspendAfter } from '../wire/duration.js'
-import { isPatient } from '../running/backoff.js'
-import { hasRule } from '../wire/edition.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { logLine, logOfEngine, logOnce } from '../wire/logging.js'
 import { mark, restored } from '../wire/marks.js'
@@ -20,7 +18,7 @@ import { problemOf } from '../values/problem.js'
 import { parsed } from '../values/shape.js'
 import { clearTimeout, nextTick, setImmediate, setTimeout } from '../wire/timers.js'
 import type { Connection, Dial, Receiver } from '../wire/transport.js'
-import { workflowMethod, type Fields, type Labels, type Message, type Target } from '../wire/messages.js'
+import { workflowMethod, type Fields, type Labels, type Message } from '../wire/messages.js'
 
 interface Wait {
   run?: Run
@@ -32,7 +30,6 @@ interface Wait {
 
 const reconnectFor = 5 * 60_000
 const lineLimit = 30 << 20
-const abilities = ['cancel', 'decode', 'workflows', 'replay', 'ahead', 'dry_pass', 'edition', 'log', 'undone_progress', 'endings', 'tries', 'sources', 'findings'] // the newer ops that this package understands
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -53,8 +50,6 @@ export class Link implements Receiver, Host {
   readonly #deactivations = new Deactivations()
   #hellos = 0 // unanswered
   #serves = false
-  #abilities?: string[] // of the engine; undefined until it has answered on this connection
-  readonly #needed = new Set<string>() // while those are unknown
   #suspendAfter?: number // an exploration has none
   #last = 0
   #out = ''
@@ -76,18 +71,13 @@ export class Link implements Receiver, Host {
 
   /** Hosts more types, and waits until the engine knows them. */
   host(types: Hosted[]): Promise<unknown> {
-    this.#needLimitsOnRuns(types)
     for (const type of types) {
       if ((this.types.get(type.name) ?? type).of !== type.of) throw new TypeError(`two classes or workflows have the name ${type.name}: rename one, or give a class a static type = '...'`)
       if (type.methods.has(workflowMethod)) this.#suspendAfter = suspendAfter()
       this.types.set(type.name, type)
     }
-    if (hasRule('declared')) this.need('edition')
-    if (isPatient()) this.need('patience')
     this.#serves = true
     if (this.connection) this.#hello()
-    if (types.some(({ of }) => of.retried || Object.values(of.limits ?? {}).some(l => l.members['rate_each']))) this.need('retries')
-    if (types.some(type => type.checked || type.errors)) this.need('replay')
     return new Promise((resolve, reject) => this.greetings.push({ resolve, reject }))
   }
 
@@ -96,28 +86,11 @@ export class Link implements Receiver, Host {
     return this.#serves && !!this.connection && this.#hellos === 0 && !this.#leaving
   }
 
-  /** An older engine would ignore such a limit, so each connection checks for the ability. */
-  #needLimitsOnRuns(types: Hosted[]): void {
-    if (types.some(type => type.description['limit_runs'])) this.need('limit_runs')
-  }
-
   #hello(): void {
     this.#hellos++
     const describe = (t: Hosted) => (t.methods.has(workflowMethod) ? { ...t.description, suspend_after: this.#suspendAfter } : t.description)
-    this.send({ op: 'hello', v: 2, full: true, sdk: 'node', can: abilities, version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, describe(t)])) })
+    this.send({ op: 'hello', v: 2, full: true, sdk: 'node', version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, describe(t)])) })
     this.#hold()
-  }
-
-  /** Throws if the engine lacks an ability. Call it before sending an op or a field that older engines do not know. */
-  need(ability: string): void {
-    if (this.#abilities?.includes(ability) === false) throw new PawlError('bad_method', `the engine lacks the ability ${ability}: use an engine that is as new as the SDK`)
-    if (this.#abilities || this.#needed.has(ability)) return
-    this.#needed.add(ability)
-    this.send({ op: 'need', name: ability })
-  }
-
-  can(ability: string): boolean {
-    return !!this.#abilities?.includes(ability)
   }
 
   /** Reports whether the process must stay although it waits for no answer. */
@@ -136,16 +109,12 @@ export class Link implements Receiver, Host {
     this.connection = connection
     this.#held = undefined
     this.#hellos = 0
-    this.#abilities = undefined
     this.#hello()
-    for (const name of this.#needed) this.send({ op: 'need', name })
-    this.#needLimitsOnRuns([...this.types.values()])
     for (const wait of this.waits.values()) this.#write(wait.line) // their keys make them count once
   }
 
   /** Sends a message, with further fields that are encoded already. */
   send(m: Fields, members = ''): string {
-    if (m['method'] === workflowMethod || (m['undo'] as Target | undefined)?.method === workflowMethod) this.need('workflows')
     mark(m)
     const line = members ? `${JSON.stringify(m).slice(0, -1)}${members}}\n` : `${JSON.stringify(m)}\n`
     if (line.length > lineLimit / 3 && Buffer.byteLength(line) > lineLimit) {
@@ -251,8 +220,6 @@ export class Link implements Receiver, Host {
         return void setImmediate(() => this.send({ op: 'pong' }))
       case 'hello':
         this.#lostAt = undefined
-        this.#abilities = m.can ?? []
-        this.#needed.clear()
         if (--this.#hellos === 0) for (const greeting of this.greetings.splice(0)) greeting.resolve(m)
         return this.#hold()
       case 'drain':

@@ -7,7 +7,6 @@ import { actorOf, targetOf } from './actor.js'
 import { undoOf, type Args, type Method, type StartOptions, type Undo } from './calls.js'
 import { declaredOf, type Declaration } from './declaration.js'
 import { Delegated, waitFor } from './flow.js'
-import { link } from './process.js'
 import type { Question, Result } from './question.js'
 import { request } from './request.js'
 
@@ -50,8 +49,7 @@ export function startOf(run: object, input: unknown): Target {
  */
 export function offer<A extends object>(actor: A, name: string, value: unknown, options: OfferOptions<A extends Fn ? Parameters<A>[0] : never> = {}): Promise<void> {
   const [m, run] = [offerOf(actor, name, value, options), maybeRunning('offer')]
-  ;(run?.link ?? link()).need(options.nextRun ? 'replies' : 'orStart' in options || options.unlessEnded ? 'events' : 'offers')
-  return run ? Promise.resolve(run.effect({ ...m, declared: declaredOf(run, options.declared) })) : request(m, () => {})
+  return run ? Promise.resolve(run.effect({ ...m, declared: declaredOf(options.declared) })) : request(m, () => {})
 }
 
 /** @internal */
@@ -87,10 +85,8 @@ export interface DelegateOptions extends Omit<StartOptions, 'key'> {
 export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: DelegateOptions]>): Question<Awaited<O>>
 export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo, declared }: DelegateOptions = {}): Question<unknown> {
   const run = running('delegate')
-  run.link.need('offers')
-  if (undo) run.link.need('delegate_undo')
-  const deadline = within === undefined ? undefined : Math.max(seconds(within), 1e-6) // 0 is no deadline
-  run.effect({ op: 'delegate', name: text('the name of a child', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo), declared: declaredOf(run, declared), clean_up: context.getStore()?.cleansUp })
+  const deadline = within === undefined ? undefined : seconds(within)
+  run.effect({ op: 'delegate', name: text('the name of a child', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo), declared: declaredOf(declared), clean_up: context.getStore()?.cleansUp })
   return new Delegated(run, name, run.delegates++)
 }
 

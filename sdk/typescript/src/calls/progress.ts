@@ -4,8 +4,6 @@ import { context, interruptionOf, type Try } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import { present, received } from '../values/data.js'
-import { hasRule } from '../wire/edition.js'
-import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 
 /** @internal */
@@ -18,25 +16,23 @@ export function runningTry(what: string): { run: Run; action: string; own: Try; 
 /** Returns the message that saves a value, and restarts the progressTimeout of the attempt. */
 function saving(what: string, progress: unknown): [Fields, Run] {
   const { run, action, own } = runningTry(what)
-  run.link.need('progress')
   const value = present('the progress', progress)
   own.progressed?.()
   return [{ op: 'progress', name: action, key: own.key, turn: own.turn, value }, run]
 }
 
-/** Throws the reason if the attempt has been told to stop. Edition 1 only logs that. */
+/** Throws the reason if the attempt has been told to stop. */
 function stopIfOver(what: string): void {
   const { run, own, cleansUp } = runningTry(what)
   const stop = [own.signal, interruptionOf(run, own, cleansUp)].find(signal => signal?.aborted)
   if (!stop) return
-  if (!hasRule('progressStopsTry')) return logOnce('warn', `an action of ${run.name} saves progress after its attempt was told to stop: end its loop when signal() is aborted, or declare edition(3), in which ${what} throws`)
   own.listens = true
   throw stop.reason
 }
 
 /** The engine records the value of an attempt that is over too: it may be the id of a paid job. */
 function send(message: Fields, run: Run): void {
-  if (hasRule('progressStopsTry') ? run.link.counts(run) : !run.over) run.link.send({ ...message, run: run.message.run })
+  if (run.link.counts(run)) run.link.send({ ...message, run: run.message.run })
 }
 
 /**
@@ -59,7 +55,7 @@ export function saveProgress(progress: unknown): void {
 /** Like `saveProgress`, but resolves only when no crash can lose the value. Use it for the id of a job that you must not start twice. */
 export async function commitProgress(progress: unknown): Promise<void> {
   const [message, run] = saving('commitProgress', progress)
-  if (run.over && hasRule('progressStopsTry')) send(message, run)
+  if (run.over) send(message, run)
   else await run.link.value(message, run)
   stopIfOver('commitProgress')
 }
@@ -77,6 +73,5 @@ export function savedProgress<T>(): T | undefined {
  */
 export function undoneProgress<T>(): T | undefined {
   const { run } = runningTry('undoneProgress')
-  run.link.need('undone_progress')
   return received('the progress', run.message.progress) as T | undefined
 }

@@ -69,6 +69,6 @@ export const parts = new WeakMap<object, Part>()
 export function questionOf(run: Run, name: string, subject: unknown, options: AskOptions<unknown>): Fields & { name: string } {
   const validator = validatorOf(options.schema)
   const shape = validator ? { ...shapeOf(options.schema), decoder: decoderOf(run.type, validator) } : shapeOf(options.schema)
-  const within = options.within === undefined ? undefined : Math.max(seconds(options.within), 1e-6) // an older engine takes 0 for no limit
+  const within = options.within === undefined ? undefined : seconds(options.within)
   return { op: 'ask', name: text('the name of an event', name), input: data('the subject', subject), value: data('the example', options.example), shape, within }
 }

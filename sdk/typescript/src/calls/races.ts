@@ -5,7 +5,6 @@
 import { callingWorkflow } from '../running/context.js'
 import { isForeign, Losers } from '../running/losers.js'
 import { parts } from './question.js'
-import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 
 /** The listeners of a wait. */
@@ -43,7 +42,7 @@ export function noteValue(wait: object): void {
 function tellEngine(wait: object, listeners: Listeners, unused: boolean): void {
   const { run, id } = parts.get(wait)!
   listeners.unused = unused
-  if (run.link.can('races')) void Promise.resolve(id).then(inv => run.over || run.effect({ op: 'event', inv, used: !unused }))
+  void Promise.resolve(id).then(inv => run.over || run.effect({ op: 'event', inv, used: !unused }))
 }
 
 /** A promise that `then`, `catch` or `finally` has made of a receive. Its first listener stands in for the listener that has made it. */
@@ -115,7 +114,7 @@ export function watchRaces(): void {
       const ended = () => racing.forEach(listeners => listeners.lost++)
       if (racing.length > 0) race.then(ended, ended)
       const foreign = values.filter(isForeign)
-      if (run.replay && foreign.length > 0 && hasRule('losersReported')) (run.replay.losers ??= new Losers()).watch(race, foreign)
+      if (run.replay && foreign.length > 0) (run.replay.losers ??= new Losers()).watch(race, foreign)
       return race
     })
   }

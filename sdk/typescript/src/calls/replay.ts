@@ -1,21 +1,15 @@
 // The values that are the same in each replay of a workflow.
 
 import { randomBytes } from 'node:crypto'
-import { callingWorkflow, context, leaveAction } from '../running/context.js'
+import { callingWorkflow, context } from '../running/context.js'
 import { fractionOf, uuidOf } from '../running/draws.js'
 import { misuse } from '../running/misuse.js'
 import type { Replay } from '../running/replay.js'
 import { stackOf } from '../running/stack.js'
-import { PawlError } from '../wire/errors.js'
 import { text, type Fn } from '../wire/messages.js'
 import { request } from './request.js'
 
-function callingReplay(): Replay | undefined {
-  if (context.getStore()?.run?.inWorkflow) leaveAction()
-  const run = callingWorkflow()
-  run?.link.need('replay')
-  return run?.replay
-}
+const callingReplay = (): Replay | undefined => callingWorkflow()?.replay
 
 const draw = (name: string): Buffer => callingReplay()?.draw(name) ?? randomBytes(16)
 
@@ -46,8 +40,7 @@ export function uuid(name = ''): string {
 export function uniqueId(): string {
   const run = context.getStore()?.run
   if (!run?.inWorkflow) throw misuse('not_in_method', "uniqueId works only in a workflow: in a method, count the starts in the actor's state")
-  if (run.message.unique_id === undefined) throw new PawlError('bad_method', 'the engine has no unique ids: use an engine that is as new as the SDK')
-  return run.message.unique_id
+  return run.message.unique_id!
 }
 
 /**

@@ -45,8 +45,7 @@ export function request<R = unknown, W extends Fn = Fn>(run: W, name: string, va
 }
 
 function asStep(run: Run, m: Fields, { undo, declared }: RequestOptions): Promise<unknown> {
-  run.link.need('requests')
-  const answer = run.link.request({ ...m, op: 'request', undo: undoOf(run, undo), declared: declaredOf(run, declared) }, run)
+  const answer = run.link.request({ ...m, op: 'request', undo: undoOf(run, undo), declared: declaredOf(declared) }, run)
   return run.track(`its request "${m['name']}"`, answer.then(reply => {
     if (reply.error) throw errorOf(reply.error)
     return reply.guess ? placeholder(run, reply) : valueOf(reply)
@@ -58,7 +57,6 @@ async function asClient(members: () => Fields, { key, undo }: RequestOptions): P
   if (code?.run && !code.action) throw misuse('bad_method', 'a request takes effect at once, even if this method fails or runs again: make it inside act, or in a workflow')
   if (undo) throw misuse('bad_method', 'only the request of a workflow takes an undo: inside an action, give the undo to that action')
   const m = { ...members(), reply: true, of: code?.run?.message.run, action: code?.try?.key }
-  link().need('replies')
   try {
     return await link().value(m)
   } catch (e) {
@@ -75,6 +73,5 @@ async function asClient(members: () => Fields, { key, undo }: RequestOptions): P
  */
 export function refuseRequests(name: string): Promise<void> {
   const run = runningWorkflow('refuseRequests', 'throw a Failure')
-  run.link.need('requests')
   return run.track('refuseRequests', run.link.value({ op: 'refuse', name: text('the name of a request', name) }, run).then(() => {}))
 }

@@ -4,7 +4,6 @@ import { context, maybeRunning, outside } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import { text, type Fields } from '../wire/messages.js'
 import type { Status } from './cancel.js'
-import { link } from './process.js'
 import { request } from './request.js'
 
 /** The filter of `Workflow.runs`. A run must match all fields that you set. */
@@ -72,7 +71,6 @@ export interface StepInfo {
 
 /** @internal Calls a function of operators in the engine. */
 export function operate<T>(name: string, input: Fields, convert?: (value: unknown) => T | Promise<T>): Promise<T> {
-  link().need('operate')
   return request({ op: 'operate', name, input }, convert)
 }
 
@@ -116,6 +114,5 @@ export const stepsOf = (workflow: string, id: string): Promise<StepInfo[]> => re
 export function setLabel(key: string, value: string): void {
   const run = maybeRunning('setLabel')
   if (!run?.inWorkflow) throw misuse('bad_method', 'setLabel works only in a workflow: to search for actors, list a field in static indexes, and use find')
-  run.link.need('operate')
   run.effect({ op: 'label', name: text('the key of a label', key), text: value === '' ? '' : text(`the label ${key}`, value) })
 }

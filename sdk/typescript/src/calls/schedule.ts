@@ -2,7 +2,6 @@
 
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
-import { link } from './process.js'
 import { request } from './request.js'
 import { maybeRunning, running } from '../running/context.js'
 import { data } from '../values/data.js'
@@ -12,8 +11,6 @@ function change(m: Fields): Promise<void> {
   const run = maybeRunning(String(m['op']))
   return run ? Promise.resolve(run.effect(m)) : request(m, () => {})
 }
-
-const need = (ability: string): void => (maybeRunning('schedule')?.link ?? link()).need(ability)
 
 const actorOrSelf = (what: string, actor?: object) => (actor ? actorOf(actor) : running(`${what} without an actor`).message.to)
 
@@ -56,12 +53,9 @@ export function schedule(name: string, when: When, method: Fn, input?: unknown):
   if (w.months !== undefined) {
     if (!Number.isInteger(w.months) || w.months < 1 || w.months > 1200) throw new TypeError(`the number of months must be an integer from 1 to 1200, not ${w.months}`)
     if (w.from !== undefined && !(w.from instanceof Date)) throw new TypeError(`from of the schedule "${name}" must be a Date`)
-    need('retries')
   }
   const overlap = w.overlap === 'allow' ? undefined : w.overlap?.toString()
-  if (overlap) need('overlap')
   const within = w.within === undefined ? undefined : seconds(w.within)
-  if (within) need('schedules')
   const times = { months: w.months, cron: w.cron?.toString(), zone: w.zone?.toString(), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.months ? w.from : w.after) }
   return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString(), overlap, each_within: within })
 }

@@ -2,7 +2,6 @@
 
 import { randomUUID } from 'node:crypto'
 import { actorOf } from './actor.js'
-import { link } from './process.js'
 import { read } from './runs.js'
 import { Workflow } from './workflow.js'
 import { text, type Fields } from '../wire/messages.js'
@@ -27,7 +26,6 @@ export interface ScheduleInfo {
 }
 
 function operate<T>(operation: string, input: Fields, convert = (value: unknown) => value as T): Promise<T> {
-  link().need('schedules')
   return read(operation, input, convert)
 }
 

@@ -10,7 +10,5 @@ import { runningTry } from './progress.js'
  * store and compare it as a string.
  */
 export function tryToken(): string {
-  const { run, own } = runningTry('tryToken')
-  run.link.need('try_token')
-  return own.token!
+  return runningTry('tryToken').own.token!
 }

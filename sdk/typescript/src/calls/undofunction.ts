@@ -1,8 +1,7 @@
 // Undos that are plain functions.
 
-import { Backoff } from '../running/backoff.js'
+import { Backoff, noteDefined } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
-import { noteDefined } from '../wire/edition.js'
 import { text } from '../wire/messages.js'
 import { validatorOf, type AnswerSchema, type Schema } from '../values/shape.js'
 

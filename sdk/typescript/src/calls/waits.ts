@@ -128,7 +128,7 @@ export function all(waits: Iterable<Awaitable>): Promise<unknown> {
  *
  * Use it instead of `Promise.race`, whose losing `receive` would still consume the next event. With `any`:
  *
- * - Losing children are canceled, as in `onAny`. In edition 3, `any` returns only after they have ended.
+ * - Losing children are canceled, as in `onAny`. `any` returns only after they have ended.
  * - Losing sleeps and receives stay open, and consume no event. You can wait for them again, or call `receive` again with the same name. A
  *   new `sleep` with the same name starts its time again.
  */
@@ -163,7 +163,6 @@ export function closeOne(question: object): Promise<void> {
   const run = runningWorkflow('close', 'let the end of the method close the wait')
   const { id, name } = partsOf(run, 'close', [question])[0]!
   if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a child, and only a wait for an event can be closed: to stop the child, use cancelRun or cancel`)
-  run.link.need('events')
   return run.track('close', (async () => void (await run.link.value({ op: 'close', inv: await id }, run)))())
 }
 
@@ -173,7 +172,6 @@ export function replyTo(question: object, value: unknown): Promise<void> {
   const { id, name } = partsOf(run, 'reply', [question])[0]!
   if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a child, and only an event can get a reply`)
   const reply = present('the reply', value)
-  run.link.need('replies')
   return run.track('reply', (async () => void (await run.link.value({ op: 'reply', inv: await id, value: reply }, run)))())
 }
 
@@ -211,7 +209,7 @@ async function valueOf(part: Part, id: string | number, answer: Message): Promis
 
 /** Lets the sender of a request learn why the schema has rejected its event. */
 function reportRejection(run: Run, question: string, e: unknown): void {
-  if (e instanceof PawlError && e.code === 'bad_payload' && !run.over && run.link.can('requests')) run.effect({ op: 'reject', inv: question, text: e.message })
+  if (e instanceof PawlError && e.code === 'bad_payload' && !run.over) run.effect({ op: 'reject', inv: question, text: e.message })
 }
 
 /** An answer that does not fit its schema must not hide the others. */

@@ -7,7 +7,7 @@ import { request } from './request.js'
 import { redoRun, type RedoChoices, type RedoPlan } from './redo.js'
 import { pageOf, type RunPage, type RunPageFilter } from './runpages.js'
 import { operate, runsOf, stepsOf, type RunFilter, type RunInfo, type StepInfo } from './runs.js'
-import { Backoff } from '../running/backoff.js'
+import { Backoff, noteDefined } from '../running/backoff.js'
 import { noteDefinition } from '../running/caller.js'
 import { context } from '../running/context.js'
 import { Limit } from '../running/limit.js'
@@ -15,19 +15,12 @@ import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
 import type { Schema } from '../values/shape.js'
 import type { ErrorClass } from '../values/thrown.js'
-import { noteDefined } from '../wire/edition.js'
-import { Failure, inherits, rejectMinified } from '../wire/errors.js'
+import { Failure, inherits } from '../wire/errors.js'
 import { seconds, text, workflowMethod, type Duration, type Fn } from '../wire/messages.js'
 import { isMinified } from '../wire/minified.js'
 
 /** The options of `workflow`. */
 export interface WorkflowOptions {
-  /**
-   * Parks a run, keeping its results and undos, after an unexpected exception or a nondeterministic replay.
-   *
-   * Deprecated: declare `edition(3)`, which does that for every workflow.
-   */
-  checked?: boolean
   /**
    * A library's error classes that count as declared (non-retryable) errors, like `Failure`: `errors: [Stripe.errors.StripeCardError]`. If
    * an action throws one, Pawl does not retry, and your workflow can catch it. An error with the HTTP status 408, 429 or 5xx is still
@@ -54,12 +47,6 @@ export interface WorkflowOptions {
    * A run holds its concurrency slot until the run and its undos have ended, even while it sleeps or is parked. Further runs wait on disk.
    */
   limitRuns?: Limit
-  /**
-   * Parks a run that has undos when it throws an unexpected exception, instead of running those undos.
-   *
-   * Deprecated: declare `edition(3)`, which does that for every workflow.
-   */
-  parkOnPanic?: boolean
   /**
    * Declares renamed steps as `{ newName: 'oldName' }`, for actions, sleeps, children and named calls. Without it, renaming a step parks
    * the open runs that recorded the old name. With it, they keep the recorded name and result.
@@ -192,11 +179,11 @@ export class Workflow<I = any, O = unknown> {
  * - Use the network only inside actions (`actOn`).
  * - Wait with `sleep`, not with `setTimeout`.
  * - Keep state in local variables.
- * - Take times and random values from `now`, `random` and `uuid`. In edition 3, `Date`, `Temporal.Now`, `Math.random` and `crypto.randomUUID` work too.
+ * - Take times and random values from `now`, `random` and `uuid`. `Date`, `Temporal.Now`, `Math.random` and `crypto.randomUUID` work too.
  *
  * When a waiting run leaves memory, its promises never settle, so no `catch` or `finally` runs at that point.
  *
- * If the function throws a `Failure`, the run fails and Pawl runs its undos. In edition 3 an undeclared error, such as a plain `Error`, is
+ * If the function throws a `Failure`, the run fails and Pawl runs its undos. An undeclared error, such as a plain `Error`, is
  * treated as a bug: Pawl parks the run and undoes nothing until you deploy a fix.
  *
  * The run's id is its idempotency key. While the run is open, and by default for 7 days afterward, a start with that id finds the existing
@@ -210,10 +197,10 @@ export function workflow<I = void, O = void>(name: string, code: (input: I, id: 
 export function workflow<I = any, O = unknown>(name: string): Workflow<I, O>
 export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOptions]): Workflow {
   text('the name of a workflow', name)
-  const [code, { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was, ...unknown } = {}] = rest
+  const [code, { keep, input, retried, limit, limitRuns, errors, was, ...unknown } = {}] = rest
   const mistake = (what: string) => new TypeError(`the workflow ${name} ${what}`)
   if (rest.length > 0 && typeof code !== 'function') throw mistake('needs a function: write workflow(name, async input => { ... }, options)')
-  for (const other in unknown) throw mistake(`has no option ${other}: use keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors and was`)
+  for (const other in unknown) throw mistake(`has no option ${other}: use keep, input, retried, limit, limitRuns, errors and was`)
   if (keep !== undefined && seconds(keep) <= 0) throw mistake(`must keep its runs for a positive time, not ${keep}`)
   if (input !== undefined && !input?.['~standard']?.validate) throw mistake('needs a Standard Schema as its option input, such as one of Zod')
   if (retried !== undefined && !(retried instanceof Backoff)) throw mistake('needs a policy as its option retried: write backoff({ attempts: 5 })')
@@ -224,12 +211,12 @@ export function workflow(name: string, ...rest: [code?: Fn, options?: WorkflowOp
   const twin = errors?.find(c => errors.some(other => other !== c && other.name === c.name))
   if (twin) throw mistake(`has two classes with the name ${twin.name} in its option errors: catch one of them in its action, and throw a Failure`)
   const minified = errors?.find(c => !inherits(c.prototype, Failure) && isMinified(c, Error))
-  if (minified) rejectMinified(mistake(`lists a class that a minifier has named "${minified.name}", and the next build may rename it: build with keepNames, or catch the exception in its action, and throw a Failure`).message)
+  if (minified) throw mistake(`lists a class that a minifier has named "${minified.name}", and the next build may rename it: build with keepNames, or catch the exception in its action, and throw a Failure`)
   if (code) {
     noteDefined(`the workflow ${name}`)
     watchRaces()
   }
-  return new Workflow(name, code, { keep, input, retried, limit, limitRuns, parkOnPanic, checked, errors, was }, code && noteDefinition(workflow))
+  return new Workflow(name, code, { keep, input, retried, limit, limitRuns, errors, was }, code && noteDefinition(workflow))
 }
 
 /** @internal Returns the `this` of a workflow's function, which refuses every use. */

@@ -6,7 +6,6 @@ import { isObservable } from '../values/lazy.js'
 import { problemOf, withoutValues } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
 import { exceptionOf, knownClass } from '../values/thrown.js'
-import { hasRule } from '../wire/edition.js'
 import { errorOf, Failure, InDoubt, inDoubt, inherits, madeFrom, meaningOf, PawlError } from '../wire/errors.js'
 import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
@@ -31,7 +30,7 @@ export class Action {
   readonly begun: Error | undefined // of Places
   #loggedKind: unknown // the class of the last exception that was logged
 
-  constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy?: Backoff, readonly schema?: Schema) {
+  constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy: Backoff, readonly schema?: Schema) {
     this.#where = run.link.where?.()
     this.begun = run.places.note()
   }
@@ -40,7 +39,7 @@ export class Action {
   async perform(act: Fields): Promise<unknown> {
     const { run } = this
     if (run.stage !== 'running') throw this.#givenUp(false)
-    if (run.mistake && hasRule('mistakesStop')) throw run.mistake
+    if (run.mistake) throw run.mistake
     const { replay } = run
     const requestsIfAlone = replay?.open === 0 ? run.requests.length + 1 : undefined
     let reply = await this.#nextTry(this.#request(act), !act['under'] && !run.message.retrying, false)
@@ -58,14 +57,14 @@ export class Action {
       }
       if (reply.finishes && run.inWorkflow && run.returned && !members['error']) members['unused'] = 'unawaited'
       const reported = this.#request({ op: 'acted', key, ...members })
-      reply = await (members['retry'] ? this.#nextTry(reported, false, true) : members.ending ? this.#verdict(reported, reply.key) : reported)
+      reply = await (members.ending ? this.#verdict(reported, reply.key) : reported)
       if (thrown && !reply.error && !reply.key) throw this.#withLive(inDoubt(thrown[0], reply.unknown), thrown)
       live = thrown
     }
     if (run.failed && !reply.error) throw this.#givenUp(true) // the code behind the action must not continue
-    // Edition 1 records an error in doubt with its class. It keeps that class where an earlier attempt has continued with it.
+    // Pawl 0.10 and earlier could record an error in doubt with its class. It keeps that class where an earlier attempt has continued with it.
     const keepsClass = reply.error?.pawl || reply.error?.undeclared || reply.replays
-    if (reply.error?.unknown && hasRule('declaredRefusals') && !keepsClass) throw madeFrom(reply.error, new InDoubt(reply.error.message))
+    if (reply.error?.unknown && !keepsClass) throw madeFrom(reply.error, new InDoubt(reply.error.message))
     if (replay && live && (reply.error?.thrown || reply.error?.stack) && !reply.error.code) this.#warnOfLostClass(live[0])
     if (reply.error?.thrown) throw this.#withLive(await this.#fitting(async () => exceptionOf(reply.error!, run.type.errors), () => errorOf(reply.error!)), live)
     if (reply.error) throw this.#withLive(errorOf(reply.error), live)
@@ -146,11 +145,10 @@ export class Action {
   async #try({ key, turn, fence: token, value: saved, closes_unless: closesUnless, finishes }: Message): Promise<Ending> {
     const { run, name, policy } = this
     if (run.onDisk) return abandoned(this.#givenUp(false))
-    const own: Try = { turn, key, token, saved, closesUnless, finishes, progressed: undefined, lift: undefined, signal: undefined, listens: false }
-    const once = (signal?: AbortSignal, progressed?: () => void, lift?: () => void) => {
+    const own: Try = { turn, key, token, saved, closesUnless, finishes, progressed: undefined, signal: undefined, listens: false }
+    const once = (signal?: AbortSignal, progressed?: () => void) => {
       own.signal = signal
       own.progressed = progressed
-      own.lift = lift
       return hooked('action', run.message.to, name, () => this.code(key!))
     }
     const { run: outer, origin, labels, cleansUp } = context.getStore() ?? {}
@@ -160,7 +158,7 @@ export class Action {
     let thrown: [unknown] | undefined
     run.tries++
     try {
-      value = await context.run(inAction, () => (policy ? policy.timed(interruptionOf(run, own, cleansUp), once, () => countsLate(own)) : once()))
+      value = await context.run(inAction, () => policy.timed(interruptionOf(run, own, cleansUp), once, () => countsLate(own)))
     } catch (e) {
       thrown = [e]
     }
@@ -168,7 +166,7 @@ export class Action {
     checkFields?.()
     // Code that has obeyed the signal of a failed method has no result: it may return half of one.
     if (run.failed && own.listens && !finishes) return abandoned(this.#givenUp(true))
-    if (run.mistake && hasRule('mistakesStop') && !run.inWorkflow) return parking(run.mistake)
+    if (run.mistake && !run.inWorkflow) return parking(run.mistake)
     if (thrown) return this.#ending(meaningOf(thrown[0]), own)
     try {
       const what = `the result of the action "${name}"`

@@ -15,14 +15,13 @@ export interface Policy {
   attempts?: number
   /** The delay before the first retry. It doubles with each retry, up to `max`. Default: 100 ms. */
   first?: Duration
-  /** The longest delay between two attempts. Default: a minute, which grows in edition 3 as `patient` describes. */
+  /** The longest delay between two attempts. Default: a minute, which grows as `patient` describes. */
   max?: Duration
   /**
    * The time limit of one attempt. When it passes, Pawl aborts the attempt's `signal()`. JavaScript cannot stop your function, so the retry
    * waits until it ends: pass `signal()` to `fetch`.
    *
-   * In edition 3, a result that arrives after the timeout still counts, unless the attempt called `signal()` or a save of its progress
-   * threw.
+   * A result that arrives after the timeout still counts, unless the attempt called `signal()` or a save of its progress threw.
    */
   timeout?: Duration
   /**
@@ -31,7 +30,7 @@ export interface Policy {
    */
   progressTimeout?: Duration
   /**
-   * Retries an action after any undeclared error, until it returns a value or throws a declared error. This is the default in edition 3.
+   * Retries an action after any undeclared error, until it returns a value or throws a declared error. This is the default.
    *
    * Unless you set `max`, the longest delay grows to a tenth of the time for which the action has been failing, up to 15 minutes. If your
    * provider takes no idempotency key, retries are not safe: use `atMostOnce`.
@@ -39,8 +38,8 @@ export interface Policy {
   patient?: boolean
   /**
    * How long your provider remembers an idempotency key. After that time a retry could repeat the effect. So if the action is still in
-   * doubt, Pawl parks the run until an operator settles it (says what happened). Default: 23 hours with `patient`, as in edition 3;
-   * otherwise no limit.
+   * doubt, Pawl parks the run until an operator settles it (says what happened). Default: 23 hours, or no limit with
+   * `patient: false`.
    */
   keyLife?: Duration
   /** Return true for further errors that Pawl should retry: `on: e => e instanceof Busy`. */
@@ -61,7 +60,7 @@ export class Backoff {
   }
 
   /** @internal Runs an attempt, whose signal also follows that of its action. One that is late throws TimedOut, unless `countsLate` is true at its end. */
-  async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void, lift?: () => void) => unknown, countsLate: () => boolean): Promise<unknown> {
+  async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void) => unknown, countsLate: () => boolean): Promise<unknown> {
     const { members: { timeout }, progressTimeout } = this
     if (timeout === undefined && progressTimeout === undefined) return code()
     const abort = new AbortController()
@@ -71,15 +70,12 @@ export class Backoff {
       limit === undefined ? undefined : setTimeout(() => abort.abort((late ??= new TimedOut(`the attempt ${what} ${limit}s`))), Math.min(limit * 1000, 2 ** 31 - 1))
     const timer = abortAfter(timeout, 'timed out after')
     let stall = abortAfter(progressTimeout, 'saved no progress for')
-    const lift = (): void => {
-      clearTimeout(timer)
-      clearTimeout(stall)
-      stall = undefined
-    }
     if (outer.aborted) follow()
     outer.addEventListener('abort', follow)
-    const [end] = await Promise.allSettled([(async () => code(abort.signal, () => stall?.refresh(), lift))()])
-    lift()
+    const [end] = await Promise.allSettled([(async () => code(abort.signal, () => stall?.refresh()))()])
+    clearTimeout(timer)
+    clearTimeout(stall)
+    stall = undefined // a later save of progress would start it again
     outer.removeEventListener('abort', follow)
     if (late && abort.signal.reason === late && !countsLate()) throw late
     if (end.status === 'rejected') throw end.reason
@@ -90,32 +86,43 @@ export class Backoff {
 /** A policy that takes nothing from the default policy. */
 class Complete extends Backoff {}
 
-/** @internal The policy that `edition` has given to all actions. */
-export let defaultPolicy: Backoff | undefined
+const asDefault = ({ members, on, progressTimeout }: Backoff): Backoff => new Backoff({ ...members, patient: true }, on, progressTimeout)
 
-/** @internal */
-export function setDefaultPolicy(policy: Backoff): void {
-  defaultPolicy = policy
+/** @internal The policy of an action that has none of its own. */
+export let defaults = asDefault(new Backoff({}))
+let hasGivenDefaults = false
+let firstDefined: string | undefined
+
+/** @internal Notes code that could run before a later call of `defaultPolicy`. */
+export function noteDefined(what: string): void {
+  firstDefined ??= what
 }
 
 /** @internal */
-export const isPatient = (policy = defaultPolicy): boolean => !!policy?.members['patient']
+export function setDefaults(given: Backoff): void {
+  const policy = asDefault(given)
+  if (hasGivenDefaults && JSON.stringify(policy.members) === JSON.stringify(defaults.members)) return
+  if (hasGivenDefaults) throw new Error('the program is declared with two default policies: pass the same backoff to every call of defaultPolicy, or call it only once')
+  if (firstDefined) throw new Error(`the default policy comes after ${firstDefined}: put the call of defaultPolicy above the first workflow, in the module that defines it`)
+  defaults = policy
+  hasGivenDefaults = true
+}
 
 /** @internal Returns a policy with the fields that it leaves to the default policy. A default wait yields to a contradicting own wait. */
 export function withDefaults(own: Backoff, inheritsTimeLimits = true): Backoff {
-  if (!defaultPolicy || own instanceof Complete) return own
-  const members = { ...defaultPolicy.members }
+  if (own instanceof Complete) return own
+  const members = { ...defaults.members }
   if (own.progressTimeout || !inheritsTimeLimits) members.timeout = members.progress_timeout = undefined
   if ((own.members.first ?? 0) > (members.max ?? Infinity)) members.max = undefined
   if ((members.first ?? 0) > (own.members.max ?? Infinity)) members.first = undefined
   for (const [name, value] of Object.entries(own.members)) members[name] = value ?? members[name]
-  return new Complete(members, own.on ?? defaultPolicy.on, members.progress_timeout)
+  return new Complete(members, own.on ?? defaults.on, members.progress_timeout)
 }
 
 /**
  * Creates a retry policy with exponential backoff: `backoff({ attempts: 8, timeout: '10s' })`.
  *
- * Pass it to `edition` as the default for all actions, or to one `actOn` or `act`, where it overrides only the fields that it sets. For
+ * Pass it to `defaultPolicy` for all actions, or to one `actOn` or `act`, where it overrides only the fields that it sets. For
  * whole methods, use it in a class's `static retried`.
  */
 export function backoff({ attempts, first, max, timeout, progressTimeout, patient, keyLife, on, ...unknown }: Policy): Backoff {

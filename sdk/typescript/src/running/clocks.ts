@@ -1,7 +1,7 @@
-// Decides which callers in an exact run get the run's time and random values.
+// Decides which callers in a workflow get the run's time and random values.
 //
 // A replay must see the kind of values that the first attempt has seen. So a run records its reach when it begins, as a waiver, and keeps
-// it on every later release. A run without that record started in a bundle without runClock, or on an older release of Pawl.
+// it on every later release. A run without that record started in a bundle without runClock, or was stored by Pawl 0.10 or earlier.
 
 import { logOnce } from '../wire/logging.js'
 import { sourceOf, type Source } from './caller.js'
@@ -19,7 +19,7 @@ export function declareRunClock(): void {
 
 const isBundled = ({ type }: Run): boolean => !!type.file && sourceOf(type.file) === 'bundle'
 
-/** Is called before each attempt of an exact run. */
+/** Is called before each attempt of a workflow. */
 export function recordReach(run: Run): void {
   const { message, waivers } = run
   if (message.replays || waivers.has(reaches.all) || waivers.has(reaches.packages)) return
@@ -37,7 +37,7 @@ export function getsDraws(run: Run, caller: Source): boolean {
 export const getsTime = (run: Run, caller: Source): boolean => getsDraws(run, caller) || (caller === 'library' && run.waivers.has(reaches.all))
 
 /** The remedy for a read that is not repeatable. */
-export const setRunClock = 'write edition(3, policy, { runClock: true })'
+export const setRunClock = 'write defaultPolicy(policy, { runClock: true })'
 
 /** Warns if code that may be the application's gets a value of the machine. */
 export function warnOfMachineValue(run: Run, caller: Source): void {
@@ -53,7 +53,7 @@ const reported = new WeakSet<Run>()
 /** Is warnOfMachineValue for the time. A wrong time can change a decision without parking the run, so operators get a report. */
 export function noteMachineTime(run: Run, caller: Source): void {
   warnOfMachineValue(run, caller)
-  if (caller !== 'bundle' || hasRunClock || reported.has(run) || !run.link.can('machine_clock')) return
+  if (caller !== 'bundle' || hasRunClock || reported.has(run)) return
   reported.add(run)
   run.link.send({ op: 'machine_clock', run: run.message.run })
 }

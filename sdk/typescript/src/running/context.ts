@@ -3,7 +3,6 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { misuse } from './misuse.js'
 import { runsOfActors, type Run } from './run.js'
-import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import { text, type Labels, type Description } from '../wire/messages.js'
 
@@ -15,7 +14,6 @@ export interface Try {
   saved?: unknown // the progress with which it begins
   progressed?: () => void // restarts its progressTimeout
   signal?: AbortSignal // if it has a time-out
-  lift?: () => void // ends its time-outs
   finishes?: boolean // see Message
   listens?: boolean // its code has taken the signal
   closesUnless?: string // see Message
@@ -62,11 +60,10 @@ export function maybeRunning(what: string): Run | undefined {
   return c?.run
 }
 
-/** The rule mistakesStop parks the run, so the step that follows has no effect. */
+/** Parks the run, so the step that follows has no effect. */
 function reportForeignWait(run: Run): void {
   const text = `${run.name} has waited for a promise that is not Pawl's, so a replay may repeat that work: do the work in an action. In the task of a shared queue, write actOn(run, name, ...) with the third argument of the workflow's function`
-  if (!hasRule('mistakesStop')) logOnce('warn', text)
-  else if (!run.waivers.passes("a promise that is not Pawl's")) void run.park(`${text}. Then resume the run, or resume it with --accept recorded to continue with the code as it is`)
+  if (!run.waivers.passes("a promise that is not Pawl's")) void run.park(`${text}. Then resume the run, or resume it with --accept recorded to continue with the code as it is`)
 }
 
 /** Counts a step that a workflow begins after its end, and reports whether the run is muted. */
@@ -84,15 +81,15 @@ export function callingWorkflow(): Run | undefined {
   return c?.run?.inWorkflow && !c.action ? c.run : undefined
 }
 
-/** @internal Returns the run if the calling code is that of an exact run, and each replay repeats that code. */
-export function exactRun(): Run | undefined {
+/** @internal Returns the run if the calling code is that of a workflow, and each replay repeats that code. */
+export function repeatedRun(): Run | undefined {
   const c = context.getStore()
-  return c?.run?.message.exact && !c.action && !c.unrepeated && !c.run.over ? c.run : undefined
+  return c?.run?.inWorkflow && !c.action && !c.unrepeated && !c.run.over ? c.run : undefined
 }
 
 /** @internal Runs code that only some attempts of a run come to, such as a hook. Its draws would shift the run's random values. So would Pawl's own, in a bundle. */
 export function unrepeated<T>(code: () => T): T {
-  return exactRun() ? context.run({ ...context.getStore(), unrepeated: true }, code) : code()
+  return repeatedRun() ? context.run({ ...context.getStore(), unrepeated: true }, code) : code()
 }
 
 /** @internal */
@@ -107,7 +104,6 @@ export function runningWorkflow(what: string, instead: string): Run {
   const run = maybeRunning(what)
   if (!run) throw misuse('not_in_method', `${what} works only in a workflow: call it inside the function that you pass to workflow(...)`)
   if (!run.inWorkflow) throw misuse('bad_method', `${what} works only in a workflow, since ${run.name} would block its actor meanwhile: write a workflow, or ${instead}`)
-  run.link.need('workflows')
   return run
 }
 
@@ -172,7 +168,7 @@ export function signalForPawl(): AbortSignal {
 export const interruptionOf = (run: Run, own: Try, cleansUp: true | undefined): AbortSignal => (own.finishes ? run.finishingSignal() : run.signal(!cleansUp))
 
 /** @internal Reports whether the end of an attempt is whole although the attempt was told to stop, since its code cannot have noticed that. */
-export const countsLate = (own: Try): boolean => !own.listens && hasRule('lateEndings')
+export const countsLate = (own: Try): boolean => !own.listens
 
 /**
  * Runs code as if no method or workflow were running. Use it for background work that outlives a method, such as a timer, whose calls to
@@ -233,7 +229,7 @@ export function hooked(kind: Operation['kind'], to: string[], name: string, code
   if (hooks.length === 0) return code()
   const run = callingWorkflow()
   if (kind === 'call' && run?.replay?.replays) return code()
-  const inner = exactRun() ? () => context.run({ ...context.getStore(), unrepeated: undefined }, code) : code
+  const inner = repeatedRun() ? () => context.run({ ...context.getStore(), unrepeated: undefined }, code) : code
   const from = (i: number): unknown => {
     if (i < hooks.length) return hooks[i]!({ kind, actor: to.join('/'), name }, async () => from(i + 1))
     return run ? untilEnd(run, inner) : code()

@@ -5,10 +5,9 @@ import { problemOf } from '../values/problem.js'
 import { classOf, stateOf } from '../values/sqlstate.js'
 import { retryAfterOf, statusOf } from '../values/status.js'
 import { thrownOf } from '../values/thrown.js'
-import { hasRule } from '../wire/edition.js'
 import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, NotDone, ofParkedRun, PawlError, Retry, ServerRetry, TimedOut } from '../wire/errors.js'
-import type { Description, Fields, Problem } from '../wire/messages.js'
-import { isPatient, type Backoff } from './backoff.js'
+import type { Description, Fields } from '../wire/messages.js'
+import type { Backoff } from './backoff.js'
 import type { Run } from './run.js'
 
 /** The end of an attempt: the fields of its `acted`, and its exception. */
@@ -30,24 +29,24 @@ export const abandoned = (e: PawlError): Ending => ({ members: { error: problemO
 export const notBegun: Description = { kind: 'abandoned', idle: true }
 
 /** Returns the end of an attempt whose code has thrown. `facts` has what a transaction or an agent knows of the attempt. */
-export function endingOf(run: Run, e: unknown, policy: Backoff | undefined, facts: Partial<Description> | undefined): Ending {
+export function endingOf(run: Run, e: unknown, policy: Backoff, facts: Partial<Description> | undefined): Ending {
   if (e instanceof ActionFault) return parking(new PawlError('bad_method', e.message))
-  const [cause, description] = recordedAs.get(e as object) ?? [e, describe(run, e, policy)]
+  const description = recordedAs.get(e as object)?.[1] ?? describe(run, e, policy)
   const ending = { ...description, ...facts }
   const error = problemOf(inDoubt(e, false))
   if (!(e instanceof Retry) && (run.replay || e instanceof Failure)) error.thrown = thrownOf(e, run.type.errors)
-  return { members: { error, ending, ...(!run.link.can('endings') && forOlderEngine(ending, cause, error)) }, thrown: [e] }
+  return { members: { error, ending }, thrown: [e] }
 }
 
-export function describe({ link, type: { errors = [] } }: Run, e: unknown, policy: Backoff | undefined): Description {
-  if (e instanceof ServerRetry) return { kind: e instanceof NotDone && link.can('tries') ? 'not_done' : 'retry', retry_after: e.after ?? retryAfterOf(e.reason) }
-  if (e instanceof TimedOut) return { kind: 'retry', timed_out: link.can('tries') || undefined }
+export function describe({ type: { errors = [] } }: Run, e: unknown, policy: Backoff | undefined): Description {
+  if (e instanceof ServerRetry) return { kind: e instanceof NotDone ? 'not_done' : 'retry', retry_after: e.after ?? retryAfterOf(e.reason) }
+  if (e instanceof TimedOut) return { kind: 'retry', timed_out: true }
   if (e instanceof Retry) return { kind: 'retry', after: e.after, retry_after: retryAfterOf(e.reason) }
   const lost = ofNetwork(e)
   if (lost) return { kind: 'network', text: lost === e ? String(e) : `${e}: ${lost}` }
   if (ofParkedRun.has(e as object)) return { kind: 'retry' }
   const facts = { selected: policy?.selects(e) || undefined, retry_after: retryAfterOf(e), status: statusOf(e), sqlstate: stateOf(e) || undefined, for_key: holdsForKey(e) }
-  if (hasRule('declaredRefusals') ? isRefusal(e) : isRefusal(inDoubt(e, false))) return { kind: 'refusal', ...facts }
+  if (isRefusal(e)) return { kind: 'refusal', ...facts }
   if (isMistake(e)) return { kind: 'misuse', ...facts }
   if (isAborted(e)) return { kind: 'aborted', ...facts }
   const listed = inherits(e, Failure) ? undefined : errors.find(c => inherits(e, c))
@@ -56,20 +55,9 @@ export function describe({ link, type: { errors = [] } }: Run, e: unknown, polic
 
 const holdsForKey = (e: unknown): true | undefined => Object(e).constructor?.holdsForKey === true || undefined
 
-/** Reports whether nothing is known of an exception from edition 2 on, so that it belongs in the log. */
+/** Reports whether nothing is known of an exception, so that it belongs in the log. */
 export function isUnexplained({ kind, place, selected, retry_after, status = 0, rolled_back, framework }: Description, e: unknown): boolean {
-  const reachesAgent = framework || place === 'model' || (place === 'agent' && !isPatient())
+  const reachesAgent = framework || place === 'model'
   const isKnown = selected || retry_after !== undefined || rolled_back || reachesAgent || (place === 'transaction' && classOf(e) !== 'final')
-  return hasRule('declaredRefusals') && !isKnown && (kind === 'unknown' || (kind === 'listed' && (status === 408 || status === 429 || status >= 500)))
-}
-
-/** Returns the fields of an `acted` for an engine up to 0.7, which leaves the decision to the SDK. */
-function forOlderEngine(ending: Description, e: unknown, error: Problem): Fields {
-  const { kind, place, selected, retry_after, after = retry_after, rolled_back, text } = ending
-  if (isUnexplained(ending, e)) return { retry: true, unexpected: true }
-  const isStrict = hasRule('declaredRefusals') && place !== 'agent' && place !== 'model' && !rolled_back
-  const passes = (isStrict && (kind === 'aborted' || after !== undefined)) || (place === 'transaction' && classOf(e) !== 'final')
-  if (kind === 'retry' || kind === 'network' || selected || passes) return { error: text ? { message: text } : error, retry: true, after }
-  if (isStrict && kind === 'listed') return { error: { ...error, code: ending.class, stack: undefined } }
-  return { rolled_back, happened: (hasRule('mistakesStop') && kind === 'misuse') || undefined }
+  return !isKnown && (kind === 'unknown' || (kind === 'listed' && (status === 408 || status === 429 || status >= 500)))
 }

@@ -53,8 +53,9 @@ export class Execution extends Run {
 
   constructor(link: Host, type: Hosted, readonly instance: Instance, message: Message) {
     super(link, type, message)
-    if (this.replay) timerHook.enable()
-    if (message.exact) interceptGlobals(this)
+    if (!this.replay) return
+    timerHook.enable()
+    interceptGlobals(this)
   }
 
   /** Runs the method, and sends its end. */
@@ -188,7 +189,7 @@ export class Execution extends Run {
   }
 
   #reportUnread(): void {
-    if (!this.replay?.losers || this.over || !this.link.can('races')) return
+    if (!this.replay?.losers || this.over) return
     const text = 'an async function that had lost a Promise.race has taken it, and nothing has read the result: use any, whose losers take no event'
     for (const inv of this.replay.losers.takeUnread()) this.effect({ op: 'event', inv, used: true, text })
   }

@@ -12,7 +12,7 @@ import type { Run } from './run.js'
 /** Returns the fields of the acted. */
 export async function verdictOn(run: Run, finding: Message, schema: Schema | undefined): Promise<Fields> {
   if (finding.refusal) return { finding: true, ...onRefusal(finding.refusal, finding.text ?? '', run.type.errors ?? []) }
-  return { finding: true, text: await unfitValue(run, finding, schema).catch(e => problemOf(e).message || 'the result does not fit') }
+  return { finding: true, text: await unfitValue(finding, schema).catch(e => problemOf(e).message || 'the result does not fit') }
 }
 
 const isFailure = (c: ErrorClass): boolean => inherits(c.prototype, Failure)
@@ -28,9 +28,9 @@ function onRefusal(code: string, message: string, listed: readonly ErrorClass[])
   return { text: `the workflow's option errors has no class with the code ${code}: use ${choices.join(', ')}` }
 }
 
-async function unfitValue(run: Run, finding: Message, schema: Schema | undefined): Promise<string | undefined> {
+async function unfitValue(finding: Message, schema: Schema | undefined): Promise<string | undefined> {
   const given = valueOf(finding)
   if (!schema) return undefined
-  const lost = [...lostMembers(given, await parsed('the result', schema, given))].find(member => member.isRenamed || run.checked || finding.strict)
+  const [lost] = lostMembers(given, await parsed('the result', schema, given))
   return lost && `the result${lost.path} is not in the schema`
 }

@@ -1,5 +1,5 @@
-// Gives the application's code in an exact run a repeatable Date, Temporal.Now, Math.random and crypto.randomUUID, and stops its fetch.
-// clocks.ts says which code that is. It follows the run and not the program's edition, so a replay sees the same kind of values on each release.
+// Gives the application's code in a workflow a repeatable Date, Temporal.Now, Math.random and crypto.randomUUID, and stops its fetch.
+// clocks.ts says which code that is.
 
 import nodeCrypto from 'node:crypto'
 import nodeModule from 'node:module'
@@ -7,13 +7,13 @@ import type { Fn } from '../wire/messages.js'
 import { hasNodeTest } from '../wire/runners.js'
 import { callerOf, type Source } from './caller.js'
 import { getsDraws, getsTime, noteMachineTime, recordReach, warnOfMachineValue } from './clocks.js'
-import { exactRun } from './context.js'
+import { repeatedRun } from './context.js'
 import { useOfDate } from './dateuse.js'
 import { fractionOf, uuidOf } from './draws.js'
 import type { Run } from './run.js'
 import { stopFetch, warnOfRequest } from './slips.js'
 
-/** A call in the code of an exact run. */
+/** A call in the code of a workflow. */
 export interface Call {
   run: Run
   caller: Source
@@ -23,7 +23,7 @@ export interface Call {
 }
 
 const wrappers = new WeakSet<object>()
-let httpModules: object[] | undefined // the first exact run loads them
+let httpModules: object[] | undefined // the first run of a workflow loads them
 
 function updateImports(): void {
   try {
@@ -33,12 +33,12 @@ function updateImports(): void {
   }
 }
 
-/** Wraps a function unless it is wrapped. In an exact run it returns the result of `instead`, unless that is undefined. */
+/** Wraps a function unless it is wrapped. In a workflow it returns the result of `instead`, unless that is undefined. */
 export function intercept(owner: object | undefined, name: string, instead: (call: Call) => unknown): void {
   const original: unknown = owner && Reflect.get(owner, name)
   if (typeof original !== 'function' || wrappers.has(original)) return
   function wrapper(this: unknown, ...args: unknown[]): unknown {
-    const run = exactRun()
+    const run = repeatedRun()
     return (run && instead({ run, caller: callerOf(wrapper), self: this, args, callee: wrapper })) ?? Reflect.apply(original as Fn, this, args)
   }
   Object.defineProperties(wrapper, { name: { value: original.name }, length: { value: original.length } })
@@ -60,7 +60,7 @@ const isOwn = (caller: Source): boolean => caller === 'node' || caller === 'pawl
 /** Returns a Date for which the present time is that of timeFor. */
 function dateFor(caller: Source, original: DateConstructor): DateConstructor {
   const present = (callee: Fn): number => {
-    const run = exactRun()
+    const run = repeatedRun()
     return (run && timeFor({ run, caller, callee })) ?? original.now()
   }
   const apply = (): string => new original(present(apply)).toString()
@@ -79,7 +79,7 @@ function interceptDate(): void {
   const proxies: Partial<Record<Source, DateConstructor>> = {}
   const proxyFor = (caller: Source) => (proxies[caller] ??= dateFor(caller, original))
   function get(): DateConstructor {
-    const run = exactRun()
+    const run = repeatedRun()
     if (!run) return original
     const caller = callerOf(get)
     if (caller === 'application') return proxyFor(caller)
@@ -129,7 +129,7 @@ function interceptRequests(): void {
   for (const module of httpModules) for (const name of ['request', 'get']) intercept(module, name, requesting)
 }
 
-export function interceptFunctions(): void {
+function interceptFunctions(): void {
   intercept(Date, 'now', timeFor)
   interceptTemporal()
   intercept(Math, 'random', random)
@@ -138,6 +138,8 @@ export function interceptFunctions(): void {
   intercept(globalThis, 'fetch', fetching)
 }
 
+interceptFunctions() // at the import, before a module of the application can keep a reference to one
+
 /**
  * The mock timers of node:test cannot replace a getter, so under that runner Date is one only while an attempt needs it. Other
  * programs keep the getter, since each change discards optimized code.
@@ -145,7 +147,7 @@ export function interceptFunctions(): void {
 const attemptsInTest = new Set<Run>()
 let isUnderTest: boolean | undefined
 
-/** Is called before each attempt of an exact run, since a tracer or a test may have replaced a global. */
+/** Is called before each attempt of a workflow, since a tracer or a test may have replaced a global. */
 export function interceptGlobals(run: Run): void {
   isUnderTest ??= hasNodeTest()
   if (isUnderTest) attemptsInTest.add(run)

@@ -68,7 +68,6 @@ export class LogField<V> implements Log<V> {
   #run(): Run {
     const run = running('a log')
     if (run.actor !== this.#owner) throw misuse('not_in_method', 'a log must be a public field of the actor whose method uses it')
-    run.link.need('live')
     return run
   }
 
@@ -92,7 +91,6 @@ export class LogField<V> implements Log<V> {
     if (!run || !action || run.actor !== this.#owner) throw misuse('not_in_method', "preview works only in an action of the log's actor: call it inside act")
     if (typeof text !== 'string') throw new TypeError(`a preview must be a string; it is ${String(text)}`)
     if (!text || run.over) return
-    run.link.need('live')
     const key = `${String(run.message.run)} ${own?.turn} ${action}`
     let whole = (this.#halves.get(key) ?? '') + text.slice(0, previewLimit)
     this.#halves.delete(key)

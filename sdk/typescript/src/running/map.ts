@@ -14,7 +14,7 @@ import { text } from '../wire/messages.js'
  * Writes are stored if the method succeeds.
  */
 export interface LargeMap<V> extends AsyncIterable<[string, V]> {
-  /** Returns a copy of the value, or undefined. If you change the copy, call `set` to store it; in edition 3 the method fails otherwise. */
+  /** Returns a copy of the value, or undefined. If you change the copy, call `set` to store it, or the method fails. */
   get(key: string): Promise<V | undefined>
   has(key: string): Promise<boolean>
   set(key: string, value: V): void

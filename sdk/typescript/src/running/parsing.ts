@@ -42,7 +42,7 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   if (reply.error?.code === 'not_found') return present
   const note = valueOf(reply) as Note
   if (!accepted) reportReading(run, schema, raw, undefined, question?.id)
-  if (!accepted && run.hasRule('checkedRuns') && incomplete.has(end.reason) && !run.waivers.passes(`the schema of ${what}`)) {
+  if (!accepted && incomplete.has(end.reason) && !run.waivers.passes(`the schema of ${what}`)) {
     const remedy = 'restore its name or give it a default, and resume the run. With --accept recorded the run continues without the field'
     return run.park(`the schema requires a field that the run has not recorded (${withoutValues(end.reason.message)}): ${remedy}`)
   }
@@ -74,7 +74,7 @@ function withAddedMembers(first: unknown, present: unknown): unknown {
 /** Returns the result of an action as it is recorded. A replay parses that record, so the schema must not change it again. */
 export async function parsedResult(run: Run, what: string, schema: Schema, raw: unknown): Promise<unknown> {
   const value = await parsed(what, schema, raw)
-  if (run.checked) for (const { name, member } of lostMembers(value, raw)) run.waivers.noteDefault(defaultCause(name, member)) // the schema has added them
+  if (run.inWorkflow) for (const { name, member } of lostMembers(value, raw)) run.waivers.noteDefault(defaultCause(name, member)) // the schema has added them
   if (await parsed(what, schema, value).then(again => isDeepStrictEqual(again, value), () => false)) return value
   throw new PawlError('bad_payload', `the schema for ${what} changes or rejects its own output: transform the value in the action's function`)
 }
@@ -83,7 +83,7 @@ export async function parsedResult(run: Run, what: string, schema: Schema, raw: 
 export async function parsedRecord(run: Run, what: string, schema: Schema, recorded: unknown): Promise<unknown> {
   const value = await parsed(what, schema, recorded)
   for (const { path, name, member, isRenamed } of lostMembers(recorded, value)) {
-    const counts = isRenamed || (run.checked && !run.waivers.has(defaultCause(name, member)))
+    const counts = isRenamed || (run.inWorkflow && !run.waivers.has(defaultCause(name, member)))
     if (counts && !run.waivers.passes(`member ${name}`)) throw new PawlError('bad_payload', `${what}${path} is not in the schema`)
   }
   return value

@@ -9,7 +9,7 @@ const holders = new WeakSet<Run>()
 
 /** Ends a dry pass whose code cannot continue without the real result of a new step. */
 export function needsResult(run: Run): never {
-  if (!run.over && run.link.can('dry_pass')) run.link.send({ op: 'needs_result', run: run.message.run })
+  if (!run.over) run.link.send({ op: 'needs_result', run: run.message.run })
   throw new PawlError('ended', 'the code needs the real result of a new step')
 }
 

@@ -6,7 +6,7 @@ import type { Run } from './run.js'
 
 /** Sends the message `members`. Without `parsed` the schema has rejected the value, and without `question` the value is the input. */
 export function reportReading(run: Run, schema: Schema, raw: unknown, parsed: { value: unknown } | undefined, question: string | undefined): void {
-  if (typeof raw !== 'object' || !raw || run.over || !run.message.edition) return
+  if (typeof raw !== 'object' || !raw || run.over) return
   const shape = inputShapeOf(schema)
   const lost = new Set(parsed ? [...lostMembers(raw, parsed.value)].map(member => member.place).filter(Boolean) : lostByShape(raw, shape))
   if (lost.size === 0 && run.replay!.replays) return

@@ -27,7 +27,7 @@ export class Replay {
   named = false
   /** Settles when the running validators have ended. */
   validating?: Promise<unknown>
-  /** @internal Is set by the first race from edition 2 on. */
+  /** @internal Is set by the first race. */
   losers?: Losers
   readonly ahead = new Ahead()
   readonly #seed: string

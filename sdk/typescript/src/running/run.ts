@@ -2,7 +2,6 @@
 
 import type { Schema } from '../values/shape.js'
 import type { ErrorClass } from '../values/thrown.js'
-import { hasRule, type Rule } from '../wire/edition.js'
 import { PawlError } from '../wire/errors.js'
 import { logOnce, type LogDetails } from '../wire/logging.js'
 import { undoMethod, workflowMethod, type Fields, type Fn, type Labels, type Message } from '../wire/messages.js'
@@ -26,8 +25,6 @@ export interface Host {
   where?: (error?: unknown) => string | undefined
   readonly slips?: SlipFinding // in an exploration
   send(m: Fields, members?: string): string
-  can(ability: string): boolean
-  need(ability: string): void
   labels(): Labels | undefined
   request(m: Fields, run?: Run): Promise<Message>
   report(m: Fields, run: Run): Promise<Message>
@@ -42,10 +39,9 @@ export interface Signature {
   readonly of: { input?: Record<string, Schema> }
   readonly name: string
   readonly methods: Map<string, Fn>
-  readonly checked?: boolean
   /** The file that defines a workflow. */
   readonly file?: string
-  /** Undefined unless the type is a workflow that gets the exceptions of its actions as they were thrown. */
+  /** Undefined unless the type is a workflow. */
   readonly errors?: readonly ErrorClass[]
 }
 
@@ -97,7 +93,7 @@ const placesOfMethods = new WeakMap<object, Places>()
 export const runsOfActors = new WeakMap<object, readonly Run[]>()
 
 export abstract class Run {
-  /** Undefined in a method, and on an engine without the ability replay. */
+  /** Undefined in a method. */
   readonly replay: Replay | undefined
   readonly requests: number[] = []
   over = false // it has ended, or no longer counts
@@ -144,23 +140,13 @@ export abstract class Run {
   }
 
   get waivers(): Waivers {
-    // A run can come before the engine's hello. An engine with exact runs has waivers.
     const send = (name: string) => void (this.over || this.link.send({ op: 'waive', run: this.message.run, name }))
-    return (this.#waivers ??= new Waivers(this.message, this.message.exact || this.link.can('waivers') ? send : undefined))
+    return (this.#waivers ??= new Waivers(this.message, send))
   }
 
   get name(): string {
     if (this.message.method === undoMethod) return `the undo ${this.type.name}`
     return this.inWorkflow ? `the workflow ${this.type.name}` : `${this.type.name}.${this.message.method}`
-  }
-
-  /** @internal The rules of a replay follow the run, which keeps its edition under older code. */
-  hasRule(rule: Rule): boolean {
-    return hasRule(rule) || hasRule(rule, this.message.edition)
-  }
-
-  get checked(): boolean {
-    return !!this.type.checked || (this.inWorkflow && this.hasRule('checkedRuns'))
   }
 
   /** The facts of a log line about the run. */
@@ -204,13 +190,12 @@ export abstract class Run {
   }
 
   /**
-   * Reports code that is probably wrong, but may be meant: an error from edition 2 on, in `explore` and in a checked workflow, and
-   * otherwise a warning.
+   * Reports code that is probably wrong, but may be meant: an error, or only a warning once an operator has accepted it.
    *
    * A workflow's run records `text` when an operator accepts it, so a text that a workflow can get must not change.
    */
   complain(code: string, text: string, warning = text): void {
-    if (this.link.where || ((this.checked || hasRule('mistakesStop')) && !this.waivers.passes(text))) this.mistake ??= new PawlError(code, text)
+    if (this.link.where || !this.waivers.passes(text)) this.mistake ??= new PawlError(code, text)
     else logOnce('warn', warning)
   }
 

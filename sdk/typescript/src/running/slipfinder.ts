@@ -7,7 +7,7 @@ import { logOnce } from '../wire/logging.js'
 import type { Fn } from '../wire/messages.js'
 import { callerOf, callersOf, deepStack, isApplication } from './caller.js'
 import { setRunClock } from './clocks.js'
-import { clock, exactRun, unrepeated } from './context.js'
+import { clock, repeatedRun, unrepeated } from './context.js'
 import { intercept, type Call } from './globals.js'
 import type { Run, SlipFinding } from './run.js'
 import { reportSlip, textOfSlip } from './slips.js'
@@ -36,7 +36,7 @@ export class SlipFinder implements SlipFinding {
 
   constructor() {
     const init = (_id: number, type: string, _trigger: number, resource: object): void => {
-      const run = exactRun()
+      const run = repeatedRun()
       if (run?.link.slips !== this || (type === 'PROMISE' && this.#scenarios > 1)) return // a stack for each promise is too slow for all schedules
       const origin = this.#originOf(init)
       if (origin) this.#origins.set(resource, origin)
@@ -51,7 +51,7 @@ export class SlipFinder implements SlipFinding {
     this.clockReads.clear()
   }
 
-  /** Is called before each attempt of an exact run. */
+  /** Is called before each attempt of a workflow. */
   beginAttempt(invocation: string): void {
     this.#replays.set(invocation, (this.#replays.get(invocation) ?? -1) + 1)
     this.#hook.enable()

@@ -1,10 +1,9 @@
-// A slip is code of a workflow that can behave differently in a replay. This file reports the slips of exact runs.
+// A slip is code of a workflow that can behave differently in a replay. This file reports them.
 
-import { hasRule } from '../wire/edition.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fn } from '../wire/messages.js'
 import { callersOf, deepStack, isApplication, originOf, textOfFile } from './caller.js'
-import { exactRun, unrepeated } from './context.js'
+import { repeatedRun, unrepeated } from './context.js'
 import { at, placeOf } from './place.js'
 import type { Run } from './run.js'
 
@@ -24,7 +23,7 @@ function isIgnored(place: string): boolean {
 /** Returns the text that names a slip with its place, or undefined if the slip is ignored. */
 export function textOfSlip(run: Run, deed: string, remedy: string, stack: Error): string | undefined {
   const place = placeOf(stack)
-  if (!hasRule('slipsNamed') || (place && isIgnored(place))) return undefined
+  if (place && isIgnored(place)) return undefined
   return `${run.name} ${deed} outside of an action${at(stack)}, and each replay does so again: ${remedy}. If that is harmless, add the comment "pawl:ignore" with a reason`
 }
 
@@ -39,13 +38,12 @@ export function reportSlip(run: Run, deed: string, remedy: string, stack: Error 
 
 /** Is called by an async hook for each new timer. */
 export function noteTimer(hook: Fn): void {
-  const run = exactRun()
+  const run = repeatedRun()
   if (run && isApplication(callersOf(hook)[0])) reportSlip(run, 'starts a timer', 'wait with sleep')
 }
 
-/** Parks a run whose code calls fetch. It returns undefined if the request may go out. */
-export function stopFetch(run: Run): Promise<never> | undefined {
-  if (!hasRule('slipsNamed')) return undefined
+/** Parks a run whose code calls fetch. */
+export function stopFetch(run: Run): Promise<never> {
   return run.park(`${run.name} calls fetch outside of an action${at(deepStack())}, so each replay would send the request again. It was not sent: move the call into an action, and resume the run`)
 }
 

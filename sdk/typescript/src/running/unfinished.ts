@@ -3,8 +3,7 @@
 
 import { types } from 'node:util'
 import { isObservable, type Observable } from '../values/lazy.js'
-import { hasRule } from '../wire/edition.js'
-import { context, signal } from './context.js'
+import { signal } from './context.js'
 
 /** Waits for the work in a result, and throws its first error. */
 export async function finish(result: unknown): Promise<void> {
@@ -12,8 +11,6 @@ export async function finish(result: unknown): Promise<void> {
   if (isObservable(value)) await drain(value, signal())
   else if (types.isGeneratorObject(value)) for await (const part of value) await finish(part)
   else if (Array.isArray(value)) {
-    // Release 0.8 left these promises running. So the time-outs of older editions only allow for their start, and would repeat longer jobs without end.
-    if (!hasRule('jobsTimeOut') && value.some(types.isPromise)) context.getStore()?.try?.lift?.()
     for (const end of await Promise.allSettled(value.map(finish))) if (end.status === 'rejected') throw end.reason
   }
 }

@@ -7,7 +7,7 @@ import type { Run } from './run.js'
 export const changedOnPurpose = (): string[] => process.env['PAWL_CHECK_IGNORE']?.match(/[^\s,]+/g) ?? []
 
 export function reportUnknown(run: Run, name: string, found: UnknownField): void {
-  if (run.ended || !run.link.can('unknown_fields') || changedOnPurpose().includes(`${run.type.name}.${name}`)) return
+  if (run.ended || changedOnPurpose().includes(`${run.type.name}.${name}`)) return
   run.link.send({ op: 'unknown_field', run: run.message.run, name, ...found })
 }
 

@@ -12,8 +12,7 @@ export class Waivers {
   readonly #causes: Set<string>
   readonly #accepts: boolean
 
-  /** `send` is undefined if the engine lacks the ability. */
-  constructor({ waived, accepts = false }: Message, readonly send?: (cause: string) => void) {
+  constructor({ waived, accepts = false }: Message, readonly send: (cause: string) => void) {
     this.#causes = new Set(waived)
     this.#accepts = accepts
   }
@@ -35,7 +34,7 @@ export class Waivers {
 
   /** Keeps a fact for the later attempts. */
   note(cause: string): void {
-    if (!this.send || this.has(cause)) return
+    if (this.has(cause)) return
     this.#causes.add(shortened(cause))
     this.send(shortened(cause))
   }

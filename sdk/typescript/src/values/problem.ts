@@ -1,7 +1,6 @@
 // Exceptions as fields of messages.
 
 import { inspect } from 'node:util'
-import { hasRule } from '../wire/edition.js'
 import { doubted, Failure, InDoubt, inherits, listedRefusals, PawlError, problems, rebuilt, Retry, undeclaredOfAgents } from '../wire/errors.js'
 import type { Marked } from '../wire/marks.js'
 import type { Problem } from '../wire/messages.js'
@@ -18,8 +17,8 @@ export function problemOf(e: unknown): Problem {
   if (e instanceof Retry) return { ...problemOf(e.reason), stack: undefined } // with a stack it would be a panic
   const { message, stack, ...rest } = describe(e)
   const recorded = problems.get(e as object)
-  const isNoBug = recorded?.thrown && !recorded.stack && hasRule('declaredRefusals') // such as a constraint that a transaction has violated
-  const flags = { unknown: doubted.has(e as object) || undefined, undeclared: recorded?.undeclared || (hasRule('declaredAnswers') && stemsFromUndeclared(e)) || undefined, unconfirmed: recorded?.unconfirmed }
+  const isNoBug = recorded?.thrown && !recorded.stack // such as a constraint that a transaction has violated
+  const flags = { unknown: doubted.has(e as object) || undefined, undeclared: recorded?.undeclared || stemsFromUndeclared(e) || undefined, unconfirmed: recorded?.unconfirmed }
   return { ...rest, message: message.slice(0, textLimit), stack: isNoBug ? undefined : stack?.slice(0, textLimit), ...flags }
 }
 

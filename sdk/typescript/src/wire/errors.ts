@@ -1,22 +1,14 @@
-import { hasRule } from './edition.js'
-import { logOnce } from './logging.js'
 import { seconds, type Duration, type Problem } from './messages.js'
 import { isMinified } from './minified.js'
 import { fromSteps } from './sources.js'
 
 type FailureClass = Function & { code?: string }
 
-/** @internal Refuses a program whose recorded name of an error may change with each build. Edition 1 only logs it. */
-export function rejectMinified(advice: string): void {
-  if (hasRule('mistakesStop')) throw new TypeError(advice)
-  logOnce('error', advice)
-}
-
 /** @internal */
 export function codeOf(c: FailureClass): string {
   if (Object.hasOwn(c, 'code')) return c.code!
   if (isMinified(c, Failure) && !inherits(c.prototype, PawlError)) {
-    rejectMinified(`a minifier has named a class of failures "${c.name}", so a catch of the next build may miss them: ` +
+    throw new TypeError(`a minifier has named a class of failures "${c.name}", so a catch of the next build may miss them: ` +
       `declare static code = 'ItsName', or static code = '${c.name}' if open runs have recorded that name`)
   }
   return c.name
@@ -41,14 +33,13 @@ export const thrownCodes = (): Iterable<string> => classes.keys()
  * A declared (non-retryable) error: an expected business outcome, such as `class SoldOut extends Failure {}`.
  *
  * - Thrown in an action, it says that nothing happened. Pawl does not retry, and your workflow or method can catch it.
- * - Thrown in a workflow, it fails the run: Pawl runs the undos, and the caller gets the error. In edition 3, a plain `Error` parks the run
- *   instead.
+ * - Thrown in a workflow, it fails the run: Pawl runs the undos, and the caller gets the error. A plain `Error` parks the run instead.
  *
  * Callers in any process or language can catch it by its class, and its fields travel with it. To recognize a business outcome, use your
  * subclass or `isRefusal`. `instanceof Failure` is too wide: it also matches a `PawlError`, and an unexpected exception of a method, which
  * reaches the caller as a `Failure` with an empty `code`.
  *
- * Suppose an action's response is lost, and the retry throws a `Failure`. The first attempt may have succeeded, so from edition 2 on your
+ * Suppose an action's response is lost, and the retry throws a `Failure`. The first attempt may have succeeded, so your
  * code gets an error for which `outcomeUnknown` is true instead. Set `static holdsForKey = true` on the class to get the `Failure` itself.
  * Do so only if your provider always repeats its first response for an idempotency key, as Stripe does for status 402.
  */
@@ -98,7 +89,7 @@ export abstract class Expired extends PawlError {
   }
 }
 
-/** @internal From edition 2 on, the error of an action that may have happened. It is no Failure, so no handler of declared errors gets it. */
+/** @internal The error of an action that may have happened. It is no Failure, so no handler of declared errors gets it. */
 export class InDoubt extends Error {
   readonly code = ''
 
@@ -215,7 +206,7 @@ export function meaningOf(e: unknown): unknown {
 
 export function errorOf(p: Problem): Failure {
   if (p.pawl) return inDoubt(fromSteps(p.steps, new PawlError(p.code!, p.message)), p.unknown)
-  if (p.unknown && !p.code && !p.stack && !p.thrown && hasRule('declaredRefusals')) return madeFrom(p, new InDoubt(p.message))
+  if (p.unknown && !p.code && !p.stack && !p.thrown) return madeFrom(p, new InDoubt(p.message))
   const code = p.code ?? ''
   const e = inDoubt(new Failure(p.message, p.stack ? { cause: p.stack } : undefined), p.unknown)
   if (typeof p.detail === 'object' && p.detail) Object.defineProperties(e, Object.getOwnPropertyDescriptors(p.detail))

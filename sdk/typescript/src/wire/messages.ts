@@ -94,8 +94,6 @@ export interface Message extends Target {
   other?: boolean // with guess: the placeholder is that of the second pass
   dry?: boolean // the run is a dry pass of this worker
   from_newer?: boolean // a newer release has started the run, or has recorded the undo
-  edition?: number // of a workflow's run, whatever that of the code is
-  exact?: boolean // the run started, or made its tail call, under edition 3
   level?: string // of a log line
   text?: string
   attributes?: [name: string, value: string][]
@@ -103,11 +101,9 @@ export interface Message extends Target {
   closes_unless?: string // if a declared error closes the key of this attempt's transaction: the classes of SQLSTATE that do not count as declared
   finding?: boolean // an operator's value or declared error takes the place of this attempt
   refusal?: string // the code of that declared error
-  strict?: boolean // that value must have no further field
   finishes?: boolean // only its time-out and the end of the method's attempt interrupt this attempt of the action
   quiet?: boolean // the value of this attempt needs no answer
   labels?: Labels
-  can?: string[]
   within?: number
   at?: string
   due?: string

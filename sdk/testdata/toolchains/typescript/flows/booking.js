@@ -1,10 +1,10 @@
 // A booking is refunded if its withdrawal comes within the free time.
 
 import dayjs from 'dayjs'
-import { actOn, backoff, edition, receive, signal, workflow } from 'pawl'
+import { actOn, backoff, defaultPolicy, receive, signal, workflow } from 'pawl'
 
 // The test also deploys this package without the option, which only bundles need.
-edition(3, backoff({ timeout: '10s' }), { runClock: !process.env.WITHOUT_RUN_CLOCK })
+defaultPolicy(backoff({ timeout: '10s' }), { runClock: !process.env.WITHOUT_RUN_CLOCK })
 
 async function post({ path }, key) {
   const response = await fetch(`${process.env.LEDGER}/${path}`, { method: 'POST', headers: { 'Idempotency-Key': key }, signal: signal() })

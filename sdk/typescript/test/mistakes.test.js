@@ -1,7 +1,7 @@
-// Edition 2, on the real engine. Each case is judged by the effects that the outside has seen.
+// Errors of actions and mistakes in the code, on the real engine. Each case is judged by the effects that the outside has seen.
 
 import assert from 'node:assert/strict'
-import { execFile, spawnSync } from 'node:child_process'
+import { execFile } from 'node:child_process'
 import { mkdtempSync, readFile, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -12,8 +12,6 @@ import PQueue from 'p-queue'
 import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
 import { z } from 'zod'
-
-pawl.edition(2)
 
 let dir, effects, lines
 beforeEach(() => ([dir, effects, lines] = [mkdtempSync(join(tmpdir(), 'pawl')), [], []]))
@@ -62,14 +60,6 @@ const failing = (...errors) => () => {
   effects.push('try')
   if (errors.length > 0) throw errors.shift()
 }
-
-test('the declaration comes once, above the first workflow', () => {
-  pawl.edition(2)
-  assert.throws(() => pawl.edition(1), /a program has one edition/)
-  assert.throws(() => pawl.edition(4), /editions 1 to 3, and not 4/)
-  const late = spawnSync(process.execPath, ['--input-type=module', '-e', "import * as p from 'pawl'; p.workflow('order', () => {}); p.edition(2)"], { cwd: new URL('.', import.meta.url) })
-  assert.match(String(late.stderr), /edition\(2\) comes after the workflow order: put the call above the first workflow/)
-})
 
 test('an action outlasts a short outage', async () => {
   assert.equal((await outcome(withSecondCard(failing(answering(503), new TypeError('typo'))))).status, 'done')
