@@ -155,7 +155,7 @@ func (p *player) expect(pattern string) error {
 		}
 		return p.expect(pattern)
 	}
-	if m := parse(got); err == nil && m["op"] == "need" && (m["name"] == "workflows" || m["name"] == "limit_runs") { // an SDK that hosts flow may send it before the engine's hello
+	if m := parse(got); err == nil && m["op"] == "waive" { // an SDK may record facts of its own with a run
 		return p.expect(pattern)
 	}
 	if m := parse(got); err == nil && m["op"] == "note" { // an SDK may record a value as its validator has parsed it

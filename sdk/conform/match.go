@@ -7,6 +7,8 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+
+	"github.com/pawl-go/pawl/engine"
 )
 
 // variables holds the values of "$name" in a case.
@@ -34,6 +36,9 @@ func (vs variables) fill(line string) []byte {
 	if m["op"] == "run" {
 		given := m
 		m = parse(`{"obj":1,"to":["Suite","a"],"inv":"1-1","step":1,"try":1}`)
+		if given["method"] == engine.WorkflowMethod {
+			maps.Copy(m, parse(`{"seed":"S","now":4000000000000,"unique_id":"a"}`))
+		}
 		maps.Copy(m, given)
 		if m["obj"] == nil {
 			delete(m, "obj")

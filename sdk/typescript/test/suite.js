@@ -64,7 +64,7 @@ class Suite extends pawl.Actor {
     return [await this.lines.length(), await this.lines.last(n)]
   }
   async speak() {
-    await pawl.act('speak', () => this.lines.preview('hi'))
+    await pawl.act(this, 'speak', () => this.lines.preview('hi'))
   }
   observe(how) {
     return pawl.outside(async () => {
@@ -193,7 +193,7 @@ class Suite extends pawl.Actor {
       if (how === 'answer') return pawl.answer(b, 'ok', 1)
       throw errors[how]()
     }
-    return pawl.act('work', work, pawl.undo(b.add, -1))
+    return pawl.act(this, 'work', work, pawl.undo(b.add, -1))
   }
   tidy() { pawl.defer(this.tidied) }
   tidied({ error }) { return error ? error.code : 'fine' }
@@ -207,18 +207,18 @@ class Suite extends pawl.Actor {
   async linger(keep) {
     const wait = () => sleep(60_000, undefined, { signal: pawl.signal() })
     try {
-      return await b.echo(await pawl.act('work', () => (keep ? wait().catch(() => 'partial') : wait())))
+      return await b.echo(await pawl.act(this, 'work', () => (keep ? wait().catch(() => 'partial') : wait())))
     } catch (e) {
       return b.echo(`${e.code}: ${e.message}`)
     }
   }
   limited() {
-    return pawl.act('charge', key => key, bank)
+    return pawl.act(this, 'charge', key => key, bank)
   }
   async persist(how) {
     const hang = () => new Promise(resolve => pawl.signal().addEventListener('abort', () => resolve('late')))
     try {
-      return await pawl.act('work', how === 'hang' ? hang : () => Promise.reject(errors[how]()), patient, bank, llm.cost(30))
+      return await pawl.act(this, 'work', how === 'hang' ? hang : () => Promise.reject(errors[how]()), patient, bank, llm.cost(30))
     } catch (e) {
       return pawl.outcomeUnknown(e) ? `${e.message}, in doubt` : e.message
     }
