@@ -70,7 +70,7 @@ func TestBadRelease(t *testing.T) {
 		}
 		t.Cleanup(func() { app.Close() })
 		pawl.RegisterFunc(app, func(string) *shopTill { return &shopTill{outside} })
-		pawl.RegisterWorkflow(app, shopOrder, outside.order(bad), pawl.Checked())
+		pawl.RegisterWorkflow(app, shopOrder, outside.order(bad))
 		if err := app.Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -68,8 +68,8 @@ func hostCharters(t *testing.T, engineURL string, heir bool) *fleet {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "charters", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	h := &harbor{heir: heir, keys: map[string][]string{}}
-	pawl.RegisterWorkflow(app, charter, h.charter, pawl.Checked(), pawl.Keep(century))
-	pawl.RegisterWorkflow(app, manifest, listCargo, pawl.Checked(), pawl.Keep(century))
+	pawl.RegisterWorkflow(app, charter, h.charter, pawl.Keep(century))
+	pawl.RegisterWorkflow(app, manifest, listCargo, pawl.Keep(century))
 	pawl.RegisterUndo(app, castOff, func(ctx context.Context, berth, _ string, _ *pawl.None) error {
 		h.note(ctx, berth+" left")
 		return nil

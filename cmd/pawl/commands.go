@@ -38,7 +38,7 @@ func root(shared *cli.CLI) *cobra.Command {
 		c.waitsCommand(), c.problemsCommand(), c.statsCommand(), c.schedulesCommand(), c.limitsCommand(), c.releasesCommand(),
 		c.runsCommand(), c.invocationsCommand(), c.stateCommand(), c.actorsCommand(),
 		c.Watchable(c.questionsCommand()), c.replyCommand(), c.offerCommand(), c.Watchable(c.offersCommand()), c.indexesCommand(), c.historyCommand(), c.auditCommand(),
-		c.drainCommand(), c.purgeCommand(), c.raiseFormatCommand(), c.backupCommand(), cli.Ignoring(c.restoreCommand(), "token-file"),
+		c.drainCommand(), c.purgeCommand(), c.backupCommand(), cli.Ignoring(c.restoreCommand(), "token-file"),
 	}
 	withoutApplication := slices.Concat([]*cobra.Command{c.chaosCommand(), c.versionCommand(), c.manualCommand()},
 		initcmd.Commands(shared), queuecmd.Commands(shared), meshcmd.Commands(shared), benchcmd.Commands(shared))

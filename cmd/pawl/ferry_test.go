@@ -131,7 +131,6 @@ func hostFerries(t *testing.T, engineURL string, heir bool) *fleet {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "ferries", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	h := &harbor{heir: heir, keys: map[string][]string{}}
-	pawl.Edition(app, 2)
 	pawl.RegisterFunc(app, func(string) *Pier { return &Pier{h: h} })
 	pawl.RegisterWorkflow(app, ferry, h.ferry, pawl.Keep(century))
 	pawl.RegisterUndo(app, repay, func(_ context.Context, action, key string, _ *pawl.None) error {

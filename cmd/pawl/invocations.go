@@ -108,7 +108,7 @@ func checkFilter(f client.Filter) error {
 	}
 	names := statusWords()
 	for status := range strings.SplitSeq(f.Status, ",") {
-		if f.Status == "" || slices.Contains(names, string(engine.Status(status).Current())) {
+		if f.Status == "" || slices.Contains(names, status) {
 			continue
 		}
 		if near := v1.Nearest(status, names); near != "" {

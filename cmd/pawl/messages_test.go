@@ -105,7 +105,7 @@ func openMessageShop(t *testing.T) string {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Component: "shop-1", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	t.Cleanup(func() { app.Close() })
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, First: time.Hour})
+	pawl.DefaultPolicy(app, pawl.Backoff{First: time.Hour})
 	pawl.Register[Account](app)
 	pawl.RegisterWorkflow(app, order, orderThatBecomes)
 	succeeds(t, app.Start(t.Context()))

@@ -72,7 +72,6 @@ func openOutage(t *testing.T, url string) outage {
 	t.Setenv("PAWL_APP", "orders")
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
-	pawl.Edition(app, 2)
 	pawl.DefaultPolicy(app, pawl.Backoff{Attempts: 1})
 	pawl.Register[Profile](app)
 	pawl.RegisterWorkflow(app, purchase, purchaseCode)

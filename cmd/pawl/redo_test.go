@@ -38,7 +38,6 @@ func TestClearProgress(t *testing.T) {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
 	var submitted sync.Map
-	pawl.Edition(app, 2)
 	pawl.RegisterWorkflow(app, render, func(ctx context.Context, id string) (string, error) {
 		policy := pawl.Backoff{Attempts: map[string]int{"parks": 1}[id]}
 		return pawl.Act(ctx, "render", func(ctx context.Context) (string, error) {

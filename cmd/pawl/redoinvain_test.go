@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"errors"
-	"fmt"
 	"log/slog"
 	"sync/atomic"
 	"testing"
@@ -59,45 +58,38 @@ func (s *kiosks) code(ctx context.Context, id string) (string, error) {
 }
 
 func TestARedoThatWouldOnlyFailAgainIsRefused(t *testing.T) {
-	for edition := 1; edition <= 3; edition++ {
-		t.Run(fmt.Sprint("edition ", edition), func(t *testing.T) {
-			t.Setenv("PAWL_APP", "orders")
-			s, url := &kiosks{}, freshEngine(t)
-			app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
-			succeeds(t, err)
-			t.Cleanup(func() { app.Close() })
-			pawl.Edition(app, edition)
-			pawl.RegisterWorkflow(app, kiosk, s.code)
-			pawl.RegisterWorkflow(app, kioskChild, s.code)
-			succeeds(t, app.Start(t.Context()))
-			stop := func(id string) {
-				if _, err := kiosk.Start(app.Context(t.Context()), id, id).Wait(app.Context(t.Context())); err == nil {
-					t.Fatalf("the run %s has succeeded", id)
-				}
-			}
-			redo := func(id string, exit v1.Exit, text string, flags ...string) {
-				t.Helper()
-				prints(t, exit, text, append([]string{"--engine", url, "runs", "redo", "kiosk/" + id, "--yes"}, flags...)...)
-			}
-			for _, id := range []string{"flattened", "unregistered", "panics", "parent"} {
-				stop(id)
-				redo(id, v1.ExitDone, "it would stop with the same error", "--dry-run")
-				redo(id, v1.ExitRefused, "would stop with the same error")
-			}
-			for _, fix := range []string{"result", "patch", "error", "step"} {
-				s.fix.Store("")
-				stop(fix)
-				s.fix.Store(fix)
-				redo(fix, v1.ExitDone, "is redone")
-				comesToPrint(t, map[string]string{"error": "closed", "step": "log", "result": "invoiced", "patch": "invoiced"}[fix], "--engine", url, "runs", "show", "kiosk/"+fix)
-			}
-			s.fix.Store("")
-			s.isMended.Store(true)
-			if edition > 1 { // only a strict plan names the refusal
-				redo("flattened", v1.ExitRefused, "failed step with --from 'charge#1'")
-			}
-			redo("flattened", v1.ExitDone, "is redone", "--from", "charge#1")
-			comesToPrint(t, `"paid"`, "--engine", url, "runs", "show", "kiosk/flattened")
-		})
+	t.Setenv("PAWL_APP", "orders")
+	s, url := &kiosks{}, freshEngine(t)
+	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
+	succeeds(t, err)
+	t.Cleanup(func() { app.Close() })
+	pawl.RegisterWorkflow(app, kiosk, s.code)
+	pawl.RegisterWorkflow(app, kioskChild, s.code)
+	succeeds(t, app.Start(t.Context()))
+	stop := func(id string) {
+		if _, err := kiosk.Start(app.Context(t.Context()), id, id).Wait(app.Context(t.Context())); err == nil {
+			t.Fatalf("the run %s has succeeded", id)
+		}
 	}
+	redo := func(id string, exit v1.Exit, text string, flags ...string) {
+		t.Helper()
+		prints(t, exit, text, append([]string{"--engine", url, "runs", "redo", "kiosk/" + id, "--yes"}, flags...)...)
+	}
+	for _, id := range []string{"flattened", "unregistered", "panics", "parent"} {
+		stop(id)
+		redo(id, v1.ExitDone, "it would stop with the same error", "--dry-run")
+		redo(id, v1.ExitRefused, "would stop with the same error")
+	}
+	for _, fix := range []string{"result", "patch", "error", "step"} {
+		s.fix.Store("")
+		stop(fix)
+		s.fix.Store(fix)
+		redo(fix, v1.ExitDone, "is redone")
+		comesToPrint(t, map[string]string{"error": "closed", "step": "log", "result": "invoiced", "patch": "invoiced"}[fix], "--engine", url, "runs", "show", "kiosk/"+fix)
+	}
+	s.fix.Store("")
+	s.isMended.Store(true)
+	redo("flattened", v1.ExitRefused, "failed step with --from 'charge#1'")
+	redo("flattened", v1.ExitDone, "is redone", "--from", "charge#1")
+	comesToPrint(t, `"paid"`, "--engine", url, "runs", "show", "kiosk/flattened")
 }

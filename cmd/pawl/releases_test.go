@@ -27,7 +27,7 @@ func TestReleasesShowWhatRunsNeed(t *testing.T) {
 				return "", err
 			}
 			return pawl.Receive[string](ctx, "ship")
-		}, pawl.Checked())
+		})
 		if err := app.Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -20,7 +20,7 @@ func TestSettle(t *testing.T) {
 	url := freshEngine(t)
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, First: time.Hour})
+	pawl.DefaultPolicy(app, pawl.Backoff{First: time.Hour})
 	pawl.RegisterWorkflow(app, payout, func(ctx context.Context, _ int) (string, error) {
 		return pawl.Act(ctx, "wire", func(context.Context) (string, error) { return "", errors.New("the bank answers 500") })
 	})

@@ -50,7 +50,7 @@ func TestCommandsCoverAllShards(t *testing.T) {
 				return 0, err
 			}
 			return pawl.Receive[int](ctx, "paid")
-		}, pawl.Checked())
+		})
 		return app
 	}
 	app := build("v1", "reserve")

@@ -10,7 +10,7 @@ import (
 )
 
 // hostPlan hosts a workflow that returns its input. For the input "long" it makes a tail call first.
-func hostPlan(t *testing.T, edition int) {
+func hostPlan(t *testing.T) {
 	const plan pawl.Workflow[string, string] = "plan"
 	dir := t.TempDir()
 	app, err := pawl.Open(t.Context(), "local:"+dir, pawl.Config{App: "main", Logger: slog.New(slog.DiscardHandler)})
@@ -18,7 +18,6 @@ func hostPlan(t *testing.T, edition int) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = app.Close() })
-	pawl.Edition(app, edition)
 	pawl.RegisterWorkflow(app, plan, func(ctx context.Context, name string) (string, error) {
 		if name == "long" {
 			return pawl.TailSelf(ctx, plan.Run, "longer")
@@ -32,7 +31,7 @@ func hostPlan(t *testing.T, edition int) {
 }
 
 func TestAStartWaitsForItsOwnRun(t *testing.T) {
-	hostPlan(t, 3)
+	hostPlan(t)
 	first := []string{"start", "plan/ann", `"basic"`, "--new-run=first", "--wait=1m"}
 	prints(t, v1.ExitDone, "basic", first...)
 	for _, name := range []string{"pro", "long"} {
@@ -44,7 +43,7 @@ func TestAStartWaitsForItsOwnRun(t *testing.T) {
 }
 
 func TestStartOfANewRun(t *testing.T) {
-	hostPlan(t, 1)
+	hostPlan(t)
 	prints(t, v1.ExitDone, "basic", "start", "plan/ann", `"basic"`, "--wait=1m")
 	prints(t, v1.ExitDone, "nothing was started", "start", "plan/ann", `"pro"`)
 	prints(t, v1.ExitDone, `"began":false`, "start", "plan/ann", `"pro"`, "-o", "jsonl")

@@ -133,8 +133,7 @@ type tankers struct {
 func hostTankers(t *testing.T, engineURL string, c tankerCode) *tankers {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "tankers", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, First: decades, Max: decades, KeyLife: century})
+	pawl.DefaultPolicy(app, pawl.Backoff{First: decades, Max: decades, KeyLife: century})
 	pawl.Register[Logbook](app)
 	pawl.RegisterWorkflow(app, tanker, c.sail, pawl.Keep(century))
 	pawl.RegisterWorkflow(app, berth, c.sail, pawl.Keep(century), pawl.LimitRuns(pawl.Limit{Name: "berths", Share: "tenant", Each: 1}))

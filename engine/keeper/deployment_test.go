@@ -24,8 +24,7 @@ func (s *estate) deploy(version string, bug error) *pawl.App {
 	if err != nil {
 		s.t.Fatal(err)
 	}
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, First: time.Minute})
+	pawl.DefaultPolicy(app, pawl.Backoff{First: time.Minute})
 	pawl.RegisterWorkflow(app, mailing, func(ctx context.Context, _ pawl.None) (pawl.None, error) {
 		return pawl.Act(ctx, "mail", func(context.Context) (pawl.None, error) { return pawl.None{}, bug })
 	})

@@ -90,9 +90,6 @@ func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]
 	k := log.Keeper()
 	h, _ := decodeHome(k.Home) // there may be none
 	found = append(found, engine.ExamineLosses(h.Losses, now), examineCommits(log.Interval(), max(h.Lease, tape.DefaultLease)))
-	if h.Format != 0 && h.Format < local.OldestFormat {
-		found = append(found, engine.Found("format", engine.Warning, "%s", local.FormatAdvice(h.Format)))
-	}
 	if k.Lost > 0 {
 		return found, lossError(k, cfg.AcceptLoss)
 	}

@@ -28,7 +28,7 @@ func (e *Engine) formatBehind(k tape.Keeper, last home) int {
 	if k.Tenure == 0 {
 		return local.Format
 	}
-	return max(last.Format, local.OldestFormat, e.raised.format)
+	return max(last.Format, e.raised.format)
 }
 
 // claimsAgain reports whether the keeper is this process, in a tenure that has ended with errRaised.
@@ -45,11 +45,4 @@ func outgrown(eng *local.Shared, claimed int) <-chan struct{} {
 	closed := make(chan struct{})
 	close(closed)
 	return closed
-}
-
-// warnOfFormat logs, once, that the election of this process behind a keeper would raise the format.
-func (e *Engine) warnOfFormat(keeper home) {
-	if e.cfg.Role != No && keeper.Format != 0 && keeper.Format < local.OldestFormat {
-		e.formatWarning.Do(func() { e.opts.Logger.Warn(local.FormatAdvice(keeper.Format), "on", e.sys.String()) })
-	}
 }

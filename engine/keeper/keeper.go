@@ -85,17 +85,16 @@ type Engine struct {
 	handOver chan struct{} // asks the keeper to resign in favour of a better process: see resign
 	started  chan error    // has the first result of reportStart
 
-	handsOver     atomic.Bool // see handOverTo
-	scout         *scout
-	ways          *ways
-	door          *door // used by run only; nil: this process does not listen
-	raised        raise // used by run only
-	formatWarning sync.Once
-	homes         lastHome                      // used by run only
-	watched       atomic.Pointer[tape.Log]      // nil while run does not follow the log
-	witnessed     atomic.Pointer[witnessed]     // nil: this process has noticed no loss
-	server        atomic.Pointer[remote.Server] // nil while this process is not the keeper
-	giveUp        context.CancelCauseFunc       // ends Open, if it has not returned
+	handsOver atomic.Bool // see handOverTo
+	scout     *scout
+	ways      *ways
+	door      *door                         // used by run only; nil: this process does not listen
+	raised    raise                         // used by run only
+	homes     lastHome                      // used by run only
+	watched   atomic.Pointer[tape.Log]      // nil while run does not follow the log
+	witnessed atomic.Pointer[witnessed]     // nil: this process has noticed no loss
+	server    atomic.Pointer[remote.Server] // nil while this process is not the keeper
+	giveUp    context.CancelCauseFunc       // ends Open, if it has not returned
 
 	mu        sync.Mutex
 	tenure    core.Tenure   // of the keeper
@@ -244,7 +243,6 @@ func (e *Engine) unanswered(h home, err error) error {
 
 // moved notes who the keeper is. Connections to the last one end.
 func (e *Engine) moved(t core.Tenure, h home) {
-	e.warnOfFormat(h)
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.err = nil

@@ -120,6 +120,6 @@ func Seize(ctx context.Context, sys System, cfg Config, o engine.Options) (*loca
 	if err := p.log.Claim(ctx, nil); err != nil {
 		return nil, nil, errors.Join(err, p.close())
 	}
-	eng, err := e.open(p, newJournal(p.log, local.OldestFormat))
+	eng, err := e.open(p, newJournal(p.log, local.Format))
 	return eng, p.log, err
 }

@@ -87,8 +87,8 @@ func (s *estate) tryStart(name string, role keeper.Role, count int) (w worker, e
 		return w, err
 	}
 	pawl.Register[Wallet](w.App)
-	pawl.RegisterWorkflow(w.App, shipment, ship, pawl.Checked())
-	pawl.RegisterWorkflow(w.App, purchase, buy, pawl.Checked())
+	pawl.RegisterWorkflow(w.App, shipment, ship)
+	pawl.RegisterWorkflow(w.App, purchase, buy)
 	if err = w.Start(ctx); err != nil {
 		return w, errors.Join(err, w.Close())
 	}
@@ -149,12 +149,12 @@ func (*Wallet) Run(ctx context.Context, e errand) (n int, err error) {
 	case "key":
 		return 0, pawl.Tell(ctx, to, (*Wallet).Add, e.N, pawl.Key("k"))
 	case "once":
-		if err = pawl.Tell(ctx, to, (*Wallet).Add, 1, pawl.Once("coin"), pawl.Immediately()); err == nil && pawl.Attempt(ctx) < 3 { //nolint:staticcheck // released programs have it
+		if err = pawl.Go(pawl.Detach(ctx), to, (*Wallet).Add, 1, pawl.Once("coin")).Err(); err == nil && pawl.Attempt(ctx) < 3 {
 			err = pawl.Retry(errors.New("again"))
 		}
 		return 0, err
 	case "remind":
-		return 0, pawl.Remind(ctx, to, "later", (*Wallet).Add, 1, pawl.After(time.Second)) //nolint:staticcheck // released programs send reminders too
+		return 0, pawl.Schedule(ctx, to, "later", (*Wallet).Add, 1, pawl.After(time.Second))
 	case "slowly":
 		time.Sleep(time.Second)
 		return 0, pawl.Tell(ctx, to, (*Wallet).Add, 1)

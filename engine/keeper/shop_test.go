@@ -73,7 +73,6 @@ func (s *shop) hire(name string) {
 	app, err := pawl.Open(context.WithValue(ctx, openKey{}, open), "early:", pawl.Config{App: "test", Component: name, Logger: s.log})
 	s.must(err)
 	s.t.Cleanup(func() { _ = app.Close() })
-	pawl.Edition(app, 2)
 	pawl.RegisterWorkflow(app, quickOrder, func(ctx context.Context, id string) (int, error) { return pawl.ActOn(ctx, "charge", s.charge, id) })
 	pawl.RegisterWorkflow(app, slowOrder, func(ctx context.Context, in string) (int, error) {
 		return len(in), pawl.Sleep(ctx, "packing", 24*time.Hour)

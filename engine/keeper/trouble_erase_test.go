@@ -79,7 +79,6 @@ func TestNoActOnAHealthyShardHangsOrClaimsTooMuch(t *testing.T) {
 		{"PUT", "/v1/limits/bank", `{"paused":true}`},
 		{"POST", "/v1/releases/v1/use", ""},
 		{"POST", "/v1/releases/v1/unbar", ""},
-		{"POST", "/v1/format/raise", ""},
 		{"POST", "/v1/invocations:retry", `{"filter":{"type":"Wallet"}}`},
 	} {
 		t.Run(c.method+strings.ReplaceAll(c.path, "/", " "), func(t *testing.T) {

@@ -86,7 +86,6 @@ func answers(ctx context.Context, log *tape.Log, within time.Duration) bool {
 // note directs the connections of this process to the keeper, and reports whether this process may succeed it.
 func (e *Engine) note(k tape.Keeper) (may bool) {
 	h, err := e.homes.decode(k.Home)
-	e.warnOfFormat(h)
 	gone := k.Resigned || k.Silent > h.silence()
 	switch {
 	case k.Damaged: // the parameter accepts this loss

@@ -36,7 +36,6 @@ type agent struct {
 	responded atomic.Pointer[engine.Response] // the newest response
 	lender    atomic.Pointer[stream]          // of a component in this process, or nil: see large.go
 
-	revision int             // wire.Revision of the component
 	lasting  bool            // the session may continue at the next server
 	early    map[string]bool // the types whose requests are delivered before their commit
 	admitted atomic.Bool     // the engine has made it a member
@@ -65,14 +64,14 @@ var _ interface {
 } = (*agent)(nil)
 
 func newAgent(s *Server, h *wire.Hello, secret []byte) *agent {
-	a := &agent{s: s, name: h.Member.Name, revision: h.Revision, secret: secret, serving: make(chan struct{}, 1), joined: make(chan struct{}), told: make(chan struct{}), begun: map[engine.ID]beginning{}}
+	a := &agent{s: s, name: h.Member.Name, secret: secret, serving: make(chan struct{}, 1), joined: make(chan struct{}), told: make(chan struct{}), begun: map[engine.ID]beginning{}}
 	if s.shard.Count < 2 { // else a record may be committed, and not visible
 		a.early = s.earlyTypes(h)
 	}
 	a.preloads.waiting = make(chan preload, mostPreloads)
 	a.permits = map[uint64]*engine.Permit{}
 	a.ctx, a.cancel = context.WithCancel(s.ctx)
-	a.stream = stream{silence: s.cfg.Heartbeat, wake: make(chan struct{}, 1), writing: make(chan struct{}, 1), take: a.take, splits: h.Revision >= 9, replace: a.replace}
+	a.stream = stream{silence: s.cfg.Heartbeat, wake: make(chan struct{}, 1), writing: make(chan struct{}, 1), take: a.take, splits: true, replace: a.replace}
 	a.stream.ahead.eng, _ = s.eng.(aheadReader)
 	a.stream.ready = a.awaitCommit
 	a.stream.committed = func(p engine.Position) bool { return a.session.Committed(p) }
@@ -249,14 +248,9 @@ func (a *agent) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 	a.event(wire.Event{Op: wire.EventCancel, Request: r, Outcome: o, On: begun}, a.last())
 }
 
-// Interrupt implements engine.Handler. An older component can only refuse a request that has not begun.
+// Interrupt implements engine.Handler.
 func (a *agent) Interrupt(r *engine.Request, m engine.Mark) {
-	switch {
-	case a.revision > 0:
-		a.event(wire.Event{Op: wire.EventInterrupt, Request: r, What: m.Reason, On: m.Early}, a.last())
-	case m.Early:
-		a.Cancel(r, &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, m.Reason)}, false)
-	}
+	a.event(wire.Event{Op: wire.EventInterrupt, Request: r, What: m.Reason, On: m.Early}, a.last())
 }
 
 // Revoke implements engine.Handler.
@@ -274,11 +268,9 @@ func (a *agent) CallerGone(r *engine.Request) {
 	a.event(wire.Event{Op: wire.EventCallerGone, Request: r}, a.last())
 }
 
-// TryNow implements engine.Handler. An older component waits on.
+// TryNow implements engine.Handler.
 func (a *agent) TryNow(r *engine.Request, waits []engine.ID) {
-	if a.revision > 0 {
-		a.event(wire.Event{Op: wire.EventTryNow, Request: r, Waits: waits}, a.last())
-	}
+	a.event(wire.Event{Op: wire.EventTryNow, Request: r, Waits: waits}, a.last())
 }
 
 // Pause implements engine.Handler.
@@ -286,11 +278,9 @@ func (a *agent) Pause(id engine.Actor, on bool) {
 	a.event(wire.Event{Op: wire.EventPause, Actor: id, On: on}, a.last())
 }
 
-// Move implements engine.Handler. An older component keeps the actor until its queue is empty.
+// Move implements engine.Handler.
 func (a *agent) Move(id engine.Actor) {
-	if a.revision >= 9 {
-		a.event(wire.Event{Op: wire.EventMove, Actor: id}, a.last())
-	}
+	a.event(wire.Event{Op: wire.EventMove, Actor: id}, a.last())
 }
 
 // Forget implements engine.Handler.

@@ -148,9 +148,6 @@ func (a *agent) call(c *wire.Call) error {
 		a.session.Detach(c.ID)
 		return nil
 	case wire.OpRelease:
-		if c.Actors == nil {
-			c.Actors = []engine.Actor{c.Actor}
-		}
 		a.session.Release(c.Actors...)
 		return nil
 	case wire.OpDrain:
@@ -333,7 +330,7 @@ func (a *agent) operate(c *wire.Call) {
 	case wire.OpPlanRedo, wire.OpRedo:
 		r.Value, err = serveRedo(ctx, o, c)
 	case wire.OpSettle:
-		err = o.Settle(ctx, c.ID, engine.Settlement{Step: c.From, Seen: c.Name, Outcome: c.Outcome, More: c.More, StaysParked: c.On, Examine: c.Examine})
+		err = o.Settle(ctx, c.ID, engine.Settlement{Step: c.From, Seen: c.Name, Outcome: c.Outcome, More: c.More, StaysParked: c.On})
 	case wire.OpTryNow:
 		err = o.TryNow(ctx, c.ID)
 	case wire.OpSkip:
@@ -342,8 +339,6 @@ func (a *agent) operate(c *wire.Call) {
 		err = o.Pause(ctx, c.Actor)
 	case wire.OpUnpause:
 		err = o.Unpause(ctx, c.Actor)
-	case wire.OpRaiseFormat:
-		err = o.RaiseFormat(ctx)
 	case wire.OpSetLimit:
 		err = o.SetLimit(ctx, c.Name, c.Override)
 	case wire.OpUseRelease:

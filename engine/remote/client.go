@@ -226,7 +226,7 @@ func (c *Client) greet(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 		return nil, nil, nil, unavailable("%w: %w", errUnreached, err)
 	}
 	r := bufio.NewReaderSize(socket.Quick(conn), 64<<10)
-	w, err := c.hello(ctx, conn, r, token, body, &h.Member)
+	w, err := c.hello(ctx, conn, r, token, body)
 	if err = c.checkOrigin(&h, w, err); err != nil {
 		_ = conn.Close()
 		return nil, nil, nil, err
@@ -265,12 +265,12 @@ func (c *Client) dialAddress(ctx context.Context) (net.Conn, error) {
 	return d.DialContext(ctx, c.network, c.addr)
 }
 
-func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, token string, body []byte, m *engine.Component) (*wire.Welcome, error) {
+func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, token string, body []byte) (*wire.Welcome, error) {
 	defer handshake.Expire(ctx, conn)()
 	if err := conn.SetDeadline(time.Now().Add(2 * helloTimeout)); err != nil {
 		return nil, unavailable("%w", err)
 	}
-	if err := c.shake(conn, token, body, m); err != nil {
+	if err := c.shake(conn, token, body); err != nil {
 		return nil, err
 	}
 	f, err := wire.Read(r, wire.BodyLimit)
@@ -302,16 +302,8 @@ func (c *Client) hello(ctx context.Context, conn net.Conn, r *bufio.Reader, toke
 }
 
 // shake shakes hands with the server, and says hello.
-func (c *Client) shake(conn net.Conn, token string, hello []byte, m *engine.Component) error {
+func (c *Client) shake(conn net.Conn, token string, hello []byte) error {
 	h, err := handshake.Greet(conn, wire.Protocol, []byte(token), true)
-	if err == nil && m.NeedsEditions() && h.Version() < wire.EditionsVersion {
-		return unavailable("this program is of edition 2, and hosts nothing while the leader runs a release of Pawl without editions: " +
-			"upgrade Pawl with one release of your application, and the edition with the next")
-	}
-	if err == nil && m.LimitsRuns() && h.Version() < wire.PlacesVersion {
-		return unavailable("this program has a limit on open runs, and hosts nothing while the leader runs a release of Pawl without such limits: " +
-			"upgrade Pawl with one release of your application, and add the limit with the next")
-	}
 	if err == nil {
 		err = h.Say(hello)
 	}
@@ -362,7 +354,7 @@ func (c *Client) Join(ctx context.Context, m engine.Component, h engine.Handler)
 
 // helloOf returns the Hello of a join, and the handler as a lister if the session is to outlive its server.
 func (c *Client) helloOf(m engine.Component, h engine.Handler) (wire.Hello, engine.Lister) {
-	hello := wire.Hello{Member: m, Process: c.process, Revision: wire.Revision}
+	hello := wire.Hello{Member: m, Process: c.process}
 	lister, lasting := h.(engine.Lister)
 	if !lasting || c.rejoin == 0 {
 		lister, hello.Process = nil, 0

@@ -29,7 +29,7 @@ func (s *Server) isStranger(h *wire.Hello) bool {
 }
 
 // checkOrigin returns the error of a Hello, given the server's answer. It remembers the origin at the first join,
-// and compares it at later ones, since a server of an earlier release does not.
+// and compares it at later ones, since only an Identified host does.
 func (c *Client) checkOrigin(h *wire.Hello, w *wire.Welcome, err error) error {
 	if err == nil && !h.Probe && !h.Resume && !c.anyOrigin {
 		if c.origin.CompareAndSwap(nil, &w.Origin); *c.origin.Load() != w.Origin {

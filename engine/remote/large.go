@@ -14,10 +14,6 @@ import (
 //
 //	the server of this process   gets their indexes, and takes the values from the component's queue, without a copy
 //	another server               gets their frames, behind the body
-//	one before largeRevision     gets a body that is encoded again, with the values
-
-// largeRevision is the first wire.Revision that knows wire.Call.Large.
-const largeRevision = 11
 
 // mostLargeBytes bounds the values beside one body, so that each of those forms fits into a frame. A larger call is encoded whole.
 const mostLargeBytes = wire.BodyLimit / 2
@@ -104,8 +100,7 @@ func (x *callCopy) free() {
 type largeForm uint8
 
 const (
-	largeInBody largeForm = iota
-	largeAsFrames
+	largeAsFrames largeForm = iota
 	largeLent
 )
 
@@ -122,10 +117,7 @@ func (s *session) chooseLargeForm() largeForm {
 			return largeLent
 		}
 	}
-	if s.revision.Load() >= largeRevision {
-		return largeAsFrames
-	}
-	return largeInBody
+	return largeAsFrames
 }
 
 // borrow lets the agent of a session read the queue of its component. It returns false if the session has ended.
@@ -144,15 +136,6 @@ func (s *stream) appendWithLarge(b []byte, f wire.Frame, large []largeResult) (_
 	x := callCopies.Get().(*callCopy)
 	defer x.free()
 	rest := &x.call
-	if s.largeForm == largeInBody {
-		if err = wire.Decode(f.Body, rest); err == nil {
-			err = putLarge(rest.Effects.Progress, large)
-		}
-		if f.Body = nil; err != nil {
-			return nil, 0, err
-		}
-		return s.encode(b, f, rest)
-	}
 	for _, r := range large {
 		switch {
 		case s.largeForm == largeLent:

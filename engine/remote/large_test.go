@@ -50,7 +50,7 @@ type hosting struct {
 
 func (h hosting) Server() *Server { return h.server }
 
-// One unanswered call meets all kinds of servers, as in the handovers of a rolling upgrade or a rollback.
+// One unanswered call meets both kinds of servers, as in the handovers of a rolling deployment.
 func TestLargeResultsTakeTheFormOfEachServer(t *testing.T) {
 	for _, isPlainProgress := range []bool{true, false} {
 		own, sent := &Server{id: 1}, largeCall()
@@ -63,33 +63,26 @@ func TestLargeResultsTakeTheFormOfEachServer(t *testing.T) {
 		for _, server := range []struct {
 			name               string
 			id                 uint64
-			revision           int
 			leastBytes, atMost int
 		}{
-			{"its own", 1, wire.Revision, 0, 1 << 10},
-			{"another", 2, wire.Revision, 4 << 10, 6 << 10},
-			{"an older one", 3, largeRevision - 1, 54_000, 56_000},
-			{"its own again", 1, wire.Revision, 0, 1 << 10},
+			{"its own", 1, 0, 1 << 10},
+			{"another", 2, 4 << 10, 6 << 10},
+			{"its own again", 1, 0, 1 << 10},
 		} {
 			a := &agent{}
 			own.mu.agents, s.server = map[uint64]*agent{0: a}, server.id
-			s.noteRevision(server.revision)
 			s.out.restart(s.newStream(&wire.Welcome{}), nil, nil, nil)
 			got, size := lastCall(t, s, a)
 			if size < server.leastBytes || size > server.atMost {
 				t.Errorf("%s gets %d bytes, want from %d to %d", server.name, size, server.leastBytes, server.atMost)
-			}
-			isOlder := server.revision < largeRevision
-			if isOlder && got.Large != nil {
-				t.Errorf("%s gets a field that it would skip", server.name)
 			}
 			for i, want := range sent.Effects.Progress.Results {
 				r := got.Effects.Progress.Results[i]
 				if r.Name != want.Name || len(r.Outcome.Value) == 0 || !bytes.Equal(r.Outcome.Value, want.Outcome.Value) {
 					t.Errorf("%s gets another result %d", server.name, i)
 				}
-				if i > 0 && r.Compressed.IsOf(r.Outcome.Value) == isOlder {
-					t.Errorf("%s has the compressed form of the result %d: %v", server.name, i, isOlder)
+				if i > 0 && !r.Compressed.IsOf(r.Outcome.Value) {
+					t.Errorf("%s lacks the compressed form of the result %d", server.name, i)
 				}
 			}
 		}
@@ -99,7 +92,6 @@ func TestLargeResultsTakeTheFormOfEachServer(t *testing.T) {
 func TestAReplacedValueIsNotSentWithTheFrameOfAnother(t *testing.T) {
 	s, sent := &session{c: &Client{}}, largeCall()
 	s.out.stream = s.newStream(&wire.Welcome{})
-	s.noteRevision(wire.Revision)
 	r := &sent.Effects.Progress.Results[1]
 	r.Outcome.Value = bytes.ToUpper(r.Outcome.Value)
 	if _, _, err := s.call(sent); err != nil {

@@ -35,7 +35,7 @@ func (c *Client) anyAway() bool {
 // gets the result of the join, and after an error the session has ended.
 func (c *Client) JoinLater(m engine.Component, h engine.Handler) (engine.Session, <-chan error) {
 	hello, lister := c.helloOf(m, h)
-	s := newSession(c, m, h, lister, &wire.Welcome{Posts: true, Origin: c.shard.Origin, Revision: wire.Revision})
+	s := newSession(c, m, h, lister, &wire.Welcome{Origin: c.shard.Origin})
 	s.setLink(false)
 	joined := make(chan error, 1)
 	if err := c.add(s); err != nil {

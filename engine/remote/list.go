@@ -14,7 +14,7 @@ func (o operator) Invocations(ctx context.Context, q engine.Query) iter.Seq2[eng
 	return func(yield func(engine.Info, error) bool) {
 		number, isOpen := o.s.lists.Add(1), true
 		defer func() {
-			if isOpen && o.s.revision.Load() >= 9 {
+			if isOpen {
 				o.s.queue(&wire.Call{Op: wire.OpEndList, Token: number})
 			}
 		}()

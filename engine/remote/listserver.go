@@ -25,7 +25,7 @@ func (ls *openLists) end(number uint64) {
 	}
 }
 
-// list takes a call of OpInvocations. A component before Revision 9 gives its list no number, and gets all pages without asking.
+// list takes a call of OpInvocations.
 func (a *agent) list(c *wire.Call) {
 	if l, isOpen := a.lists.byNumber.Load(c.Token); isOpen {
 		select {
@@ -37,9 +37,7 @@ func (a *agent) list(c *wire.Call) {
 	}
 	ctx, stop := context.WithCancel(a.ctx)
 	l := &openList{make(chan *wire.Call, 1), stop}
-	if c.Token != 0 {
-		a.lists.byNumber.Store(c.Token, l)
-	}
+	a.lists.byNumber.Store(c.Token, l)
 	a.s.owned.Go(func() {
 		defer stop()
 		defer a.lists.end(c.Token)
@@ -70,13 +68,12 @@ func (a *agent) sendPages(ctx context.Context, c *wire.Call, asked <-chan *wire.
 		if !isFull && time.Since(began) < pageTime {
 			continue
 		}
-		page.More, page.GoesOn = c.Token == 0, true
-		if a.sendPage(c, page); c.Token != 0 {
-			select {
-			case c = <-asked:
-			case <-ctx.Done():
-				return
-			}
+		page.GoesOn = true
+		a.sendPage(c, page)
+		select {
+		case c = <-asked:
+		case <-ctx.Done():
+			return
 		}
 		page, began = &wire.Page{Continues: true}, time.Now()
 	}

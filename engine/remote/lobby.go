@@ -106,7 +106,6 @@ func Survey(ctx context.Context, u *url.URL, o engine.Options) []Surveyed {
 }
 
 func surveyHost(ctx context.Context, u *url.URL, o engine.Options) (engine.Position, error) {
-	o.App = "" // a host of an earlier release refuses that at once
 	c, err := newClient(u, o)
 	if err != nil {
 		return 0, err

@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
-	"errors"
-	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/internal/times"
@@ -19,39 +17,19 @@ var _ engine.Operator = operator{}
 
 func (o operator) act(ctx context.Context, c *wire.Call) error {
 	c.Person, c.Condition = engine.PersonOf(ctx), engine.ConditionOf(ctx)
-	if c.Condition != nil && o.s.LacksReplay() { // that server ignores the condition
-		in, err := o.Invocation(ctx, c.ID)
-		if err == nil {
-			err = c.Condition.Check(&in, o.s.Origin())
-		}
-		if err != nil {
-			return err
-		}
-	}
 	_, err := o.askClearing(ctx, c)
 	return err
 }
 
-// askClearing makes a call with the names of engine.WithClearProgress, unless the server would ignore these.
+// askClearing makes a call with the names of engine.WithClearProgress.
 func (o operator) askClearing(ctx context.Context, c *wire.Call) (wire.Reply, error) {
-	if c.Clears = engine.ClearProgressOf(ctx); len(c.Clears) > 0 && o.s.revision.Load() < 6 {
-		return wire.Reply{}, unavailable("clearing progress needs a newer release of Pawl at the server: upgrade it first")
-	}
+	c.Clears = engine.ClearProgressOf(ctx)
 	return o.s.ask(ctx, c)
 }
 
-// askWith makes a call that has a query, unless the server would ignore a part of that query, and so select too much.
+// askWith makes a call that has a query, whose times it brings into the range that the wire carries.
 func (o operator) askWith(ctx context.Context, q *engine.Query, c *wire.Call) (wire.Reply, error) {
-	if (q.Only != "" || strings.Contains(q.At, "*")) && o.s.LacksLives() {
-		return wire.Reply{}, unavailable("a filter for runs or reports, or a step with a *, needs a newer release of Pawl at the server: upgrade it first")
-	}
 	q.Since, q.Until = times.Nearest(q.Since).UTC(), times.Nearest(q.Until).UTC()
-	if (q.By == engine.TimeOfEnd || q.By != "" && !q.Since.IsZero()) && o.s.revision.Load() < 9 {
-		return wire.Reply{}, unavailable("a range of the times of creation or of the end needs a newer release of Pawl at the server: upgrade it first")
-	}
-	if q.FiltersRuns() && o.s.LacksReplay() {
-		return wire.Reply{}, unavailable("a filter by label, step or release needs a newer release of Pawl at the server: upgrade it first")
-	}
 	return o.s.ask(ctx, c)
 }
 
@@ -107,9 +85,6 @@ func (o operator) Resume(ctx context.Context, id engine.ID) error {
 
 // ResumeAccepting implements engine.Operator.
 func (o operator) ResumeAccepting(ctx context.Context, id engine.ID, a engine.Acceptance) error {
-	if a != "" && o.s.LacksReplay() {
-		return unavailable("a resume that accepts a difference needs a newer release of Pawl at the server: upgrade it first")
-	}
 	return o.act(ctx, &wire.Call{Op: wire.OpResume, ID: id, Name: string(a)})
 }
 
@@ -120,18 +95,7 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 
 // Settle implements engine.Operator.
 func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement) error {
-	if revision := o.s.revision.Load(); revision < 7 || revision < 9 && len(s.More) > 0 {
-		return unavailable("settling an action needs a newer release of Pawl at the server: upgrade it first")
-	}
-	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome, More: s.More, On: s.StaysParked, Examine: s.Examine})
-}
-
-// RaiseFormat implements engine.Operator.
-func (o operator) RaiseFormat(ctx context.Context) error {
-	if o.s.revision.Load() < 7 {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("the leader has Pawl 0.7 or earlier, and the data has its format: upgrade the leader first")}
-	}
-	return o.act(ctx, &wire.Call{Op: wire.OpRaiseFormat})
+	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome, More: s.More, On: s.StaysParked})
 }
 
 // Skip implements engine.Operator.
@@ -156,17 +120,11 @@ func (o operator) SetLimit(ctx context.Context, name string, x engine.Override) 
 
 // Bar implements engine.Operator.
 func (o operator) Bar(ctx context.Context, version string, on bool) error {
-	if o.s.LacksLives() {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("barring a release needs a newer release of Pawl at the server: upgrade it first")}
-	}
 	return o.act(ctx, &wire.Call{Op: wire.OpBar, Name: version, On: on})
 }
 
 // UseRelease implements engine.Operator.
 func (o operator) UseRelease(ctx context.Context, version string) error {
-	if o.s.revision.Load() < 7 {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("making a release current needs a newer release of Pawl at the server: upgrade it first, or bar the bad release")}
-	}
 	return o.act(ctx, &wire.Call{Op: wire.OpUseRelease, Name: version})
 }
 
@@ -248,13 +206,8 @@ func (o operator) Stats(ctx context.Context) (engine.Stats, error) {
 	return *r.Stats, nil
 }
 
-const lacksRedo = "a redo needs a newer release of Pawl at the server: upgrade it first"
-
 // PlanRedo implements engine.Operator.
 func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*engine.RedoPlan, error) {
-	if o.s.LacksReplay() {
-		return nil, unavailable(lacksRedo)
-	}
 	r, err := o.askClearing(ctx, &wire.Call{Op: wire.OpPlanRedo, ID: id, From: from, Reason: wire.EncodeRedoOptions(engine.RedoOptionsOf(ctx))})
 	if err != nil {
 		return nil, err
@@ -263,17 +216,11 @@ func (o operator) PlanRedo(ctx context.Context, id engine.ID, from string) (*eng
 	if err := json.Unmarshal(r.Value, plan); err != nil {
 		return nil, err
 	}
-	if plan.Choices.Empty() != engine.RedoOptionsOf(ctx).Empty() { // a server of format 43 has ignored them
-		return nil, unavailable("a redo with choices needs a newer release of Pawl at the server: upgrade it first")
-	}
 	return plan, nil
 }
 
 // Redo implements engine.Operator.
 func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) error {
-	if o.s.LacksReplay() {
-		return unavailable(lacksRedo)
-	}
 	return o.act(ctx, &wire.Call{Op: wire.OpRedo, ID: id, From: from, Name: digest, Reason: wire.EncodeRedoOptions(engine.RedoOptionsOf(ctx))})
 }
 
@@ -291,4 +238,9 @@ func serveRedo(ctx context.Context, o engine.Operator, c *wire.Call) ([]byte, er
 		return nil, err
 	}
 	return json.Marshal(plan)
+}
+
+// RaiseFormat implements engine.Operator.
+func (o operator) RaiseFormat(context.Context) error {
+	return unavailable("the leader raises the format by itself")
 }

@@ -197,7 +197,7 @@ func (p *pacer) answered(n uint64) {
 		l.unanswered--
 		p.dropIfIdle(l)
 	}
-	if p.probed != 0 && p.probed <= n { // the receipt is lost, or the server sends none: most of the round trip may be lag
+	if p.probed != 0 && p.probed <= n { // the receipt is lost: most of the round trip may be lag
 		p.most = min(mostUnanswered(p.roundTrip.note(time.Since(p.probedAt))/4), largestBatch)
 		p.probed, p.room = 0, max(0, p.most-len(p.unanswered))
 	}

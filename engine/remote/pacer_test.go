@@ -62,7 +62,7 @@ func (s countingSession) Wait(context.Context, engine.Position) error {
 	return nil
 }
 
-// withoutProbes drops the beats that have a body, which a server of 0.7 ignores.
+// withoutProbes drops the beats that have a body, so that no receipt comes.
 type withoutProbes struct{ net.Conn }
 
 func (c withoutProbes) Write(b []byte) (int, error) {
@@ -81,9 +81,9 @@ func (c withoutProbes) Write(b []byte) (int, error) {
 }
 
 // moveTo lets the client continue at a server of that engine.
-func (s *stage) moveTo(e *countingHost, isOld bool) {
+func (s *stage) moveTo(e *countingHost, losesProbes bool) {
 	s.wrapHost = func(h remote.Host) remote.Host { e.Host = h; return e }
-	if isOld {
+	if losesProbes {
 		s.wrapConn = func(c net.Conn) net.Conn { return withoutProbes{c} }
 	}
 	s.restart()
@@ -109,17 +109,17 @@ func TestLatencyDoesNotSlowStarts(t *testing.T) {
 	const slow = 250 * time.Millisecond
 	for name, c := range map[string]struct {
 		commit, network time.Duration
-		isOld           bool
+		losesProbes     bool
 		roundTrips      time.Duration
 	}{
-		"commit":                {commit: slow, roundTrips: 4},
-		"network":               {network: slow, roundTrips: 5},
-		"commit, older server":  {commit: slow, isOld: true, roundTrips: 9},
-		"network, older server": {network: slow, isOld: true, roundTrips: 6},
+		"commit":               {commit: slow, roundTrips: 4},
+		"network":              {network: slow, roundTrips: 5},
+		"commit, lost probes":  {commit: slow, losesProbes: true, roundTrips: 9},
+		"network, lost probes": {network: slow, losesProbes: true, roundTrips: 6},
 	} {
 		t.Run(name, func(t *testing.T) {
 			perform(t, "closed", func(s *stage) {
-				s.moveTo(&countingHost{perRequest: 20 * time.Microsecond, perCommit: c.commit}, c.isOld)
+				s.moveTo(&countingHost{perRequest: 20 * time.Microsecond, perCommit: c.commit}, c.losesProbes)
 				s.detour.Store(int64(c.network / 2))
 				acknowledged, _ := s.burst(s.Context())
 				if s.pass(c.roundTrips * slow); acknowledged.Load() != burstOfStarts {
@@ -132,18 +132,18 @@ func TestLatencyDoesNotSlowStarts(t *testing.T) {
 
 func TestOtherWorkPassesABurstWhileTheEngineLags(t *testing.T) {
 	for name, c := range map[string]struct {
-		commit    time.Duration
-		isOld     bool
-		mostAhead int64
+		commit      time.Duration
+		losesProbes bool
+		mostAhead   int64
 	}{
-		"fast commit":  {commit: time.Millisecond, mostAhead: 100},
-		"slow commit":  {commit: 40 * time.Millisecond, mostAhead: 500},
-		"older server": {commit: time.Millisecond, isOld: true, mostAhead: 1100},
+		"fast commit": {commit: time.Millisecond, mostAhead: 100},
+		"slow commit": {commit: 40 * time.Millisecond, mostAhead: 500},
+		"lost probes": {commit: time.Millisecond, losesProbes: true, mostAhead: 1100},
 	} {
 		t.Run(name, func(t *testing.T) {
 			perform(t, "closed", func(s *stage) {
 				e := &countingHost{perRequest: time.Millisecond, perCommit: c.commit}
-				s.moveTo(e, c.isOld)
+				s.moveTo(e, c.losesProbes)
 				acknowledged, _ := s.burst(s.Context())
 				var others sync.WaitGroup
 				send := func(ctx context.Context, typ, id, method string) {

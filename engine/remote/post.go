@@ -20,7 +20,7 @@ type draft struct {
 }
 
 // Posts implements engine.Poster.
-func (s *session) Posts() bool { return s.posts }
+func (s *session) Posts() bool { return true }
 
 // Draft implements engine.Poster.
 func (s *session) Draft(by engine.Attempt, of engine.Actor, e *engine.Effects, o *engine.Outcome) engine.Draft {

@@ -11,7 +11,7 @@ import (
 
 // A *probe* is a beat of a component that has a body. The server sends a *receipt* as soon as it has taken all frames before the
 // probe: a beat whose body has the lag of the server and the time of its commits, as varints of nanoseconds. Unlike a reply, a receipt
-// waits for no commit. A server of 0.7 ignores a probe.
+// waits for no commit.
 
 func appendProbe(b []byte) []byte {
 	return wire.Append(b, wire.Frame{Kind: wire.KindBeat, Body: []byte{0}})

@@ -62,7 +62,6 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 		case (w.Server != s.server || mutant.Is(mutant.ListingTwice)) && s.lister != nil:
 			s.c.log.Info("remote engine: the session resumes at another server", "session", s.Number(), "after", time.Since(broken).Round(time.Millisecond))
 			s.server, s.epoch, s.admitted = w.Server, w.Opening, false
-			clear(s.parts)
 			s.lister.List(func(actors []engine.ListedActor, waits []engine.ListedWait) {
 				s.pauseFatalActor(actors)
 				s.movePermits(func(held []wire.HeldPermit) {
@@ -115,14 +114,11 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 	ctx, renew, release := s.patience(limit)
 	defer release()
 	hello := wire.Hello{
-		Resume: true, Session: s.Number(), Secret: s.secret, Received: s.out.stream.received(), Process: s.c.process, Revision: wire.Revision,
+		Resume: true, Session: s.Number(), Secret: s.secret, Received: s.out.stream.received(), Process: s.c.process,
 		Member: s.member.Component, Joined: s.member.Joined, Server: s.server, Opening: s.epoch, Heard: s.Last(), Recorded: s.out.recorded,
 	}
 	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
 		conn, r, w, err := s.c.greet(ctx, hello)
-		if err == nil {
-			s.noteRevision(w.Revision)
-		}
 		if err == nil || errors.Is(err, engine.ErrFenced) {
 			return conn, r, w, err
 		}

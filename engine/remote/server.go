@@ -274,8 +274,7 @@ func unavailable(format string, args ...any) error {
 }
 
 func (s *Server) welcome(c net.Conn, w wire.Welcome) error {
-	w.Heartbeat, w.Traced, w.Server, w.Posts = int64(s.cfg.Heartbeat), s.trace != nil, s.id, true
-	w.Revision = wire.Revision
+	w.Heartbeat, w.Traced, w.Server = int64(s.cfg.Heartbeat), s.trace != nil, s.id
 	if w.Shards = s.shard.Count; w.Shards > 0 {
 		w.Origin = s.shard.Origin
 	}

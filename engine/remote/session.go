@@ -17,42 +17,39 @@ import (
 type session struct {
 	previews previews
 
-	c        *Client
-	handler  engine.Handler
-	lister   engine.Lister // the handler; nil: the session ends with its server
-	number   atomic.Uint64 // 0 until it has joined
-	member   engine.Member
-	secret   []byte
-	lost     atomic.Bool  // it ended since the server went away
-	drains   atomic.Bool  // see sayDrain
-	revision atomic.Int64 // the wire.Revision of the server
-	link     atomic.Pointer[link]
-	out      outbox
-	permits  permits
-	starts   starts
-	notes    notes
-	pacer    pacer
-	replies  sync.Pool     // of the channels that have brought their reply
-	groups   bool          // see engine.Grouped
-	posts    bool          // the server takes posted outcomes
-	traced   atomic.Uint64 // the number of the newest event of the trace
-	lists    atomic.Uint64 // the number of the newest list
-	ids      *engine.Series
-	roster   engine.Roster
-	origin   engine.Origin
-	newest   atomic.Uint64   // committed record heard of
-	ahead    atomic.Uint64   // record of the newest early delivery
-	fenced   chan struct{}   // closed when it has ended
-	over     chan struct{}   // closed when run has returned
-	ctx      context.Context // ends with it
-	once     sync.Once
-	cancel   context.CancelFunc
+	c       *Client
+	handler engine.Handler
+	lister  engine.Lister // the handler; nil: the session ends with its server
+	number  atomic.Uint64 // 0 until it has joined
+	member  engine.Member
+	secret  []byte
+	lost    atomic.Bool // it ended since the server went away
+	drains  atomic.Bool // see sayDrain
+	link    atomic.Pointer[link]
+	out     outbox
+	permits permits
+	starts  starts
+	notes   notes
+	pacer   pacer
+	replies sync.Pool     // of the channels that have brought their reply
+	groups  bool          // see engine.Grouped
+	traced  atomic.Uint64 // the number of the newest event of the trace
+	lists   atomic.Uint64 // the number of the newest list
+	ids     *engine.Series
+	roster  engine.Roster
+	origin  engine.Origin
+	newest  atomic.Uint64   // committed record heard of
+	ahead   atomic.Uint64   // record of the newest early delivery
+	fenced  chan struct{}   // closed when it has ended
+	over    chan struct{}   // closed when run has returned
+	ctx     context.Context // ends with it
+	once    sync.Once
+	cancel  context.CancelFunc
 
 	// These belong to the goroutine of run, which also calls the handler.
-	server, epoch uint64                   // of the last server
-	admitted      bool                     // that server has made it a member
-	refusing      bool                     // the handler is being told that a posted outcome is not recorded
-	parts         map[uint64][]engine.Info // of replies that come in parts
+	server, epoch uint64 // of the last server
+	admitted      bool   // that server has made it a member
+	refusing      bool   // the handler is being told that a posted outcome is not recorded
 	incoming      incoming
 	fatalAttempt  *wire.Call // nil unless a call of an attempt has ended the last server: see fatal.go
 }
@@ -64,9 +61,9 @@ var _ interface {
 
 func newSession(c *Client, m engine.Component, h engine.Handler, lister engine.Lister, w *wire.Welcome) *session {
 	s := &session{
-		c: c, handler: h, lister: lister, member: engine.Member{Component: m}, posts: w.Posts,
-		admitted: true, parts: map[uint64][]engine.Info{},
-		permits: newPermits(), ids: engine.NewSeries(c.random), origin: w.Origin,
+		c: c, handler: h, lister: lister, member: engine.Member{Component: m},
+		admitted: true,
+		permits:  newPermits(), ids: engine.NewSeries(c.random), origin: w.Origin,
 		fenced: make(chan struct{}), over: make(chan struct{}),
 	}
 	s.groups = max(w.Shards, c.shard.Count) > 0
@@ -83,7 +80,6 @@ func (s *session) admit(w *wire.Welcome) {
 	s.secret, s.server, s.epoch = w.Secret, w.Server, w.Opening
 	s.out.stream.silence = time.Duration(w.Heartbeat)
 	s.roster.Change(w.Members)
-	s.noteRevision(w.Revision)
 	if i := slices.IndexFunc(w.Members, func(m engine.Member) bool { return m.Session == w.Session }); i >= 0 {
 		s.member.Joined = w.Members[i].Joined
 	}
@@ -118,14 +114,6 @@ func (s *session) take(f wire.Frame) error {
 			return err
 		}
 		s.heard(r.At)
-		if r.More {
-			s.parts[r.N] = append(s.parts[r.N], r.Infos...)
-			return nil
-		}
-		if parts := s.parts[r.N]; parts != nil {
-			r.Infos = append(parts, r.Infos...)
-			delete(s.parts, r.N)
-		}
 		call := s.out.settle(r.N)
 		if call.isPaced {
 			s.pacer.answered(r.N)
@@ -241,39 +229,12 @@ func (s *session) NewID() engine.ID { return s.ids.Next() }
 
 func (s *session) Origin() engine.Origin { return s.origin }
 
-// Outdated implements engine.Outdated.
-func (s *session) Outdated() bool { return s.revision.Load() < 1 }
-
-// ForgetsKeys implements engine.KeyForgetter.
-func (s *session) ForgetsKeys() bool { return s.revision.Load() < 2 }
-
-// LacksWorkflows implements engine.WorkflowLacker.
-func (s *session) LacksWorkflows() bool { return s.revision.Load() < 3 }
-
-// LacksReplay implements engine.ReplayLacker.
-func (s *session) LacksReplay() bool { return s.revision.Load() < 4 }
-
-// LacksAtMostOnce implements engine.AtMostOnceLacker.
-func (s *session) LacksAtMostOnce() bool { return s.revision.Load() < 9 }
-
-// LacksPlaces implements engine.PlacesLacker.
-func (s *session) LacksPlaces() bool { return s.revision.Load() < 8 }
-
-// LacksLives implements engine.LivesLacker.
-func (s *session) LacksLives() bool { return s.revision.Load() < 5 }
-
-// LacksRequests implements engine.RequestsLacker.
-func (s *session) LacksRequests() bool { return s.revision.Load() < 6 }
-
-// noteRevision keeps the revision of the server that has welcomed the session.
-func (s *session) noteRevision(revision int) { s.revision.Store(int64(revision)) }
-
 // Send implements engine.Session.
 func (s *session) Send(by engine.Attempt, e *engine.Effects) (engine.Position, error) {
 	switch g := e.Progress; {
 	case by.ID.IsZero() && e.AsksStartAnswer():
 		return s.SendWithin(context.Background(), e)
-	case g == nil || !g.Lazy || !s.Posts():
+	case g == nil || !g.Lazy:
 		return s.record(&wire.Call{Op: wire.OpSend, By: by, Effects: e})
 	case len(g.Results) > 0:
 		s.holdNote(by, e)
@@ -376,12 +337,8 @@ func (s *session) Reminders(ctx context.Context, a engine.Actor) ([]engine.Remin
 
 // Release implements engine.Session.
 func (s *session) Release(as ...engine.Actor) {
-	if len(as) > 1 && !s.LacksLives() {
+	if len(as) > 0 {
 		s.post(&wire.Call{Op: wire.OpRelease, Actors: as})
-		return
-	}
-	for _, a := range as {
-		s.post(&wire.Call{Op: wire.OpRelease, Actor: a})
 	}
 }
 
@@ -397,9 +354,9 @@ func (s *session) Drain() {
 	s.sayDrain()
 }
 
-// sayDrain tells the present server of a drain, unless that server is too old. Only its memory has that fact.
+// sayDrain tells the present server of a drain. Only its memory has that fact.
 func (s *session) sayDrain() {
-	if s.drains.Load() && s.Number() != 0 && s.revision.Load() >= 10 {
+	if s.drains.Load() && s.Number() != 0 {
 		s.queue(&wire.Call{Op: wire.OpDrain})
 	}
 }

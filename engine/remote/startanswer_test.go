@@ -99,14 +99,3 @@ func TestStartOverAnEndedSessionRunsOnce(t *testing.T) {
 		})
 	}
 }
-
-type sessionOfFormat45 struct{ engine.Session }
-
-func (sessionOfFormat45) LacksPlaces() bool { return true }
-
-func TestOlderServerGetsNoStartOfANewRun(t *testing.T) {
-	perform(t, "closed", func(s *stage) {
-		s.wrap = func(session engine.Session) engine.Session { return sessionOfFormat45{session} }
-		s.is(s.startPlan(s.Node("None").Component, "a", "k")(), "?bad_method")
-	})
-}

@@ -61,7 +61,7 @@ func (s *session) reportStarts(before *wire.Call) {
 	}
 	s.starts.mu.Lock()
 	defer s.starts.mu.Unlock()
-	if impliesStart(before) && !s.LacksRequests() { // a server of 0.6 needs the message
+	if impliesStart(before) {
 		delete(s.starts.attempts, before.By)
 	}
 	if _, isDue := s.starts.attempts[before.By]; isDue || !isProgress(before) {

@@ -3,17 +3,12 @@ package remote_test
 import (
 	"context"
 	"errors"
-	"fmt"
-	"log/slog"
-	"strings"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/localtest"
 	"github.com/pawl-go/pawl/engine/local/memdisk"
 	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/engine/remote/wire"
 )
 
 // unreadable returns a failure whose causes are nested too deeply for the decoder.
@@ -89,37 +84,4 @@ func TestAMessageThatCannotCrossFailsAlone(t *testing.T) {
 			s.Errorf("%v is delivered", d.Request.Actor)
 		}
 	})
-}
-
-// A component of revision 8 does not know the call for the next page.
-func TestAnOlderComponentGetsAListInBoundedReplies(t *testing.T) {
-	t.Parallel()
-	eng := localtest.New("process").Open(t, engine.Options{App: "world"})
-	_, url := serve(t, eng, "tcp", remote.ServerConfig{App: "world", Heartbeat: time.Minute, Logger: slog.New(slog.DiscardHandler)})
-	addr, _, _ := strings.Cut(strings.TrimPrefix(url, "pawl://"), "?")
-	client, err := eng.Join(t.Context(), engine.Component{Name: "client"}, newSink())
-	for i := 0; i < 5 && err == nil; i++ {
-		r := tell(client, i)
-		r.Payload = make([]byte, 600_000)
-		_, err = client.Send(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{r}})
-	}
-	if err != nil {
-		t.Fatal(err)
-	}
-	older, _ := greet(t, addr, wire.Hello{Revision: 8, Member: engine.Component{Name: "older"}})
-	body, _ := wire.Encode(&wire.Call{Op: wire.OpInvocations})
-	older.say(t, wire.Append(nil, wire.Frame{Kind: wire.KindCall, Seq: 1, Body: body}))
-	var pages []int
-	for more := true; more; {
-		f, err := wire.Read(older.r, wire.BodyLimit)
-		if err != nil || f.Kind == wire.KindPart {
-			t.Fatalf("a frame of kind %d: %v", f.Kind, err)
-		}
-		if r := new(wire.Reply); f.Kind == wire.KindReply && wire.Decode(f.Body, r) == nil {
-			pages, more = append(pages, len(r.Infos)), r.More
-		}
-	}
-	if fmt.Sprint(pages) != "[2 2 1]" {
-		t.Errorf("the replies have %v invocations", pages)
-	}
 }

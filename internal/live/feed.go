@@ -65,11 +65,11 @@ type feed struct {
 	begun   int                // rounds
 	wanted  int                // the newest round for which a new reader waits
 	nudge   context.CancelFunc // ends the wait of the present round
-	present *edition
+	present *reading
 }
 
-// edition is the result of a round.
-type edition struct {
+// reading is the result of a round.
+type reading struct {
 	round    int
 	view     any
 	err      error         // the feed has ended
@@ -97,7 +97,7 @@ func (h *Hub) join(src Source, s subject, next round, pause func(int) time.Durat
 			h.feeds = map[subject]*feed{}
 		}
 		ctx, stop := context.WithCancel(context.Background())
-		f = &feed{hub: h, subject: s, stop: stop, pause: pause, nudge: func() {}, present: &edition{outdated: make(chan struct{})}}
+		f = &feed{hub: h, subject: s, stop: stop, pause: pause, nudge: func() {}, present: &reading{outdated: make(chan struct{})}}
 		h.feeds[s] = f
 		defer func() { go f.run(ctx, src, next) }()
 	}
@@ -158,7 +158,7 @@ func (f *feed) run(ctx context.Context, src Source, next round) {
 	kept := &claim{of: f.hub.Memory.tails}
 	defer kept.shrink(0)
 	for {
-		e := &edition{outdated: make(chan struct{})}
+		e := &reading{outdated: make(chan struct{})}
 		e.err = insist(ctx, src, func() (err error) {
 			wait, nudge := context.WithCancel(ctx)
 			defer nudge()

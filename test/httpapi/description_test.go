@@ -284,7 +284,6 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{204, "DELETE", actor + "/subscriptions/{name}", box + "/subscriptions/s", ""},
 		{202, "POST", "/v1/topics/{topic}/publish", "/v1/topics/orders/publish", "1"},
 		{200, "GET", "/v1/components", "/v1/components", ""},
-		{204, "POST", "/v1/format/raise", "/v1/format/raise", ""},
 		{204, "POST", "/v1/releases/{version}/bar", "/v1/releases/v1/bar", ""},
 		{200, "GET", "/v1/releases", "/v1/releases", ""},
 		{200, "GET", "/v1/workflows", "/v1/workflows?window=24h", ""},

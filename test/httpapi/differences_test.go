@@ -3,7 +3,6 @@ package httpapi_test
 import (
 	"context"
 	"errors"
-	"fmt"
 	"io"
 	"log/slog"
 	"net/http"
@@ -143,7 +142,7 @@ func wantNoMarker(t *testing.T, where, text string) {
 }
 
 // openMail opens a release that has all differences as workflows.
-func openMail(t *testing.T, dir string, edition int, secret string, logs io.Writer) (*pawl.App, engine.Engine) {
+func openMail(t *testing.T, dir string, secret string, logs io.Writer) (*pawl.App, engine.Engine) {
 	log := slog.New(slog.NewTextHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	eng, err := engine.Open(t.Context(), "local:"+dir+"?durability=process", engine.Options{App: "mail", Logger: log})
 	if err != nil {
@@ -154,7 +153,6 @@ func openMail(t *testing.T, dir string, edition int, secret string, logs io.Writ
 		t.Fatal(err)
 	}
 	app := made.(*pawl.App)
-	pawl.Edition(app, edition)
 	pawl.Register[postbox](app)
 	pawl.RegisterWorkflow(app, aCourier, func(context.Context, letter) (int, error) { return 1, nil })
 	pawl.RegisterWorkflow(app, aPayment, func(ctx context.Context, _ int) (int, error) {
@@ -196,8 +194,8 @@ func poll(t *testing.T, what string, holds func() bool) {
 }
 
 // beginMail leaves a run of each workflow of the first release waiting for an event.
-func beginMail(t *testing.T, dir string, edition int, logs io.Writer) {
-	app, _ := openMail(t, dir, edition, firstSecret, logs)
+func beginMail(t *testing.T, dir string, logs io.Writer) {
+	app, _ := openMail(t, dir, firstSecret, logs)
 	defer app.Close()
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
@@ -209,48 +207,44 @@ func beginMail(t *testing.T, dir string, edition int, logs io.Writer) {
 }
 
 func TestADifferingReplayShowsValuesOnlyToReadersOfTheRun(t *testing.T) {
-	for edition := 1; edition <= 3; edition++ {
-		t.Run(fmt.Sprint("edition ", edition), func(t *testing.T) {
-			t.Parallel()
-			dir, logs, notices := shortDir(t), &outlet{}, &outlet{}
-			beginMail(t, dir, edition, logs)
-			app, eng := openMail(t, dir, edition, secondSecret, logs)
-			defer app.Close()
-			misfits, ok := errors.AsType[*pawl.MisfitError](app.Check(t.Context()))
-			if err := app.Start(t.Context()); err != nil || !ok {
-				t.Fatalf("the check has found %v, and the start %v", misfits, err)
-			}
-			receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { io.Copy(notices, r.Body) }))
-			defer receiver.Close()
-			defer webhook.Start(eng, webhook.Config{URL: receiver.URL, App: "mail", Logger: slog.New(slog.DiscardHandler), Interval: 5 * time.Millisecond})()
-
-			for name, d := range differences {
-				if err := pawl.Offer(app.Context(t.Context()), pawl.Workflow[int, bool](name).Ref("1"), "ready", true); err != nil {
-					t.Fatal(err)
-				}
-				poll(t, "the notice of "+name, func() bool { return strings.Contains(notices.String(), name+"/1") })
-				stopped := "invocations?status=parked&type=" + name // the run, or in edition 1 its report
-				if shown := readAs(t, app, "monitor", stopped); !strings.Contains(shown, d.names) || !strings.Contains(misfits.Error(), d.names) {
-					t.Errorf("%s: %q is not in both\n%s\n%v", name, d.names, shown, misfits)
-				}
-				shown := readAs(t, app, "viewer", stopped) + readAs(t, app, "viewer", "invocations/"+name+"%2F1/steps")
-				for user := range strings.FieldsSeq(d.shows) {
-					if !strings.Contains(shown, user+"@"+marker) {
-						t.Errorf("%s: a viewer does not see the address of %s in %s", name, user, shown)
-					}
-				}
-				for _, part := range []string{"", "/steps", "/story", "/tree", "/history"} {
-					wantNoMarker(t, "the answer to a monitor for "+name+part, readAs(t, app, "monitor", "invocations/"+name+"%2F1"+part))
-				}
-			}
-			for path := range strings.FieldsSeq("invocations problems waits workflows releases questions events:latest history stats") {
-				wantNoMarker(t, "the answer to a monitor for "+path, readAs(t, app, "monitor", path))
-			}
-			wantNoMarker(t, "the check", misfits.Error())
-			wantNoMarker(t, "a notice", notices.String())
-			wantNoMarker(t, "the log", logs.String())
-		})
+	t.Parallel()
+	dir, logs, notices := shortDir(t), &outlet{}, &outlet{}
+	beginMail(t, dir, logs)
+	app, eng := openMail(t, dir, secondSecret, logs)
+	defer app.Close()
+	misfits, ok := errors.AsType[*pawl.MisfitError](app.Check(t.Context()))
+	if err := app.Start(t.Context()); err != nil || !ok {
+		t.Fatalf("the check has found %v, and the start %v", misfits, err)
 	}
+	receiver := httptest.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) { io.Copy(notices, r.Body) }))
+	defer receiver.Close()
+	defer webhook.Start(eng, webhook.Config{URL: receiver.URL, App: "mail", Logger: slog.New(slog.DiscardHandler), Interval: 5 * time.Millisecond})()
+
+	for name, d := range differences {
+		if err := pawl.Offer(app.Context(t.Context()), pawl.Workflow[int, bool](name).Ref("1"), "ready", true); err != nil {
+			t.Fatal(err)
+		}
+		poll(t, "the notice of "+name, func() bool { return strings.Contains(notices.String(), name+"/1") })
+		stopped := "invocations?status=parked&type=" + name
+		if shown := readAs(t, app, "monitor", stopped); !strings.Contains(shown, d.names) || !strings.Contains(misfits.Error(), d.names) {
+			t.Errorf("%s: %q is not in both\n%s\n%v", name, d.names, shown, misfits)
+		}
+		shown := readAs(t, app, "viewer", stopped) + readAs(t, app, "viewer", "invocations/"+name+"%2F1/steps")
+		for user := range strings.FieldsSeq(d.shows) {
+			if !strings.Contains(shown, user+"@"+marker) {
+				t.Errorf("%s: a viewer does not see the address of %s in %s", name, user, shown)
+			}
+		}
+		for _, part := range []string{"", "/steps", "/story", "/tree", "/history"} {
+			wantNoMarker(t, "the answer to a monitor for "+name+part, readAs(t, app, "monitor", "invocations/"+name+"%2F1"+part))
+		}
+	}
+	for path := range strings.FieldsSeq("invocations problems waits workflows releases questions events:latest history stats") {
+		wantNoMarker(t, "the answer to a monitor for "+path, readAs(t, app, "monitor", path))
+	}
+	wantNoMarker(t, "the check", misfits.Error())
+	wantNoMarker(t, "a notice", notices.String())
+	wantNoMarker(t, "the log", logs.String())
 }
 
 func TestAKeyWithTwoInputsShowsThemOnlyToReadersOfTheRun(t *testing.T) {
@@ -261,7 +255,7 @@ func TestAKeyWithTwoInputsShowsThemOnlyToReadersOfTheRun(t *testing.T) {
 		if app != nil {
 			app.Close()
 		}
-		app, _ = openMail(t, dir, 2, release[0], logs)
+		app, _ = openMail(t, dir, release[0], logs)
 		if err := app.Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}

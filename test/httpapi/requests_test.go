@@ -8,7 +8,7 @@ import (
 )
 
 func TestARequestOrAStartThatDoesNotFitGetsTheReason(t *testing.T) {
-	do, _ := boxesIn(t, shortDir(t), func(app *pawl.App) { pawl.Edition(app, 2) })
+	do, _ := boxesIn(t, shortDir(t), func(*pawl.App) {})
 	rejected := func(method, path, body, reason string, headers ...string) {
 		t.Helper()
 		if got, _ := do(400, method, path, body, headers...); !strings.Contains(got, `"bad_payload"`) || !strings.Contains(got, reason) {

@@ -49,7 +49,6 @@ func (m *Call) fields(c *coder) {
 	repeated(c, 46, &m.Actors, actor)
 	rareList(c, 50, &m.Clears)
 	rareList(c, 110, &m.More)
-	c.flag(111, &m.Examine)
 	repeated(c, 1000, &m.Large, largeResult) // stays the last field
 }
 
@@ -63,7 +62,6 @@ func (m *Reply) fields(c *coder) {
 	number(c, 1, &m.N)
 	rare(c, 2, &m.Error)
 	number(c, 3, &m.At)
-	c.flag(4, &m.More)
 	repeated(c, 5, &m.Cells, cell)
 	c.bytes(6, &m.Value)
 	c.flag(7, &m.OK)
@@ -278,7 +276,6 @@ func delivery(c *coder, m *engine.Delivery) {
 	optional(c, 20, &m.State, state)
 	rareList(c, 50, &m.UndoDigests)
 	c.flag(51, &m.FromNewer)
-	number(c, 52, &m.Edition)
 	c.flag(53, &m.Crowded)
 	rareList(c, 54, &m.NewerReleases)
 	c.flag(80, &m.FromOther)

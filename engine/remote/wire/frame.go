@@ -29,14 +29,7 @@ import (
 )
 
 // Protocol names this protocol and its versions in the handshake.
-var Protocol = handshake.Protocol{Name: "engine", Version: PlacesVersion, Oldest: 3}
-
-// EditionsVersion is the first version whose server knows editions. The messages are those of version 3. Unlike the Revision,
-// the version is known before the hello, with which a server begins to deliver.
-const EditionsVersion = 4
-
-// PlacesVersion is the first version whose server knows limits on open runs. Its messages are those of version 3 too.
-const PlacesVersion = 5
+var Protocol = handshake.Protocol{Name: "engine", Version: 5, Oldest: 3}
 
 // The limits of a body, in bytes: before and after the handshake.
 const (
@@ -64,8 +57,7 @@ const (
 
 	KindListing Kind = 12 // component: Listing; the first frames of a session at another server
 
-	// KindPart has a part of the body of the next numbered frame, which has the last part. It has no number. Only a server sends it, from
-	// Revision 9.
+	// KindPart has a part of the body of the next numbered frame, which has the last part. It has no number. Only a server sends it.
 	KindPart Kind = 13
 )
 

@@ -8,13 +8,6 @@ import (
 	"github.com/pawl-go/pawl/engine/trace"
 )
 
-// Revision rises with the ops, events and fields that the other side must not meet unprepared. An
-// unknown event ends a session, and an unknown field is skipped. Revision 1 belongs to format 40, 2 to format 41,
-// 3 to format 42, 4 to format 43, 5 to format 44, and 6 to format 45. Revision 7 adds OpSettle, OpUseRelease and OpRaiseFormat.
-// Revision 8 belongs to format 46. Revision 9 belongs to format 47, and adds KindPart, lists in pages, Query.By and Fenced.Call.
-// Revision 10 adds OpDrain, and 11 adds Call.Large.
-const Revision = 11
-
 // Hello is a component's first message. With Resume it comes back as the
 // session Session, whose Secret it knows; with Probe it only asks whether it
 // would be taken; else it joins.
@@ -30,8 +23,6 @@ type Hello struct {
 	// Process is a number that the component's process has drawn. It is 0 if the session is not
 	// to outlive its server.
 	Process uint64 `cbor:"8,keyasint,omitempty"`
-
-	Revision int `cbor:"14,keyasint,omitempty"`
 
 	// With Resume: Server and Opening of the last Welcome, and the fields of engine.Claim.
 	Server   uint64          `cbor:"9,keyasint,omitempty"`
@@ -62,9 +53,7 @@ type Welcome struct {
 	Traced    bool   `cbor:"5,keyasint,omitempty"`
 	Server    uint64 `cbor:"6,keyasint,omitempty"` // a number drawn at the server's start
 
-	Origin   engine.Origin `cbor:"7,keyasint,omitempty"`
-	Posts    bool          `cbor:"8,keyasint,omitempty"` // it takes KindPost
-	Revision int           `cbor:"11,keyasint,omitempty"`
+	Origin engine.Origin `cbor:"7,keyasint,omitempty"`
 
 	Members []engine.Member `cbor:"9,keyasint,omitempty"`  // all that live; EventMembers tells of changes
 	Opening uint64          `cbor:"10,keyasint,omitempty"` // engine.Lasting.Epoch
@@ -87,8 +76,7 @@ type Refusal struct {
 type Fenced struct {
 	// Away: the server ends. Else it has declared the component failed.
 	Away bool `cbor:"1,keyasint,omitempty"`
-	// Call is the number of a call during which a panic has ended the engine, and Bug describes that end. Away is false then, so that
-	// a component before Revision 9 does not send the call again either.
+	// Call is the number of a call during which a panic has ended the engine, and Bug describes that end. Away is false then.
 	Call uint64 `cbor:"2,keyasint,omitempty"`
 	Bug  string `cbor:"3,keyasint,omitempty"`
 }
@@ -155,34 +143,31 @@ const (
 	OpChanges
 )
 
-// The ops of a redo, from Revision 4. From has the step, and Name the digest. The Value of the reply to OpPlanRedo is JSON.
+// The ops of a redo. From has the step, and Name the digest. The Value of the reply to OpPlanRedo is JSON.
 const (
 	OpPlanRedo Op = iota + 70
 	OpRedo
 )
 
-// OpBar is engine.Operator.Bar, from Revision 5. Name has the version.
+// OpBar is engine.Operator.Bar. Name has the version.
 const OpBar Op = 80
 
-// OpSettle is engine.Operator.Settle, from Revision 7. From has the step, and Name what the operator has seen.
+// OpSettle is engine.Operator.Settle. From has the step, and Name what the operator has seen.
 const OpSettle Op = 81
 
-// OpUseRelease is engine.Operator.UseRelease, from Revision 7. Name has the version.
+// OpUseRelease is engine.Operator.UseRelease. Name has the version.
 const OpUseRelease Op = 85
 
-// OpRaiseFormat is engine.Operator.RaiseFormat, from Revision 7.
-const OpRaiseFormat Op = 86
-
-// OpEndList says that the reader of the list Token wants no further page, from Revision 9. It has no reply.
+// OpEndList says that the reader of the list Token wants no further page. It has no reply.
 const OpEndList Op = 87
 
-// OpDrain is engine.Session.Drain, from Revision 10. It has no reply.
+// OpDrain is engine.Session.Drain. It has no reply.
 const OpDrain Op = 88
 
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
 	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow || op == OpHolders ||
-		op == OpPlanRedo || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease || op == OpRaiseFormat
+		op == OpPlanRedo || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease
 }
 
 // Unanswered reports whether a call of the op makes a record, and has no reply.
@@ -191,7 +176,7 @@ func (op Op) Unanswered() bool { return op == OpRetry || op == OpNote }
 // Records reports whether a call of the op may make a record, which must not be made twice.
 func (op Op) Records() bool {
 	return op >= OpSend && op <= OpPostpone || op.Unanswered() || op >= OpCancel && op <= OpWrite || op == OpReply ||
-		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease || op == OpRaiseFormat
+		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease
 }
 
 // Call is a request of a component to the server. N is the number of the event that it
@@ -231,14 +216,14 @@ type Call struct {
 	Token   uint64 // of OpGiveBack; of OpAcquire and OpFree, the number of the permit; of OpInvocations, that of the list
 	Asks    *engine.AskQuery
 
-	Actors []engine.Actor // of OpRelease in place of Actor, from Revision 5
+	Actors []engine.Actor // of OpRelease
 
 	Inquiry *engine.Inquiry
 	Person  string // of an act: see engine.WithPerson
 	Search  *engine.Search
 
 	Condition *engine.Condition // of an act
-	Clears    []string          // of an act or a plan, from Revision 6: see engine.WithClearProgress
+	Clears    []string          // of an act or a plan: see engine.WithClearProgress
 
 	Permit   *engine.Permit
 	Name     string // of a limit or a reminder; of OpResume, the engine.Acceptance
@@ -248,8 +233,7 @@ type Call struct {
 	Preview *engine.Preview
 	Seen    *engine.Seen
 
-	More    []engine.Settlement // of OpSettle, from Revision 9
-	Examine bool                // likewise
+	More []engine.Settlement // of OpSettle
 
 	// OpRetry has these fields of engine.Setback.
 	KeepsRefusals, NamedWait, CleansUp bool
@@ -272,7 +256,6 @@ type Reply struct {
 	N         uint64
 	Error     *Error
 	At        engine.Position
-	More      bool // another reply of the same number follows
 	Cells     []engine.Cell
 	Value     []byte
 	OK        bool
@@ -289,8 +272,8 @@ type Reply struct {
 	Present   *engine.Present // nil if the server has waited long enough
 	IDs       []engine.ID
 
-	Started    engine.StartAnswer // of OpSend, from Revision 8
-	FoundToken uint64             // of OpSend, from Revision 9
+	Started    engine.StartAnswer // of OpSend
+	FoundToken uint64             // of OpSend
 
 	// A call of OpInvocations with a Token asks for the next page of that list. Continues is false if the server has begun the list with this
 	// page, and GoesOn is false with the last page.
@@ -315,9 +298,9 @@ const (
 	EventMembers
 	EventAsk       // answered by OpAnswered
 	EventGrant     // of the permit N
-	EventInterrupt // with the mark in What and On; from Revision 1
-	EventTryNow    // from Revision 1
-	EventMove      // from Revision 9
+	EventInterrupt // with the mark in What and On
+	EventTryNow
+	EventMove
 )
 
 // Event is a message of the engine to a component.
@@ -335,7 +318,7 @@ type Event struct {
 	Ended    []uint64        // with the sessions of those that have ended
 	Question *engine.Question
 	Grant    engine.Grant
-	Waits    []engine.ID // of EventTryNow, from Revision 5
+	Waits    []engine.ID // of EventTryNow
 }
 
 // Trace holds events of a component's dispatcher for the server's trace.

@@ -16,9 +16,9 @@ const (
 
 // Page is a Reply with Infos. It encodes each invocation at once, and so knows its size.
 type Page struct {
-	N                       uint64
-	At                      engine.Position
-	More, Continues, GoesOn bool
+	N                 uint64
+	At                engine.Position
+	Continues, GoesOn bool
 
 	infos []cbor.RawMessage
 	size  int
@@ -37,7 +37,6 @@ func (m *Page) Add(in *engine.Info) (isFull bool, _ error) {
 func (m *Page) fields(c *coder) {
 	number(c, 1, &m.N)
 	number(c, 3, &m.At)
-	c.flag(4, &m.More)
 	rareList(c, 11, &m.infos)
 	c.flag(60, &m.Continues)
 	c.flag(61, &m.GoesOn)

@@ -1,14 +1,13 @@
 package wire
 
 import (
-	"cmp"
 	"encoding/json"
 
 	"github.com/pawl-go/pawl/engine"
 )
 
 // ReasonOrRedoOptions is the type of Call.Reason. OpCancel has the operator's reason there. OpPlanRedo and OpRedo have
-// engine.RedoOptions as JSON, since released servers read the options from that field.
+// engine.RedoOptions as JSON.
 type ReasonOrRedoOptions string
 
 // EncodeRedoOptions returns the Reason of OpPlanRedo and OpRedo.
@@ -17,8 +16,8 @@ func EncodeRedoOptions(o engine.RedoOptions) ReasonOrRedoOptions {
 	return ReasonOrRedoOptions(text)
 }
 
-// RedoOptions reverses EncodeRedoOptions. A client of format 43 sends no options.
+// RedoOptions reverses EncodeRedoOptions.
 func (r ReasonOrRedoOptions) RedoOptions() (o engine.RedoOptions, err error) {
-	err = json.Unmarshal([]byte(cmp.Or(r, "{}")), &o)
+	err = json.Unmarshal([]byte(r), &o)
 	return o, err
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Progress is CBOR in every revision, and each action sends it. Coding it by reflection takes a quarter of
+// Progress is CBOR, and each action sends it. Coding it by reflection takes a quarter of
 // the processor time of an order on PostgreSQL. This file writes and reads the CBOR of the frequent case directly:
 // the announcements of actions, their values, notes, and a question. It leaves all other progress to the library, which reads both forms.
 

@@ -98,7 +98,7 @@ func session(f *testing.F) []wire.Frame {
 		kind wire.Kind
 		body any
 	}{
-		{wire.KindWelcome, &wire.Welcome{Session: 3, Secret: []byte("0123456789abcdef"), Heartbeat: 3e9, Server: 1 << 60, Origin: 7, Posts: true}},
+		{wire.KindWelcome, &wire.Welcome{Session: 3, Secret: []byte("0123456789abcdef"), Heartbeat: 3e9, Server: 1 << 60, Origin: 7}},
 		{wire.KindRefusal, &wire.Refusal{Error: *wire.ErrorOf(engine.ErrUnavailable), Later: true}},
 		{wire.KindFenced, &wire.Fenced{Away: true}},
 		{wire.KindCall, call},

@@ -39,7 +39,6 @@ func impatientShop(t *testing.T) *shop {
 	app, err := pawl.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", pawl.Config{App: "shop", Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	t.Cleanup(func() { app.Close() })
-	pawl.Edition(app, 2)
 	pawl.DefaultPolicy(app, pawl.Backoff{Attempts: 1})
 	pawl.Register[Profile](app)
 	pawl.RegisterWorkflow(app, "purchase", func(ctx context.Context, declined bool) (bool, error) {

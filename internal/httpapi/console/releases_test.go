@@ -22,7 +22,7 @@ func TestABadReleaseIsBarred(t *testing.T) {
 				return 0, err
 			}
 			return pawl.Receive[int](ctx, "paid")
-		}, pawl.Checked())
+		})
 		s.must(app.Start(t.Context()))
 		return app
 	}

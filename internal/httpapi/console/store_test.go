@@ -89,10 +89,10 @@ func (s *store) deploy(version string) {
 	app, err := pawl.Open(s.Context(), "local:"+s.dir+"?durability=process", pawl.Config{App: "store", Version: version, Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	r := release{s, version}
-	pawl.RegisterWorkflow(app, order, r.order, pawl.Checked())
-	pawl.RegisterWorkflow(app, invoice, r.invoice, pawl.Checked())
-	pawl.RegisterWorkflow(app, booking, r.booking, pawl.Checked())
-	pawl.RegisterWorkflow(app, rental, r.rental, pawl.Checked())
+	pawl.RegisterWorkflow(app, order, r.order)
+	pawl.RegisterWorkflow(app, invoice, r.invoice)
+	pawl.RegisterWorkflow(app, booking, r.booking)
+	pawl.RegisterWorkflow(app, rental, r.rental)
 	pawl.RegisterUndo(app, refund, func(_ context.Context, p Payment, _ string, _ *string) error {
 		s.effect("charge", p.Customer, -1)
 		return nil

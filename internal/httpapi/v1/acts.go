@@ -85,7 +85,6 @@ var actions = map[string]action{
 	"POST /v1/releases/{version}/use":   {"use-release", always},
 	"POST /v1/releases/{version}/bar":   {"bar-release", always},
 	"POST /v1/releases/{version}/unbar": {"unbar-release", always},
-	"POST /v1/format/raise":             {"raise-format", always},
 	"POST /v1/components/{name}/drain":  {"drain", evenUnkept},
 
 	"POST /v1/session":   {rule: never}, // a login changes no data
@@ -96,7 +95,7 @@ var actions = map[string]action{
 const actionErase = "erase"
 
 // actsInAllShards has the actions that may write to each shard. The subscriptions of an actor, and the records of messages to it, may be in any shard.
-var actsInAllShards = []string{actionErase, "purge", "use-release", "bar-release", "unbar-release", "raise-format"}
+var actsInAllShards = []string{actionErase, "purge", "use-release", "bar-release", "unbar-release"}
 
 // actionOf returns the action of a route. A changing route that the table lacks is always recorded, under its path.
 func actionOf(d *described) action {

@@ -103,7 +103,7 @@ func (h *Handler) listDoubts(ctx context.Context, in *SettleMany) (*SettledMany,
 // stopTries parks some invocations, and renews their descriptions. Those show an invocation that has not stopped, so errors need no report.
 func (h *Handler) stopTries(ctx context.Context, list []*engine.Info) {
 	h.eachInOrder(list, func(op engine.Operator, in *engine.Info) {
-		_ = op.Settle(ctx, in.Request.ID, engine.Settlement{Examine: true})
+		_ = op.Settle(ctx, in.Request.ID, engine.Settlement{})
 	})
 	deadline := time.Now().Add(parkWait)
 	h.eachInOrder(list, func(op engine.Operator, in *engine.Info) {

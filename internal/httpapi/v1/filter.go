@@ -2,7 +2,6 @@ package v1
 
 import (
 	"errors"
-	"maps"
 	"net/url"
 	"slices"
 	"strings"
@@ -17,14 +16,6 @@ const filter = "type id prefix method status form root key error cause since unt
 
 // queryOf reads the filter, and the order.
 func queryOf(v url.Values) (q engine.Query, err error) {
-	v = maps.Clone(v)
-	if v.Has("status") {
-		words := strings.Split(v.Get("status"), ",")
-		for i, word := range words {
-			words[i] = string(engine.Status(word).Current())
-		}
-		v.Set("status", strings.Join(words, ","))
-	}
 	q = engine.Query{
 		Type: v.Get("type"), ID: v.Get("id"), Prefix: v.Get("prefix"), Method: v.Get("method"), Status: engine.Status(v.Get("status")),
 		Key: v.Get("key"), Error: v.Get("error"), Cause: v.Get("cause"), Order: engine.Order(v.Get("order")), At: v.Get("at"), Release: v.Get("release"),

@@ -30,15 +30,6 @@ func releaseOf(ctx context.Context, s engine.Session, component string) string {
 	return string(b)
 }
 
-// raiseFormat serves POST /v1/format/raise.
-func (h *Handler) raiseFormat(w http.ResponseWriter, r *http.Request) error {
-	if err := h.rt.Session().Operator().RaiseFormat(r.Context()); err != nil {
-		return err
-	}
-	w.WriteHeader(http.StatusNoContent)
-	return nil
-}
-
 // bar serves POST /v1/releases/{version}/bar and unbar.
 func (h *Handler) bar(on bool) serve {
 	return h.onRelease(func(op engine.Operator, ctx context.Context, version string) error { return op.Bar(ctx, version, on) })

@@ -180,7 +180,7 @@ func lastCallsApart(list []*engine.Info) (others, resuming []*engine.Info) {
 func recordFindings(ctx context.Context, op engine.Operator, keys []*SettledKey, staysParked bool) {
 	all := make([]engine.Settlement, len(keys))
 	for i, x := range keys {
-		all[i] = engine.Settlement{Step: x.Step, Seen: x.Seen, Outcome: x.outcome, Examine: true}
+		all[i] = engine.Settlement{Step: x.Step, Seen: x.Seen, Outcome: x.outcome}
 	}
 	all[0].More, all[0].StaysParked = all[1:], staysParked
 	err := ctx.Err()

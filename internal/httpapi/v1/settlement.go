@@ -18,13 +18,11 @@ type Settlement struct {
 	// The finding is one of three: the value with which the action has happened, its refusal, or NewKey.
 	Answer
 	NewKey bool `json:"new_key,omitempty"` // the action has not happened, and is tried with a new key
-	// Examine lets the code examine the finding in editions 1 and 2 too.
-	Examine bool `json:"examine,omitempty"`
 }
 
 func (in *Settlement) checked() (s engine.Settlement, err error) {
 	hasFinding := in.Value != nil || in.Error != nil || in.NewKey
-	switch s = (engine.Settlement{Step: in.Step, Seen: in.Seen, Examine: in.Examine}); {
+	switch s = (engine.Settlement{Step: in.Step, Seen: in.Seen}); {
 	case in.Step == "" && in.Seen == "" && !hasFinding:
 	case in.Step == "" || in.Seen == "":
 		err = problem(CodeBadRequest, "a settlement needs step and seen: send an empty body first, whose answer has both in doubts")

@@ -132,7 +132,6 @@ func (h *Handler) table() []described {
 		{"DELETE", "/v1/limits/{name}", h.setLimit, "Restore the limit of the code", "", nil, nil, 204},
 		{"GET", "/v1/releases", h.report(engine.SubjectReleases), "The versions of the application, and the open runs that still need them", "", nil, report.Releases{}, 0},
 		{"POST", "/v1/releases/{version}/use", h.onRelease(engine.Operator.UseRelease), "Make a release current: other releases get only the work that needs them", "", nil, nil, 204},
-		{"POST", "/v1/format/raise", h.raiseFormat, "Raise the data to the leader's format, which older releases of Pawl cannot open", "", nil, nil, 204},
 		{"POST", "/v1/releases/{version}/bar", h.bar(true), "Give no more work to a release", "", nil, nil, 204},
 		{"POST", "/v1/releases/{version}/unbar", h.bar(false), "Let a barred release get work again", "", nil, nil, 204},
 		{"GET", "/v1/audit", h.listActs, "The audit trail: the commands of operators, newest first", "type id person action status since until limit cursor", nil, Page[audit.Act]{}, 0},

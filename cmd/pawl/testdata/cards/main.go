@@ -79,7 +79,6 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	pawl.Edition(app, 2)
 	pawl.RegisterError("declined", errDeclined)
 	pawl.RegisterError("rejected", errRejected)
 	pawl.RegisterWorkflow(app, order, checkOut)

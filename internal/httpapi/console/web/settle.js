@@ -27,7 +27,7 @@ const inquiry = doubt => (doubt.at_most_once
   ? 'It must happen at most once, so a resume does not try it again. Look for its effect at the provider, which may not know the key'
   : 'Ask its provider about the idempotency key')
 
-const settle = async (id, body) => (await request('POST', `invocations/${id}/settle`, { body: { ...body, examine: true } })).value
+const settle = async (id, body) => (await request('POST', `invocations/${id}/settle`, { body })).value
 
 export function Settlement({ id, doubts }) {
   const [doubt, setDoubt] = useState(doubts.find(d => d.rejected) ?? doubts.find(d => !d.settled && !d.unaccepted) ?? doubts[0])

@@ -218,12 +218,6 @@ func (c *Client) UseRelease(ctx context.Context, version string) error {
 	return err
 }
 
-// RaiseFormat gives the data the keeper's format.
-func (c *Client) RaiseFormat(ctx context.Context) error {
-	_, _, err := c.do(ctx, http.MethodPost, "/v1/format/raise", nil, refuseGaps(), nil)
-	return err
-}
-
 // Bar keeps a release from getting work, or lets it get work again.
 func (c *Client) Bar(ctx context.Context, version string, on bool) error {
 	verb := "/unbar"
