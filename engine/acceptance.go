@@ -23,7 +23,7 @@ func (a Acceptance) Check() error {
 	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("a resume accepts %q or %q, and not %q", AcceptRecorded, AcceptNew, a)}
 }
 
-// AcceptPlan says what an Acceptance does to a run. It lists steps by their names, each name once. In edition 2 the Acceptance covers
+// AcceptPlan says what an Acceptance does to a run. It lists steps by their names, each name once. The Acceptance covers
 // only these steps, and any other difference parks the run again.
 type AcceptPlan struct {
 	// Runs has the new steps that will happen.
@@ -36,7 +36,7 @@ type AcceptPlan struct {
 	// AcceptNew sends a second request beside the first.
 	InDoubt []string `json:"in_doubt,omitempty"`
 	// Unproven has the effects that have happened, and that no dry pass has come to, since the code needs the result of a new step.
-	// If the code does not reach them, a run of edition 1 abandons them, and a run of edition 2 is parked again.
+	// If the code does not reach them, the run is parked again.
 	Unproven []string `json:"unproven,omitempty"`
 	// Causes has the differences that the SDK has found, such as "member tax" for a member of a result that its type lacks.
 	// Only AcceptRecorded lets the run continue past them.
@@ -56,7 +56,7 @@ func (f *Failure) Planned(plan *AcceptPlan) *Failure {
 	return &planned
 }
 
-// AcceptPlan returns nil unless f, which may be nil, has parked a run whose replay differs, and has a plan. Release 0.6 has made no plans.
+// AcceptPlan returns nil unless f, which may be nil, has parked a run whose replay differs, and has a plan. A failure that release 0.6 has stored has none.
 func (f *Failure) AcceptPlan() (plan *AcceptPlan) {
 	if f == nil {
 		return nil

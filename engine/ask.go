@@ -47,7 +47,7 @@ type AskQuery struct {
 	Limit          int    // of a page; default 100
 
 	Joins  bool // also the waits for many
-	Offers bool // the unused offers instead, in their order; an engine of format 37 ignores it
+	Offers bool // the unused offers instead, in their order
 }
 
 // Selects reports whether the query's actor and name fit a question.

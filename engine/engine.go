@@ -229,7 +229,7 @@ type Session interface {
 
 	// Drain says that the component begins no further work, and will leave. The engine then places an actor here only if no other
 	// component can host it, and asks for the others with Handler.Move. Nothing is recorded. A session that continues at
-	// another engine says it there again. An engine of release 0.9 is not told, so the actors stay until Leave.
+	// another engine says it there again.
 	Drain()
 
 	// Leave ends the membership: its actors may be placed elsewhere at once. The
@@ -297,7 +297,6 @@ type Delivery struct {
 	// (Effects.Announces), since the engine cannot otherwise tell a slow action from a component that lags.
 	Crowded bool
 	// RecordsBegin is true if a component has promised to record the first attempt (Effects.Announces), and has given the actor back.
-	// Crowded is then true too, so that a component of release 0.8 records at least its first action in advance.
 	RecordsBegin bool
 	// Moves is true if Handler.Move follows. The request then does not begin in between.
 	Moves bool
@@ -404,7 +403,7 @@ type Handler interface {
 	CallerGone(r *Request)
 
 	// TryNow ends the waits that an operator has ended on record, unless they are over already. Waits lists sleeps of a run, or is r.ID
-	// for the waits of r for its next attempt and for the next tries of its actions. An engine of format 43 lists nothing.
+	// for the waits of r for its next attempt and for the next tries of its actions.
 	// Further ids are the keys of actions whose saved progress the operator has cleared.
 	TryNow(r *Request, waits []ID)
 

@@ -16,7 +16,7 @@ const (
 	// OfferRequest is an event with a key whose sender waits, from Session.Send on, for a response under Origin.ReplyID. That is the
 	// first reply to the key. It is ErrNotFound, in place of a report, if no run receives the event, and ErrNoReply if the run has
 	// received it and ends or makes a tail call. A repetition gets the same response. While the run is parked the response is ErrParked,
-	// which is not kept. In edition 2 a request that fits no open question with its name is removed, with the response ErrBadPayload.
+	// which is not kept. A request that fits no open question with its name is removed, with the response ErrBadPayload.
 	// After that, and after a withdrawal, a request without a Sender may use the key again.
 	OfferRequest
 	// OfferReply is the reply of a run to the event with this name and key. No question takes it.

@@ -15,7 +15,7 @@ import (
 //     One that the question's Check refuses is passed over.
 //   - Of those with one Key the first counts, whatever its value.
 //   - An offer and its key last until Expires. A purge of the actor drops both.
-//   - The engine renews both while the actor is an open run of a workflow, and in edition 2 also the key of a received offer.
+//   - The engine renews both while the actor is an open run of a workflow, and also the key of a received offer.
 //     An offer that the run has not received by its end becomes a report with CodeUnusedEvent, and so does an offer that comes
 //     while the ended run keeps its id.
 type Offer struct {
@@ -35,7 +35,7 @@ type Offer struct {
 	Sender ID `cbor:",omitzero"`
 	// NextRun, if set, is the run that starts if the actor's run has ended, or ends, without receiving the offer. The offer then waits
 	// for that run. An offer starts at most one run, and the start in its own record counts. The next run starts when the undos of the
-	// ended run have ended. In edition 2, an offer from before a cancel becomes a report instead.
+	// ended run have ended. An offer from before a cancel becomes a report instead.
 	NextRun *NextRun `cbor:",omitempty"`
 
 	Made, Expires time.Time // set by the engine
@@ -66,9 +66,6 @@ func Offers(ctx context.Context, op Operator, q AskQuery) (page []Offer, next st
 	q.Offers = true
 	found, next, err := op.Questions(ctx, q)
 	for i := range found {
-		if found[i].Offer == nil { // an engine of format 37, which has none
-			return nil, "", err
-		}
 		page = append(page, *found[i].Offer)
 	}
 	return page, next, err

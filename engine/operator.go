@@ -63,7 +63,7 @@ type Operator interface {
 	Skip(ctx context.Context, id ID) error
 
 	// Holders returns the invocations that a cancel by actor is for: the one that holds the actor, or
-	// is about to, and those whose next step waits there for an answer. It leaves out undos. In edition 2 it also has the id of a
+	// is about to, and those whose next step waits there for an answer. It leaves out undos. It also has the id of a
 	// run that an offer is about to start, and a cancel of that id withdraws the offer.
 	Holders(ctx context.Context, a Actor) ([]ID, error)
 

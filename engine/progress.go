@@ -31,7 +31,7 @@ type Progress struct {
 	// not send results that the attempt's next Send repeats.
 	Lazy bool
 
-	// LastingCall is a call made once in the same record that is like an action with Result.LastsIn.
+	// LastingCall is a call made once in the same record that is like an action with Result.Lasts.
 	LastingCall ID `cbor:",omitzero"`
 	// WroteNothing is true if the attempt ends without success and has had no writes, so that its lasting steps need no report.
 	WroteNothing bool `cbor:",omitempty"`
@@ -47,7 +47,7 @@ type Progress struct {
 	Join *Delegated `cbor:",omitempty"`
 	// Shielded is true, with Suspends, if a cancel ends none of Awaits.
 	Shielded bool `cbor:",omitempty"`
-	// AwaitsUndo is, with Suspends, an undo whose end wakes the run. An engine of format 43 ignores it.
+	// AwaitsUndo is, with Suspends, an undo whose end wakes the run.
 	AwaitsUndo ID `cbor:",omitzero"`
 	// WakeAt is set, with Suspends, if Awaits has a [SentRequest]. The run wakes then at the latest.
 	WakeAt time.Time `cbor:",omitzero"`
@@ -57,7 +57,7 @@ type Progress struct {
 	DropUndos *DropUndos `cbor:",omitempty"`
 	// Withdraw is a join that gets the answer ErrCanceled if it is still open.
 	Withdraw ID `cbor:",omitzero"`
-	// AwaitsLosers is true if Withdraw gets that answer only when its delegates have ended. An engine of format 46 ignores it.
+	// AwaitsLosers is true if Withdraw gets that answer only when its delegates have ended.
 	AwaitsLosers bool `cbor:",omitempty"`
 	// Hastens is true if Ask replaces the open question with its id, provided that it expires earlier.
 	Hastens bool `cbor:",omitempty"`
@@ -91,7 +91,7 @@ type Result struct {
 	Tries uint32
 	// NamedWaits is the number of those tries after which the provider has named the wait.
 	NamedWaits uint32
-	// Unexpected is the number of those tries that have ended with an error of which edition 2 tolerates only a few.
+	// Unexpected is the number of those tries that have ended with an error that nobody has declared.
 	Unexpected uint32 `cbor:",omitempty"`
 	// Streak is the number of those tries since the action's last progress or requested wait.
 	Streak uint32 `cbor:",omitempty"`
@@ -117,9 +117,9 @@ type Result struct {
 	Unreplied time.Time `cbor:",omitzero"`
 	// KeyLife is the time for which the provider remembers the key, or -1 for the usual time. Zero keeps the recorded life, if there is one.
 	KeyLife time.Duration `cbor:"L,omitempty"` // a short name, since each announcement has the field
-	// LastsIn is the edition of the code, if the action is that of a method, has no undo, and is not declared harmless. If the step
+	// Lasts is true if the action is that of a method, has no undo, and is not declared harmless. If the step
 	// fails after such an action, the engine reports that its writes are discarded (CodePartlyDone).
-	LastsIn Edition `cbor:",omitempty"`
+	Lasts bool `cbor:",omitempty"`
 	// Note is set if the result is not that of an action.
 	Note Note `cbor:",omitempty"`
 	// Compressed is Outcome.Value with its compressed form, or nil. A sender sets it to spare the engine that work, and must not change
@@ -183,7 +183,7 @@ type Undo struct {
 
 	// Finally is true if a success sends the undo too, as do DropUndos and the tail call of a run.
 	Finally bool `cbor:",omitempty"`
-	// Ordered is true for the undos of a checked workflow, which run one after the other.
+	// Ordered is true for the undos of a workflow, which run one after the other.
 	Ordered bool `cbor:",omitempty"`
 	// OfTransaction is true if the action commits its key in the application's database. Since is a time before which the step had
 	// not begun; zero if format 43 has recorded the undo. They tell a pruned key from one that was never committed.

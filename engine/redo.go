@@ -141,5 +141,5 @@ const (
 	RedoSameKey     RedoFate = "same_key"     // it may have happened, so it runs again with its keys
 	RedoKeepsAnswer RedoFate = "keeps_answer" // the question gets its answer again
 	RedoGoesOn      RedoFate = "goes_on"      // the delegate or the parked call is not started anew: it is still open, or is resumed
-	RedoAsks        RedoFate = "asks"         // in edition 2: it is not declared, so the redo needs a choice for it
+	RedoAsks        RedoFate = "asks"         // it is not declared, so the redo needs a choice for it
 )

@@ -142,7 +142,7 @@ func (r *Reminder) FiringAt(id ID, due, now time.Time) Request {
 	}
 }
 
-// ByMonths reports whether Cron counts calendar months from a time, which a build of format 37 cannot.
+// ByMonths reports whether Cron counts calendar months from a time.
 func (r *Reminder) ByMonths() bool { return strings.HasPrefix(r.Cron, "@every ") }
 
 // Declare sets Declared, if the reminder repeats. from is the time of the first firing if the

@@ -151,7 +151,7 @@ type Request struct {
 	// StartToken is equal in all repetitions of a start, and stays with the run that the start has begun, so it tells the runs of an id apart.
 	// It is 0 for other requests, and for some starts of format 46 or older.
 	StartToken uint64 `cbor:",omitempty"`
-	// Starter asks for the reply to a start. It is nil for other requests, for clients, and in editions 1 and 2.
+	// Starter asks for the reply to a start. It is nil for other requests, and for clients.
 	Starter *Starter `cbor:",omitempty"`
 
 	Labels Labels

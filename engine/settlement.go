@@ -48,7 +48,7 @@ const (
 	HeldForSettle = NoTryLeft - 1
 )
 
-// HoldOf returns the id that says, among the waits of Handler.TryNow, that an action has become HeldForSettle. Release 0.7 ignores it.
+// HoldOf returns the id that says, among the waits of Handler.TryNow, that an action has become HeldForSettle.
 func HoldOf(key ID) ID { return Derive("hold", key.String()) }
 
 // SettlementOf returns the id of the note of an action's last settlement, which is the same for all keys of the action.
@@ -93,7 +93,7 @@ func (f *Failure) AwaitingRelease() *Failure {
 	return f.Because(Fail(codeAwaitsRelease, ""))
 }
 
-// AwaitsRelease reports whether f parks a run that each other release tries once: its replay differs, or it is patient and has met a bug.
+// AwaitsRelease reports whether f parks a run that each other release tries once: its replay differs, or it has met a bug.
 func (f *Failure) AwaitsRelease() bool {
 	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(codeAwaitsRelease) || c.Is(CodeReplayDiffers) })
 }
@@ -103,7 +103,7 @@ func (f *Failure) AwaitingSettlement(call string) *Failure {
 	return f.Because(Fail(codeUnsettledCall, call))
 }
 
-// RenewsNothing reports whether f, which may be nil, parks an invocation for a settlement, or a patient run for a bug. No refusal is the
+// RenewsNothing reports whether f, which may be nil, parks an invocation for a settlement, or a run for a bug. No refusal is the
 // cause of such a stop, so a resume repeats none.
 func (f *Failure) RenewsNothing() bool {
 	return f != nil && slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(codeUnsettledCall) || c.Is(codeAwaitsRelease) })

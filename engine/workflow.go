@@ -40,7 +40,7 @@ func HowToFreeID(run Actor) string {
 	return fmt.Sprintf("a start with this id finds this run, whatever its input: free the id with `%s`, which also drops its buffered events", shell.Command("pawl purge", "", run.String()))
 }
 
-// RejectedStart returns the failure of a run of edition 2 whose input does not fit. Its starters get that failure in place of ErrParked.
+// RejectedStart returns the failure of a run whose input does not fit. Its starters get that failure in place of ErrParked.
 func RejectedStart(misfit *Failure) *Failure {
 	f := *misfit
 	f.Message += "; the run did not start, and is parked until a start with a different input replaces it, or an operator resumes it"

@@ -3,7 +3,6 @@ package enginetest
 import (
 	"errors"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -78,25 +77,6 @@ func (w *World) suspended(n *Node, id engine.ID, why string) engine.Info {
 }
 
 var workflows = []test{
-	{"a run of edition 2 keeps its edition, and goes to no build without editions", func(w *World) {
-		w.On(flow, func(s *Scene) dispatch.Result {
-			return value(s.sleep("nap") + strconv.Itoa(int(s.try.Run().Edition())))
-		})
-		w.Type("A", dispatch.Type{Edition: engine.Edition2})
-		n := w.Node()
-		id := n.Tell("A/a", engine.WorkflowMethod, "")
-		w.suspended(n, id, "(nap)")
-		w.Type("A", dispatch.Type{})
-		n = w.restart(n)
-		w.suspended(n, id, "(nap)")
-		w.tryNow(n, id)
-		w.shown(n, id, func(in *engine.Info) bool { return strings.Contains(in.Missing, "knows edition 2") })
-		w.Type("A", dispatch.Type{Edition: engine.Edition1})
-		w.Node()
-		if in := w.shown(n, id, func(in *engine.Info) bool { return in.Status == engine.StatusDone }); !strings.HasSuffix(text(in.Outcome), "2") {
-			w.Errorf("the run gives %q under code of edition 1", text(in.Outcome))
-		}
-	}},
 	{"a run waits on disk for a sleep, a try and an offer, over restarts", func(w *World) {
 		w.On("B.say", echo)
 		w.On(flow, func(s *Scene) dispatch.Result {

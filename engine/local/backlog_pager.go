@@ -2,7 +2,6 @@ package local
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"time"
 
@@ -50,10 +49,9 @@ func (e *Engine) keepPaging() {
 func (e *Engine) page() (time.Duration, error) {
 	e.pager.busy <- struct{}{}
 	defer func() { <-e.pager.busy }()
-	limit, next := e.inMemory()
+	next := never
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	e.mu.flow.Pages.Limit = limit
 	for _, do := range []func(time.Time) (time.Duration, error){e.loadWanted, e.passTypes, e.loadTimers, e.storeTimers} {
 		if e.usable() != nil || !e.mu.flow.Live {
 			return never, nil
@@ -65,14 +63,6 @@ func (e *Engine) page() (time.Duration, error) {
 		next = min(next, wait)
 	}
 	return next, nil
-}
-
-// inMemory returns the value of Pages.Limit, and when to ask again. During an upgrade nothing leaves memory.
-func (e *Engine) inMemory() (limit int, again time.Duration) {
-	if !e.mayWrite(record.OpPaged) {
-		return math.MaxInt32, lookEvery
-	}
-	return e.set.inMemory, never
 }
 
 // unlocked calls read without mu, which is held.

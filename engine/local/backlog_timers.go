@@ -35,11 +35,11 @@ func (e *Engine) startPager() {
 	for typ := range f.Ledger.Backlog.Types() {
 		f.Pages.Passes[typ] = &flow.TypePass{}
 	}
-	f.Pages.Limit, _ = e.inMemory()
+	f.Pages.Limit = e.set.inMemory
 	f.Pages.Wake = func() {
 		signal(p.wake)
 	}
-	e.spawn(e.keepPaging)
+	e.spawnWriter(e.keepPaging)
 }
 
 // pin keeps the reminders of an actor from leaving memory (by = 1), or ends that (by = -1). It

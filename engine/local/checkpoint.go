@@ -132,6 +132,9 @@ func (e *Engine) checkpoint() error { return e.checkpointThen(e.dropOld) }
 
 // checkpointThen makes a checkpoint. One runs at a time. A shared engine then calls drop with the oldest marker that an opening may need.
 func (e *Engine) checkpointThen(drop func(marker engine.Position) error) (err error) {
+	if e.onlyReads.Load() {
+		return nil
+	}
 	defer e.endOnPanic("a checkpoint", &err)
 	defer e.saver.exclude()()
 	defer func() {
@@ -207,7 +210,6 @@ func (e *Engine) commitToDisk(at engine.Position) error {
 type checkpointing struct {
 	marker engine.Position
 	origin engine.Origin
-	format int
 	mark   []byte // of a shared journal at the marker
 	actors []*flow.ActorEntry
 	rows   *flow.Snapshot
@@ -221,7 +223,7 @@ func (e *Engine) beginCheckpoint() *checkpointing {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	f := e.mu.flow
-	c := &checkpointing{marker: f.Last, origin: f.Origin, format: f.Format, actors: f.Dirty, bytes: e.saver.bytes, isLast: e.mu.closing}
+	c := &checkpointing{marker: f.Last, origin: f.Origin, actors: f.Dirty, bytes: e.saver.bytes, isLast: e.mu.closing}
 	f.Dirty, f.Pages.Unsaved = nil, 0
 	e.saver.bytes = 0
 	e.st.Empty = false

@@ -119,9 +119,8 @@ const longestPastRests = 5 * time.Second
 // addPast takes a processor for seconds, and calls would slow down meanwhile. So it rests, but for at most an eighth of the time in which the
 // cycle was written, so that the history keeps up with the journal.
 func (e *Engine) addPast(c queue.CycleInfo) error {
-	format, _ := e.DataFormat()
 	excerpt, err := query(e, "for the history", func() (*chronicle.Writer, error) {
-		return e.views.ExcerptOf(c, e.set.history, format, pace.Spread(min(c.Ended.Sub(c.Created)/8, longestPastRests), e.quit))
+		return e.views.ExcerptOf(c, e.set.history, pace.Spread(min(c.Ended.Sub(c.Created)/8, longestPastRests), e.quit))
 	})
 	if err != nil {
 		return err

@@ -106,13 +106,9 @@ func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
 	return e.st.Commit(b)
 }
 
-// newBatch returns a batch of a checkpoint with room for some bytes. An older build cannot read the value log, so data of its format get none.
+// newBatch returns a batch of a checkpoint with room for some bytes.
 func (e *Engine) newBatch(size int, c *checkpointing) *store.Batch {
-	var log store.ValueLog
-	if c.format >= valueLogFormat {
-		log = store.ValueLog{At: c.ahead, From: e.set.disk.LargeValuesFrom}
-	}
-	return store.NewBatch(e.st.DB, size, log)
+	return store.NewBatch(e.st.DB, size, store.ValueLog{At: c.ahead, From: e.set.disk.LargeValuesFrom})
 }
 
 // writeAhead completes a batch of a checkpoint, which has some changes of the ledger or nil.

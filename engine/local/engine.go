@@ -105,9 +105,9 @@ type Engine struct {
 
 	// last is the newest applied record. It is stored under mu and read without.
 	last atomic.Uint64
-	// format is the flow's Format, for readers without mu.
-	format atomic.Int64
-	// raised is closed and replaced, under mu, when a record raises the format.
+	// onlyReads is true while the engine leaves older data at their format: see engine_format.go. It changes under mu.
+	onlyReads atomic.Bool
+	// raised is closed when that time ends.
 	raised chan struct{}
 
 	// limiter is the flow's limiter, for use without mu.
@@ -210,11 +210,12 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 	if err := e.mu.errBroken(); err != nil {
 		return 0, err
 	}
-	e.stamp(w)
-	if w.Books && e.mayWrite(record.OpBooks) {
-		w.GuardBooks()
+	raises := e.onlyReads.Load() && !w.IsAboutSessions()
+	if raises {
+		writeFormat(w)
 	}
-	if err := e.checkReadable(w); err != nil {
+	e.stamp(w)
+	if err := e.checkReadable(); err != nil {
 		return 0, unavailable(err)
 	}
 	size := w.Size()
@@ -224,7 +225,9 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 		if w.Call != nil {
 			e.mu.flow.ApplySession(w.Call)
 		}
-		e.noteFormat(w)
+		if raises {
+			e.noteFormat()
+		}
 		e.mu.flow.Seen++
 		e.mu.flow.Copied += size
 		if size >= e.mu.refused {

@@ -19,6 +19,8 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	f := e.mu.flow
+	isDelayed := e.delaysFormat()
+	e.onlyReads.Store(isDelayed)
 	hosted := map[string]bool{}
 	for _, s := range f.Sessions {
 		for _, t := range s.Types {
@@ -32,7 +34,7 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 		}
 	}
 	x := f.NextEpoch(e.opened)
-	x.App, x.Format = e.set.App, e.formatOfEpoch()
+	x.App = e.set.App
 	if e.gathering != nil {
 		x.Continues = f.Last
 	}
@@ -43,15 +45,18 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	defer w.Free()
 	shard := e.foundShard(w, &x)
 	w.Opened(&x)
+	if !isDelayed { // also if this host's own checkpoint has the format, since the other hosts may not have it
+		writeFormat(w)
+	}
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
 	}
+	if !isDelayed {
+		e.noteFormat()
+	}
 	f.ApplyOpened(&x)
 	e.origin = x.Origin
-	if e.format.Store(int64(f.Format)); f.Format < completeFormat {
-		e.set.Logger.Warn(FormatAdvice(f.Format))
-	}
 	e.openBorder(shard)
 	e.applied(at)
 	if e.gathering == nil {

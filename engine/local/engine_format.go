@@ -9,86 +9,88 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
-// Data keep their format when a newer build opens them, so that the older release can take them back. The format rises only with
-// a record that needs a higher format: at the first use of a feature, or at an operator's command.
+// One record raises older data to Format: it has the op format, at which each older build stops. Nothing is converted, so the data
+// open after a crash before or behind that record.
+//
+// On several hosts that is the record of the epoch. But a program opens a directory before it says whether it only checks a deployment, and
+// a check must leave the data to the release that is deployed. So there the engine only reads until it gets work: it records its epoch and
+// its sessions, which all formats read alike, and makes no checkpoint. Any other record raises the format, and starts the engine's own writers.
 
-const (
-	// Format is the newest format that this build reads, and the format of the data that it begins.
-	Format = int(record.Newest)
-	// OldestFormat is the oldest format that this build keeps. Opening older data raises them to OldestFormat.
-	OldestFormat = record.OldestKept
-	// completeFormat is the oldest format in which this build lacks no feature. Only options, and the compact storage of payloads, need the later formats.
-	completeFormat = int(record.OpEditions)
-	// valueLogFormat is the oldest format whose builds read the value log of the store.
-	valueLogFormat = int(record.OpCompressed)
-)
+// Format is the format of the data that this build writes, and the newest that it reads.
+const Format = record.Format
 
-// formatOfEpoch returns the format that the record of the next epoch states. mu is held.
-func (e *Engine) formatOfEpoch() int {
-	if e.mu.flow.Epoch == 0 {
-		return Format
-	}
-	if j, ok := e.set.shared.(interface{ ClaimedFormat() int }); ok {
-		return max(e.mu.flow.Format, j.ClaimedFormat())
-	}
-	return e.mu.flow.Format
-}
+// OldestFormat is for the claims of package keeper.
+const OldestFormat = 44
 
-// noteFormat raises the format of the data to that of an appended record. mu is held.
-func (e *Engine) noteFormat(w *record.Encoder) {
-	f := e.mu.flow
-	if f.Format >= Format {
-		return
-	}
-	if needed := w.Format(); needed > f.Format {
-		e.set.Logger.Warn("the format of the data is raised: to roll back to a release with the former format, you need a backup", "from", f.Format, "to", needed)
-		f.Format = needed
-		e.format.Store(int64(needed))
-		close(e.raised)
-		e.raised = make(chan struct{})
-	}
-}
-
-// DataFormat returns the format of the data, and a channel that is closed when a record raises that format.
-func (e *Engine) DataFormat() (format int, raised <-chan struct{}) {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return e.mu.flow.Format, e.raised
-}
+// FormatAdvice is for package keeper.
+func FormatAdvice(format int) string { return fmt.Sprintf("the data has format %d", format) }
 
 // RaiseFormat implements engine.Operator.
-func (o operator) RaiseFormat(ctx context.Context) error {
-	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
-		if f.Format >= Format {
-			return f.Last, nil
+func (o operator) RaiseFormat(context.Context) error { return o.e.raiseFormat() }
+
+// delaysFormat reports whether this opening leaves older data at their format until it gets work. mu is held.
+func (e *Engine) delaysFormat() bool {
+	if f := e.mu.flow; f.Epoch == 0 || f.Format >= Format || e.hasSkipped {
+		return false
+	}
+	if j, ok := e.set.shared.(interface{ ClaimedFormat() int }); ok {
+		return j.ClaimedFormat() < Format
+	}
+	return e.set.shared == nil && e.copied == nil
+}
+
+// writeFormat adds the op format to a record.
+func writeFormat(w *record.Encoder) { w.Bytes(record.OpFormat, flow.ThisWriter.Encode()) }
+
+// noteFormat is called when a record with the op format is appended. mu is held.
+func (e *Engine) noteFormat() {
+	f := e.mu.flow
+	if f.Epoch > 0 && f.Format < Format {
+		e.set.Logger.Info("the data is upgraded: an older Pawl cannot open it any more, and needs a backup from before the upgrade", "format", Format)
+	}
+	f.Format = Format
+	if e.onlyReads.Swap(false) {
+		close(e.raised)
+	}
+}
+
+// raiseFormat ends the time in which the engine only reads. Work calls it first if it may wait for the engine's own writers. mu is not held.
+func (e *Engine) raiseFormat() error {
+	if !e.onlyReads.Load() {
+		return nil
+	}
+	_, err := operator{e: e}.locked(func(*flow.Flow) (engine.Position, error) {
+		if !e.onlyReads.Load() {
+			return 0, nil
 		}
 		w := record.NewEncoder()
 		defer w.Free()
-		w.Call = o.as(ctx).call
-		w.GuardAtMostOnce()
-		return o.e.recordOp(w, func(engine.Position) {})
+		return e.recordOp(w, func(engine.Position) {}) // append adds the op format
+	})
+	return err
+}
+
+// spawnWriter is spawn for work that changes the data by itself. That work begins when the data have this build's format.
+func (e *Engine) spawnWriter(work func()) {
+	if !e.onlyReads.Load() {
+		e.spawn(work)
+		return
+	}
+	e.spawn(func() {
+		select {
+		case <-e.raised:
+			work()
+		case <-e.quit:
+		}
 	})
 }
 
-// FormatAdvice says what this build does with data of a format. It returns "" if such data keep their format and lack nothing.
-func FormatAdvice(format int) string {
-	switch {
-	case format >= completeFormat:
-		return ""
-	case format < OldestFormat:
-		return fmt.Sprintf("the data has format %d, and this Pawl writes only the formats %d to %d: after it opens the data as a leader or a host, "+
-			"you can roll back to the older release only by restoring an earlier backup", format, OldestFormat, Format)
+// DataFormat returns the format of the data, or 0 for an older format that only the journal has, and a channel that is closed when a record raises that format.
+func (e *Engine) DataFormat() (format int, raised <-chan struct{}) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	if e.onlyReads.Load() {
+		raised = e.raised
 	}
-	return fmt.Sprintf("the data has format %d, so the older release can still take over. The first use of edition 2, of a request as a step, "+
-		"of rejecting requests or of forget_ids raises it to format %d. A limit on open runs, an overlap option or a start of a new run raises it to format %d, "+
-		"and an action that happens at most once to format %d. After that, a rollback needs a backup. Until then no start waits on disk, and no request is withdrawn: "+
-		"run pawl raise-format when all processes are upgraded for good", format, completeFormat, record.OpPlaces, Format)
-}
-
-// examineDataFormat reports data whose format withholds something. mu is not held.
-func (e *Engine) examineDataFormat() []engine.Finding {
-	if format, _ := e.DataFormat(); format < completeFormat {
-		return []engine.Finding{engine.Found("format", engine.Warning, "%s", FormatAdvice(format))}
-	}
-	return nil
+	return e.mu.flow.Format, raised
 }

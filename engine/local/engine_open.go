@@ -269,7 +269,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	e.done = completed.NewIndex(e.set.disk.Files, filepath.Join(e.set.dir, indexName), e.saver.due)
 	e.mu.flow = flow.New(e.done)
 	e.board = &e.mu.flow.Board
-	e.mu.flow.Now, e.mu.flow.MayWrite, e.mu.flow.Parts.From = e.set.Now, e.mayWrite, e.set.disk.SplitRowsFrom
+	e.mu.flow.Now, e.mu.flow.Parts.From = e.set.Now, e.set.disk.SplitRowsFrom
 	e.mu.flow.Residents.Room = e.roomForRuns()
 	if j, ok := e.set.shared.(interface{ CommitTime() time.Duration }); ok {
 		e.mu.flow.CommitTime = j.CommitTime
@@ -283,9 +283,6 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	marker, err := e.restore()
 	if err != nil {
 		return err
-	}
-	if format := e.mu.flow.RestoredFormat; format != 0 && format < OldestFormat {
-		e.set.Logger.Warn(FormatAdvice(format))
 	}
 	if err := e.loadCompleted(marker); err != nil {
 		return err
@@ -339,27 +336,27 @@ func (e *Engine) run(ctx context.Context) (err error) {
 		e.indexer.due()
 	}
 	e.startPager()
-	e.spawn(e.keepIndexing)
+	e.spawnWriter(e.keepIndexing)
 	log := e.log // tests replace the field
 	e.spawn(func() { e.watchJournal(log) })
 	if _, ok := e.set.disk.Files.(storefs.OwnersFS); ok { // nobody's hand reaches one in memory
 		e.spawn(e.watchState)
 	}
-	e.spawn(e.keepTime)
-	e.spawn(func() { e.keepErasing(e.lease.patience, e.eraseAsKeeper) })
+	e.spawnWriter(e.keepTime)
+	e.spawnWriter(func() { e.keepErasing(e.lease.patience, e.eraseAsKeeper) })
 	e.spawn(e.keepSurveying)
 	if e.gap != nil {
 		e.reportGap(e.gap)
 	}
-	e.spawn(e.keepSaving)
+	e.spawnWriter(e.keepSaving)
 	if e.set.shared != nil {
-		e.spawn(e.keepMovingOld)
+		e.spawnWriter(e.keepMovingOld)
 	}
 	e.spawn(e.keepProving)
 	if !e.set.disk.Steady { // a simulation skips months
 		e.spawn(e.keepWatching)
-		e.spawn(e.keepTrimming)
-		e.spawn(e.keepExpiringActs)
+		e.spawnWriter(e.keepTrimming)
+		e.spawnWriter(e.keepExpiringActs)
 		e.spawn(e.keepRunsIndexed)
 	}
 	return nil

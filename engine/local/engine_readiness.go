@@ -115,7 +115,7 @@ func (e *Engine) ExamineWith(server func() []engine.Finding) { e.examineServer.S
 
 // findings returns the conditions that need an operator. mu is not held.
 func (e *Engine) findings() []engine.Finding {
-	found := slices.Concat(e.examineIdentity(), e.examineFormats(), e.examineDataFormat(), e.examinePast(), e.examineQueries(), e.examineFaults())
+	found := slices.Concat(e.examineIdentity(), e.examineFormats(), e.examinePast(), e.examineQueries(), e.examineFaults())
 	if server := e.examineServer.Load(); server != nil {
 		found = append(found, (*server)()...)
 	}

@@ -27,6 +27,9 @@ var _ engine.Operator = operator{}
 // act runs f under the lock, and waits until the record at the position that
 // it returns counts; 0 for none.
 func (o operator) act(ctx context.Context, f func(*flow.Flow) (engine.Position, error)) error {
+	if err := o.e.raiseFormat(); err != nil {
+		return err
+	}
 	at, err := o.locked(f)
 	if err != nil || at == 0 {
 		return err
@@ -158,7 +161,7 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 		return at, nil, err
 	}
 	req, hosted := p.Request, p.Hosted()
-	cancels := out.Failure != nil && out.Failure.Is(engine.ErrCanceled) && e.mayWrite(record.OpStop)
+	cancels := out.Failure != nil && out.Failure.Is(engine.ErrCanceled)
 	moves := cancels && !hosted && p.Component != nil && p.WakesForCancel() // its component has ended, and the next one runs its clean-up
 	if !hosted && !moves && p.Child == nil {
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)

@@ -31,7 +31,7 @@ func TestACancelWaitsForTheNextPlaceOfARun(t *testing.T) {
 				released.Store(true)
 			}
 			return 0, err
-		}, pawl.Checked())
+		})
 		if err := app.Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}

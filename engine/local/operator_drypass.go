@@ -16,7 +16,7 @@ type dryPasses map[[2]string][]byte
 // dryPassPatience bounds the wait for a component's dry pass.
 const dryPassPatience = 10 * time.Second
 
-// askDryPass asks the deployed code about a run. It returns nil if no component knows the question, as one of an older release may not.
+// askDryPass asks the deployed code about a run. It returns nil if no component knows the question.
 // The plan then follows the record. mu is not held.
 func askDryPass[T any](ctx context.Context, e *Engine, known dryPasses, question string, run *flow.Copy) (decoded *T, err error) {
 	key := [2]string{question, string(run.Row)}

@@ -77,7 +77,7 @@ func (o operator) close(question engine.ID, outcome func(*engine.Ask) (engine.Ou
 		defer w.Free()
 		w.Call = o.call
 		reply := s.e.replyOp(a, engine.Answered{Name: a.Name, Outcome: out})
-		if out.Failure == nil && o.e.keepsEvents(p) {
+		if out.Failure == nil && p.Request.IsRun() {
 			event := o.e.numberAnswer(a, x)
 			event.Value = out.Value
 			reply.Out.Value, reply.Body = ledger.Pack(a, []*ledger.Offer{event})

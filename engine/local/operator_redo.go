@@ -246,8 +246,6 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 		return 0, cmp.Or(err, errRunChanged)
 	case atComponent(p):
 		return 0, errRunBusy
-	case !e.mayWrite(record.OpRuns):
-		return 0, errors.New("a redo needs a newer release of Pawl on all hosts: upgrade them first")
 	case p != nil:
 		if p, err = e.takeIn(p); err != nil {
 			return 0, err

@@ -38,7 +38,6 @@ func (o operator) changeReleases(ctx context.Context, version string, change fun
 		w, types := record.NewEncoder(), known.Types
 		defer w.Free()
 		w.Call = o.as(ctx).call
-		w.GuardLives()
 		for _, r := range change(f.Releases, *known) {
 			w.Progress(record.OpWorkflow, r.Op())
 		}

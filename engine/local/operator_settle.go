@@ -67,7 +67,7 @@ func (o operator) holdParked(ctx context.Context, f *flow.Flow, p *flow.Pending,
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = o.as(ctx).call
-	if f.WriteParkedHolds(w, p, s); w.Empty() {
+	if f.WriteParkedHolds(w, p); w.Empty() {
 		return 0, nil
 	}
 	return o.e.recordOp(w, func(at engine.Position) { f.ApplyProgress(w, at) })

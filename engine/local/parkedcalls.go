@@ -34,9 +34,6 @@ func (e *Engine) rejoinCall(caller, call *flow.Pending, r *engine.Request) error
 	for _, report := range reports {
 		w.Request(report, engine.ID{}, false)
 	}
-	if err := e.mu.flow.WriteRejoinSubstitutes(w, call, op, len(reports)); err != nil {
-		return err
-	}
 	w.Rejoined(op)
 	_, err := e.recordOp(w, func(at engine.Position) {
 		call.Timing = flow.Timing{Entered: record.Nanos(e.set.Now())}

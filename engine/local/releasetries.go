@@ -31,7 +31,7 @@ func (e *Engine) noteReleaseChange(m *flow.Member) {
 	for _, t := range m.Types {
 		hosts := e.mu.flow.Placement.Hosts[t.Name]
 		staysUp := slices.ContainsFunc(hosts, func(o flow.Hosting) bool { return o.Member != m && o.Member.Version == m.Version })
-		if t.Patient && len(hosts) > 0 && (m.Version == "" || !staysUp) {
+		if !t.Opaque && len(hosts) > 0 && (m.Version == "" || !staysUp) {
 			types = append(types, t.Name)
 		}
 	}

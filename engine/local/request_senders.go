@@ -1,7 +1,6 @@
 package local
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -23,9 +22,6 @@ func (s *session) rejoinRequest(ef *engine.Effects) (repeats bool, _ error) {
 	}
 	e, o := s.e, &ef.Offers[0]
 	withdraws := o.Kind == engine.OfferWithdrawal
-	if withdraws && !e.mayWrite(record.OpEditions) {
-		return false, &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("a request cannot be withdrawn until all hosts are upgraded, and pawl raise-format has raised the format of the data")}
-	}
 	if o.Sender.IsZero() {
 		return false, nil
 	}
@@ -120,11 +116,8 @@ func (e *Engine) leaveRequests(run engine.Actor, requests []engine.ID) {
 	})
 }
 
-// recordAside makes a record of format 45 on which no other record depends. Without that record, a request ends with its run. mu is held.
+// recordAside makes a record on which no other record depends. Without that record, a request ends with its run. mu is held.
 func (e *Engine) recordAside(write func(*record.Encoder) (apply func())) {
-	if !e.mayWrite(record.OpEditions) {
-		return
-	}
 	w := record.NewEncoder()
 	defer w.Free()
 	apply := write(w)

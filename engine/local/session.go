@@ -84,6 +84,9 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (_ engine.Positi
 	defer s.endOnPanic(by, sent, &err)
 	times.Bound(sent, s.e.again)
 	e := s.e
+	if err := e.raiseFormat(); err != nil {
+		return 0, err
+	}
 	if len(sent.Stops) > 0 {
 		return s.recordCancels(by, sent, nil)
 	}
@@ -94,9 +97,6 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (_ engine.Positi
 		if g.Join.Renews != nil {
 			return s.renew(by, sent)
 		}
-	}
-	if g := sent.Progress; g != nil && g.Hastens {
-		g.Hastens = e.mayWrite(record.OpRuns)
 	}
 	if err := e.refuseLateOffers(sent.Offers); err != nil {
 		return 0, err
@@ -495,7 +495,6 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 				w.Progress(record.OpStop, flow.CancelOp(engine.Stop{ID: by.ID, Reason: m.Reason}, when))
 			}
 			fail = p.Facts().Advise(f.NamingFit(p, fail))
-			flow.WriteEdition(w, p)
 			f.WriteDiffers(w, p, fail)
 			reports = s.e.sendable(p.LeftAtPark(fail), when)
 			for _, report := range reports {

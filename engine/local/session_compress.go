@@ -12,7 +12,7 @@ import (
 // those that the sender has not made, except for results that are on record already: an attempt repeats those that it has sent lazily.
 // mu is not held.
 func (e *Engine) compressResults(w *record.Encoder, by engine.Attempt, g *engine.Progress) {
-	if g == nil || !e.mayWrite(record.OpCompressed) {
+	if g == nil {
 		return
 	}
 	for i := range g.Results {

@@ -22,6 +22,11 @@ func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler,
 	if err := cmp.Or(e.border.fault(), e.gathered(ctx)); err != nil {
 		return nil, err
 	}
+	if len(c.Types) > 0 { // a component that only checks a deployment hosts nothing
+		if err := e.raiseFormat(); err != nil {
+			return nil, err
+		}
+	}
 	m := flow.NewMember(c, h, e.set.Now())
 	p, err := e.recordJoin(m, l)
 	if err != nil {
@@ -86,9 +91,6 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 	}
 	for i := range m.Types {
 		op.Types = append(op.Types, m.Types[i].Name)
-	}
-	if m.NeedsEditions() { // the record is refused while an older host runs
-		w.GuardEditions()
 	}
 	w.Joined(record.OpJoined, &op)
 	indexes := e.indexesWith(&m.Component)

@@ -26,7 +26,7 @@ const mostMatched = largeRecord
 // mayMatch reports whether the sweep has decided all that it can, and the run takes events as usual. The run may be nil.
 func (e *Engine) mayMatch(run *flow.Pending) bool {
 	f := e.mu.flow
-	if run == nil || f.Sweeping || f.HasChores() || run.Status != flow.InFlow || run.Ending != nil || !e.keepsEvents(run) || f.CancelOf(run) != nil {
+	if run == nil || f.Sweeping || f.HasChores() || run.Status != flow.InFlow || run.Ending != nil || !run.Request.IsRun() || f.CancelOf(run) != nil {
 		return false
 	}
 	if e.whyStuck(run.Request.Actor) != nil {
@@ -123,7 +123,6 @@ func (e *Engine) writeMatch(w *record.Encoder, m *match) {
 		reply.Due, reply.Body = m.offer.Made, m.offer.Envelope()
 		w.Progress(record.OpReply, reply)
 		m.changes.RemoveOffer(m.offer)
-		m.changes.Guarded = true
 	}
 	w.Booked(&m.changes.BookedOp)
 }

@@ -71,12 +71,11 @@ func (s *session) tryRenew(by engine.Attempt, sent engine.Effects) (engine.Posit
 	returnEvents := func() {}
 	if refusal == nil {
 		reopens.When = e.set.Now()
-		w.GuardRuns()
 		w.Progress(record.OpLoaded, reopens)
 		returnEvents = e.mu.flow.WriteReportedEvents(w, ended.Request)
 	} else {
 		failure := join.Renews.Failure
-		if u, ok := errors.AsType[*flow.Undeclared](refusal); ok && p.EditionInForce() != 0 { // a component of 0.6 would give that error to the code
+		if u, ok := errors.AsType[*flow.Undeclared](refusal); ok {
 			failure = u.Answer(failure)
 		} else if failure.PassesParked() {
 			failure = flow.NotResumed(failure, refusal)

@@ -6,7 +6,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // startAnswers has the answers to the starts of one record. A client gets its answer with the acknowledgement, and other starters get a start reply.
@@ -40,19 +39,13 @@ func (s *session) answerStart(a *startAnswers, r *engine.Request, finger uint64,
 	answer, reply := flow.AnswerStart(r, finger, a.found)
 	a.last = answer
 	reusesKey := a.found != nil && answer == engine.StartBegan && a.found.Fingerprint != finger
-	if reusesKey && ofClient && s.e.keyHasOneInput(r.Actor) {
+	if reusesKey && ofClient {
 		return engine.StartKeyReused(r.Actor)
 	}
 	if by := r.Starter; by != nil && (by.Step != 0 || reply.Drop != ledger.NotDropped) {
 		a.replies = append(a.replies, flow.OfferOfStartReply(r, answer, &reply, s.e.set.Now()))
 	}
 	return nil
-}
-
-// keyHasOneInput reports whether edition.OwnRuns holds for the starts of a workflow. Clients have no edition, so that of the hosts counts. mu is held.
-func (e *Engine) keyHasOneInput(run engine.Actor) bool {
-	ofHosts, _ := e.mu.flow.EditionOfHosts(run.Type)
-	return ofHosts.Has(edition.OwnRuns)
 }
 
 // withStartReplies returns the effects with the offers of the start replies.

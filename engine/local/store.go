@@ -179,8 +179,7 @@ func (l storeLogger) Fatalf(format string, args ...any) {
 // towards the size of its cache, so the cache needs that much in addition to hold any block.
 const writeBuffers = 2
 
-// filterBits is the size of a Bloom filter for each key. About 1 % of the absent keys pass such a filter. A release
-// without filters ignores them.
+// filterBits is the size of a Bloom filter for each key. About 1 % of the absent keys pass such a filter.
 const filterBits = 10
 
 // storeOptions are small: the state of live actors is in memory anyway, and changes are

@@ -2,7 +2,6 @@ package local
 
 import (
 	"cmp"
-	"math"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -82,17 +81,12 @@ func (e *Engine) takeIn(p *flow.Pending) (_ *flow.Pending, err error) {
 // restate records the whole row of a long run before the outcome of its step, since operators read the input and the steps
 // of an ended run from the journal. The outcome does not depend on that record. mu is held.
 func (e *Engine) restate(p *flow.Pending, end *record.Ending) {
-	limit := math.MaxInt // an older release would take an omitted result for an empty one
-	if e.mayWrite(record.OpCompressed) {
-		limit = views.LongestCopiedResult(end, e.set.history)
-	}
-	x := p.RestatingOp(limit)
+	x := p.RestatingOp(views.LongestCopiedResult(end, e.set.history))
 	if x == nil {
 		return
 	}
 	w := record.NewEncoder()
 	defer w.Free()
-	w.GuardRuns()
 	w.Progress(record.OpLoaded, x)
 	if at, err := e.append(w); err == nil {
 		e.mu.flow.ApplyProgress(w, at)
@@ -152,9 +146,6 @@ func (e *Engine) outcomeOf(id engine.ID) (*views.EndedRecord, error) {
 // storeFailed moves the failed tells that are too many from memory to the ledger. mu is held.
 func (e *Engine) storeFailed(time.Time) (time.Duration, error) {
 	f := e.mu.flow
-	if f.Count[flow.Failed] > flow.FailedInMemory && !e.mayWrite(record.OpStored) {
-		return lookEvery, nil
-	}
 	w := record.NewEncoder()
 	defer w.Free()
 	for n := 0; f.Count[flow.Failed] > flow.FailedInMemory && len(f.Failed) > 0; n++ {

@@ -4,10 +4,9 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// A run continues behind a wait for any only when the delegates that have lost have ended (edition.LosersEnd). So the sweep first decides
+// A run continues behind a wait for any only when the delegates that have lost have ended. So the sweep first decides
 // the join and cancels its delegates, and answers the join when it has counted them all. To the run that looks like a slow sweep.
 
 // decideIfFirst decides a join for any whose delegate with the index first has ended before the others. First is -1 if none has ended.
@@ -16,7 +15,7 @@ func (s sweeper) decideIfFirst(join engine.ID, t *ledger.JoinCount, first int, l
 		return nil
 	}
 	return s.look(t.For, func(p *flow.Pending) {
-		if p.Request.IsRun() && p.Edition().Has(edition.LosersEnd) && p.OpenAsk(join) != nil {
+		if p.Request.IsRun() && p.OpenAsk(join) != nil {
 			t.Decision, last.Chore = &ledger.Decision{Winner: first, When: s.e.set.Now()}, flow.LossOf(join)
 		}
 	})

@@ -7,7 +7,6 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/views"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // An id has one run at a time. This file has what the end of a run means for the next run: the wait for its undos, the offers that its
@@ -61,13 +60,8 @@ func (e *Engine) outlastsKeep(run *ledger.EndedRun) (bool, error) {
 		return false, nil
 	}
 	if run.Aftermath != nil {
-		open, err := e.openAftermath(run.ID)
-		strict := false
-		if open != nil && err == nil {
-			strict, err = e.ordersNextRuns(a)
-		}
-		if strict || err != nil {
-			return strict, err
+		if open, err := e.openAftermath(run.ID); open != nil || err != nil {
+			return err == nil, err
 		}
 	}
 	if !e.mayHaveOffers(a) {
@@ -81,25 +75,6 @@ func (e *Engine) mayHaveOffers(a engine.Actor) bool {
 	e.mu.Lock()
 	defer e.mu.endRead()
 	return e.mu.flow.MayHaveOffers(ledger.Slot{Actor: a})
-}
-
-// ordersNextRuns reports whether edition.OrderedNextRuns holds for the run of an actor. It does unless its record or its hosts say otherwise.
-// mu is not held.
-func (e *Engine) ordersNextRuns(a engine.Actor) (bool, error) {
-	var ofHosts engine.Edition
-	var hosted bool
-	e.mu.read(func() { ofHosts, hosted = e.mu.flow.EditionOfHosts(a.Type) })
-	if ofHosts.Has(edition.OrderedNextRuns) {
-		return true, nil
-	}
-	run, err := e.copyOf(e.origin.RunID(a))
-	if ledger.IsUnreadable(err) { // waiting for the undos is safe in each edition
-		return true, nil
-	}
-	if run == nil {
-		return !hosted && err == nil, err
-	}
-	return run.Edition().Has(edition.OrderedNextRuns), nil
 }
 
 // stoppedRun returns the actor of a run that has ended and keeps its id, or that has failed and waits for an operator. mu is not held.
@@ -129,15 +104,12 @@ func (e *Engine) awaitsNextRun(id engine.ID) (a engine.Actor, awaits bool, err e
 	if a, awaits, err = e.stoppedRun(id); !awaits {
 		return a, false, err
 	}
-	if next, err := e.offerForNextRun(a, anyNumber); next == nil || err != nil || next.Kind == engine.OfferStart {
-		return a, next != nil, err
-	}
-	awaits, err = e.ordersNextRuns(a)
-	return a, awaits, err
+	next, err := e.offerForNextRun(a, anyNumber)
+	return a, next != nil, err
 }
 
 // withdrawOffers reports the offers with numbers below end that would start the next run of an actor, whose run has stopped. It returns
-// true if there were any. In edition 1 the events among them stay.
+// true if there were any.
 func (s sweeper) withdrawOffers(a engine.Actor, end uint64) (withdrawn bool, _ error) {
 	if end == 0 {
 		return false, nil
@@ -146,17 +118,9 @@ func (s sweeper) withdrawOffers(a engine.Actor, end uint64) (withdrawn bool, _ e
 	if next == nil || err != nil {
 		return false, err
 	}
-	strict, err := s.e.ordersNextRuns(a)
-	if err != nil {
-		return false, err
-	}
-	if !strict && next.Kind != engine.OfferStart {
-		s.e.again.Warn("events that were sent before a cancellation start the next run: in edition 2, pawl problems would list them instead", "actor", a.String())
-		return false, nil
-	}
 	id := s.e.origin.RunID(a)
 	err = forEach(s.e.ledger.Offers(ledger.Slot{Actor: a}), func(o *ledger.Offer) error {
-		for done := o.NextRun == nil || o.Number >= end || !strict && o.Kind != engine.OfferStart; !done; {
+		for done := o.NextRun == nil || o.Number >= end; !done; {
 			moves := s.movesOf(a)
 			_, stopped, err := s.e.stoppedRun(id)
 			if stopped {

@@ -41,7 +41,7 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) (end uint
 			refused, err = s.refuses(at)
 		}
 	case b.Key != "":
-		duplicate, err = s.claimKey(b, last)
+		duplicate, err = s.e.ledger.ClaimKey(b, last)
 	}
 	switch {
 	case err != nil:
@@ -62,11 +62,6 @@ func (s sweeper) admit(at ledger.Slot, n uint64, last *ledger.Changes) (end uint
 	}
 	_, err = s.reportIfEnded(b, last)
 	return n + 1, err
-}
-
-func (s sweeper) claimKey(o *ledger.Offer, last *ledger.Changes) (duplicate bool, _ error) {
-	last.Guarded = s.e.mayWrite(record.OpRuns)
-	return s.e.ledger.ClaimKey(o, last)
 }
 
 // match gives the offers of a slot with numbers below end to the questions that steps wait for, and rejects the requests that do not
@@ -268,8 +263,8 @@ func (s sweeper) tryGive(asked *engine.Ask, end uint64, last *ledger.Changes) (c
 		closed = true
 		w, reply := record.NewEncoder(), s.e.replyOp(a, engine.Answered{Name: a.Name, Outcome: engine.Outcome{Value: value}})
 		defer w.Free()
-		if reply.Due = completedAt(a, offers); s.e.keepsEvents(p) {
-			reply.Body, x.Guarded = envelope, true
+		if reply.Due = completedAt(a, offers); p.Request.IsRun() {
+			reply.Body = envelope
 		}
 		return s.recordReply(w, p, reply, x)
 	})

@@ -202,36 +202,29 @@ func (u usher) answer(x flow.Applicant) error {
 		t.State = ledger.TicketTaken
 		return u.record(p, t)
 	}
-	return u.issue(p, u.newTicket(p, pool, ancestors), ancestors, ahead)
+	return u.issue(p, u.newTicket(p, pool, ancestors), ahead)
 }
 
-// issue records a new ticket, unless the run would have to wait and must not.
-func (u usher) issue(p *flow.Pending, t ledger.Ticket, ancestors []ancestor, ahead runsAhead) (err error) {
-	var refusal *engine.Failure
-	var flags uint64
+// issue records a new ticket, unless the run is a firing that would have to wait and must not.
+func (u usher) issue(p *flow.Pending, t ledger.Ticket, ahead runsAhead) error {
+	var skipped *engine.Failure
 	if u.table.Add(t) {
 		t.State = ledger.TicketTaken
-	} else if t.Limit != "" {
-		refusal = u.refuseChild(p, t.Pool, ancestors)
-	} else {
-		refusal, flags = u.skipFiring(p, t.Pool, ahead), record.FlagStopped|record.FlagSkipped
+	} else if t.Limit == "" {
+		skipped = u.skipFiring(p, t.Pool, ahead)
 	}
-	if refusal == nil {
-		if err = u.record(p, t); err == nil {
-			return nil
+	if skipped == nil {
+		err := u.record(p, t)
+		if err != nil {
+			u.table.Change(ledger.Ticket{Number: t.Number})
 		}
+		return err
 	}
-	switch u.table.Change(ledger.Ticket{Number: t.Number}); {
-	case refusal == nil:
-	case t.Limit != "" && p.Attempts > 0 && !p.IsReopened(): // an attempt from before the limit may have begun an action
-		t.State = ledger.TicketTaken
-		return u.issue(p, t, nil, ahead)
-	default:
-		if _, err = u.e.conclude(p, &engine.Outcome{Failure: refusal}, flags); err == nil && t.Limit == "" {
-			err = u.countSkip(t.Pool)
-		}
+	u.table.Change(ledger.Ticket{Number: t.Number})
+	if _, err := u.e.conclude(p, &engine.Outcome{Failure: skipped}, record.FlagStopped|record.FlagSkipped); err != nil {
+		return err
 	}
-	return err
+	return u.countSkip(t.Pool)
 }
 
 // record records the change of a ticket. Run is its open run, or nil.
@@ -241,10 +234,6 @@ func (u usher) record(run *flow.Pending, t ledger.Ticket) error {
 	}
 	w := record.NewEncoder()
 	defer w.Free()
-	w.GuardPlaces()
-	if t.State == ledger.TicketWaits && t.Lenders != nil { // a build of format 46 makes no loan, so the run could wait for ever
-		w.GuardAtMostOnce()
-	}
 	w.Progress(record.OpWorkflow, u.f.TicketOp(run, t))
 	_, err := u.e.recordOp(w, func(at engine.Position) { u.f.ApplyProgress(w, at) })
 	return err

@@ -7,7 +7,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file ends the requests that an open run will not answer: those that are withdrawn, do not fit their question, have a name that
@@ -137,12 +136,12 @@ func (s sweeper) rejectMisfits(earlier *ledger.Changes) error {
 	return nil
 }
 
-// rejectMisfit ends a request unless it fits another open question. In edition 1 it waits, since a later question may have another shape.
+// rejectMisfit ends a request unless it fits another open question.
 func (s sweeper) rejectMisfit(m misfitRequest, earlier *ledger.Changes) error {
 	var asks []engine.Ask
 	open, rejects := false, false
 	err := s.look(m.question.Invocation, func(p *flow.Pending) {
-		open, rejects = true, p.Request.IsRun() && p.EditionInForce().Has(edition.AnsweredRequests)
+		open, rejects = true, p.Request.IsRun()
 		asks = slices.DeleteFunc(slices.Clone(p.Asks()), func(a engine.Ask) bool { return a.Name != m.question.Name })
 	})
 	if !open { // the next run judges the request

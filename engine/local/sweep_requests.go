@@ -54,10 +54,7 @@ func (s sweeper) repeatOutcome(q *ledger.Request) error {
 func (s sweeper) sendOutcome(q *ledger.Request, o *engine.Outcome) {
 	s.e.mu.Lock()
 	defer s.e.mu.Unlock()
-	r := engine.Response{ID: q.ID, Outcome: o, At: engine.Position(s.e.last.Load()), StartToken: q.StartReply.Token}
-	if q.StartReply.Digest != 0 && s.e.keyHasOneInput(q.Actor) {
-		r.Input = q.StartReply.Digest
-	}
+	r := engine.Response{ID: q.ID, Outcome: o, At: engine.Position(s.e.last.Load()), StartToken: q.StartReply.Token, Input: q.StartReply.Digest}
 	s.e.mu.flow.SendReply(r)
 }
 
@@ -80,7 +77,7 @@ func (s sweeper) claimRequest(o *ledger.Offer, last *ledger.Changes) (duplicate 
 		last.RemoveRequest(q)
 		q = nil
 	}
-	if duplicate, err = s.claimKey(&claimant, last); err != nil {
+	if duplicate, err = s.e.ledger.ClaimKey(&claimant, last); err != nil {
 		return false, err
 	}
 	return s.admitRequest(o, q, duplicate, last)

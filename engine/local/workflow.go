@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
@@ -55,8 +53,8 @@ func (e *Engine) putBackSurplus(time.Time) (time.Duration, error) {
 			break
 		}
 		p := f.Woken.Surplus[0]
-		if op := f.PutBackOp(p); op != nil && e.mayWrite(p.NeedsToPutBack()) {
-			if err := e.putBack(op, p.NeedsToPutBack()); err != nil {
+		if op := f.PutBackOp(p); op != nil {
+			if err := e.putBack(op); err != nil {
 				return 0, err
 			}
 		} else if p.Status == flow.InFlow && p.Component == nil {
@@ -68,15 +66,12 @@ func (e *Engine) putBackSurplus(time.Time) (time.Duration, error) {
 	return never, nil
 }
 
-func (e *Engine) putBack(op *record.ProgressOp, needs protowire.Number) error {
+func (e *Engine) putBack(op *record.ProgressOp) error {
 	if err := e.usable(); err != nil {
 		return err
 	}
 	w := record.NewEncoder()
 	defer w.Free()
-	if w.GuardRuns(); needs == record.OpEditions {
-		w.GuardEditions()
-	}
 	w.Progress(record.OpWorkflow, op)
 	_, err := e.recordOp(w, func(at engine.Position) { e.mu.flow.ApplyProgress(w, at) })
 	return err

@@ -10,30 +10,15 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// This file has the decisions about the events of runs that need the ledger. The rule is in internal/flow/events.go. While a
-// host of format 42 exists, a run treats its offers as any actor does.
-
-// keepsEvents reports whether the answers to the questions of p are recorded so that they can become offers.
-func (e *Engine) keepsEvents(p *flow.Pending) bool {
-	return p.Request.IsRun() && e.mayWrite(record.OpRuns)
-}
-
-// flagEvents sets record.FlagEvents in an ending that needs it, before the flags in w are patched. mu is held.
-func (e *Engine) flagEvents(w *record.Encoder, p *flow.Pending, x *record.Ending, ef *engine.Effects) {
-	if e.keepsEvents(p) && e.mu.flow.LeavesEvents(p, x, ef) {
-		x.Flags |= record.FlagEvents
-		w.GuardRuns()
-	}
-}
+// This file has the decisions about the events of runs that need the ledger. The rule is in internal/flow/events.go.
 
 // numberAnswer gives the answer to a question a place in the order of the offers. The chore that it adds to x only
 // takes up that number. mu is held until x is recorded.
 func (e *Engine) numberAnswer(a *engine.Ask, x *ledger.Changes) *ledger.Offer {
 	_, number := e.mu.flow.Ledger.Chores.Range()
-	x.Chore, x.Guarded = (&ledger.Chore{Kind: ledger.QuestionWaits, Slot: ledger.SlotOf(a)}).Encode(), true
+	x.Chore = (&ledger.Chore{Kind: ledger.QuestionWaits, Slot: ledger.SlotOf(a)}).Encode()
 	now := e.set.Now()
 	return &ledger.Offer{Number: number, Offer: engine.Offer{Actor: a.Actor, Name: a.Name, Made: now, Expires: now.Add(e.set.offers)}}
 }
@@ -85,7 +70,7 @@ func (s sweeper) runOf(a engine.Actor) (runState, error) {
 		mayHaveEnded = f.Ledger.Runs.Any() && f.Requests[run.id] == nil
 		run.moves = f.Ledger.Stored.Moves(run.id)
 	})
-	if !mayHaveEnded || !s.e.mayWrite(record.OpRuns) {
+	if !mayHaveEnded {
 		return run, nil
 	}
 	ended, err := s.e.ledger.EndedRunHead(run.id)
@@ -168,7 +153,7 @@ func (s sweeper) reportIf(o *ledger.Offer, why string, holds func(*flow.Flow) bo
 			return s.e.recordBooked(x)
 		}
 		report := f.EventReport(o, why)
-		if o.Key != "" && s.e.mayWrite(record.OpLives) {
+		if o.Key != "" {
 			flow.KeepKeyInReport(report, o.Key)
 		}
 		w.Booked(&x.BookedOp)
@@ -191,16 +176,13 @@ const shortestRenewal = time.Minute
 // outlastLapse renews an offer whose time is over if its run is open, and reports any other offer to a workflow. It
 // returns false if the offer has to lapse.
 func (s sweeper) outlastLapse(o *ledger.Offer) (bool, error) {
-	if !s.e.mayWrite(record.OpRuns) {
-		return false, nil
-	}
 	if waits, err := s.e.waitsForNewRun(o); waits || err != nil {
 		return true, cmp.Or(err, s.renewOffer(o, false))
 	}
 	open, untaken := false, false
 	err := s.look(s.e.origin.RunID(o.Actor), func(p *flow.Pending) {
 		open = p.Request.IsRun()
-		untaken = o.Kind == engine.OfferRequest && o.Expires.Sub(o.Made) <= s.e.set.offers && !p.WaitsForOperator() && p.Edition().Has(edition.AnsweredRequests)
+		untaken = o.Kind == engine.OfferRequest && o.Expires.Sub(o.Made) <= s.e.set.offers && !p.WaitsForOperator() && len(p.Keeps) > 0
 	})
 	if err != nil {
 		return false, err
@@ -241,10 +223,9 @@ func (s sweeper) renewOffer(o *ledger.Offer, reports bool) error {
 	return err
 }
 
-// keepsKeys reports whether an actor has an open run of edition 2, whose offers keep their keys. A program of edition 1 may use a key again
-// after its lapse.
+// keepsKeys reports whether an actor has an open run, whose offers keep their keys.
 func (s sweeper) keepsKeys(a engine.Actor) (keeps bool, _ error) {
-	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) { keeps = p.Request.IsRun() && p.EditionInForce().Has(edition.LastingEventKeys) })
+	err := s.look(s.e.origin.RunID(a), func(p *flow.Pending) { keeps = p.Request.IsRun() })
 	return keeps, err
 }
 

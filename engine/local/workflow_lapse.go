@@ -7,7 +7,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // readRun is the entry of an ended run, which is nil after a purge, with the count of ledger.Stored.Moves from before the read.
@@ -71,7 +70,7 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 			}
 			s.e.planToForget(x, ended)
 			f.Ledger.Stored.Touch(due.ID)
-			if f.Ledger.Chores.Any() && s.e.mayWrite(record.OpLives) { // an offer for the next run may have found the id taken
+			if f.Ledger.Chores.Any() { // an offer for the next run may have found the id taken
 				x.LookAfterRun(ended.Request.Actor, f.Ledger.Stored.Moves(due.ID))
 			}
 		}
@@ -82,7 +81,7 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 
 // postponeLapse reports whether a run, which may be nil, has to keep its id beyond its Keep. If so, the chore RunIsOver frees the id later.
 func (s sweeper) postponeLapse(due *ledger.DueEntry, ended *ledger.EndedRun) (bool, error) {
-	if ended == nil || !ended.Lapses().Equal(due.When) || !s.e.mayWrite(record.OpLives) {
+	if ended == nil || !ended.Lapses().Equal(due.When) {
 		return false, nil
 	}
 	if keeps, err := s.e.outlastsKeep(ended); !keeps || err != nil {
@@ -142,7 +141,7 @@ func (e *Engine) SkipFirstEra(workflow string) error {
 func (e *Engine) planToForget(x *ledger.Changes, run *ledger.EndedRun) {
 	// An erased run has neither its workflow nor its generation, without which a later run could get the same keys.
 	hasCounter := run.Request.IsRun() && run.Request.Actor.Type != ""
-	if e.set.forgetIDs > 0 && hasCounter && e.allHostsRead(record.OpEditions) {
+	if e.set.forgetIDs > 0 && hasCounter {
 		x.ForgetIDAt(run.Ended.Add(e.set.forgetIDs), run.Request)
 	}
 }

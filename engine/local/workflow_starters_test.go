@@ -33,7 +33,7 @@ func TestAnOpenRunKeepsTheResultsOfRunsThatItHasStarted(t *testing.T) {
 	}
 	started := make(chan struct{}, 100)
 	pawl.Register[filler](app)
-	pawl.RegisterWorkflow(app, parcel, func(_ context.Context, n int) (string, error) { return "shipped " + strconv.Itoa(n), nil }, pawl.Checked())
+	pawl.RegisterWorkflow(app, parcel, func(_ context.Context, n int) (string, error) { return "shipped " + strconv.Itoa(n), nil })
 	pawl.RegisterWorkflow(app, order, func(ctx context.Context, n int) (string, error) {
 		kept, purged := parcel.Start(ctx, "kept", n), parcel.Start(ctx, "purged", n)
 		started <- struct{}{}
@@ -44,7 +44,7 @@ func TestAnOpenRunKeepsTheResultsOfRunsThatItHasStarted(t *testing.T) {
 			return "the purged parcel has a result", nil
 		}
 		return kept.Wait(ctx)
-	}, pawl.Checked())
+	})
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -108,14 +108,14 @@ func TestAFailedRunKeepsTheResultsOfRunsThatItHasStarted(t *testing.T) {
 	}
 	var isFixed atomic.Bool
 	pawl.Register[filler](app)
-	pawl.RegisterWorkflow(app, parcel, func(_ context.Context, n int) (string, error) { return "shipped " + strconv.Itoa(n), nil }, pawl.Checked(), pawl.Keep(time.Hour))
+	pawl.RegisterWorkflow(app, parcel, func(_ context.Context, n int) (string, error) { return "shipped " + strconv.Itoa(n), nil }, pawl.Keep(time.Hour))
 	pawl.RegisterWorkflow(app, order, func(ctx context.Context, n int) (string, error) {
 		started := parcel.Start(ctx, "of the order", n)
 		if !isFixed.Load() {
 			return "", errOrderRejected
 		}
 		return started.Wait(ctx)
-	}, pawl.Checked())
+	})
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}

@@ -66,7 +66,7 @@ type Problem struct {
 	Next   time.Time `json:"next,omitzero"`    // the earliest next try
 	// InTrouble counts those whose action has failed ten times in a row, without progress or a requested wait in between.
 	InTrouble int `json:"in_trouble,omitempty"`
-	// InARow is Tries without those before an action's last progress or requested wait, so it is 0 for polling. Edition 1 counts all tries.
+	// InARow is Tries without those before an action's last progress or requested wait, so it is 0 for polling.
 	InARow uint32 `json:"in_a_row,omitempty"`
 
 	Deaths uint32 `json:"deaths,omitempty"` // of suspects: the most that one has run during

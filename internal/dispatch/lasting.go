@@ -30,7 +30,7 @@ func (attempt *Attempt) noteLastingCall(p *Wait, call *Call, e *engine.Effects) 
 	}
 }
 
-// markLasting sets engine.Result.LastsIn in results that are about to be sent.
+// markLasting sets engine.Result.Lasts in results that are about to be sent.
 func (attempt *Attempt) markLasting(results []engine.Result) {
 	g := attempt.progress.Load()
 	if g == nil || attempt.run != nil {
@@ -40,7 +40,7 @@ func (attempt *Attempt) markLasting(results []engine.Result) {
 	defer attempt.c.mu.Unlock()
 	for i := range results {
 		if g.named[results[i].ID.Hi] {
-			results[i].LastsIn = attempt.Edition()
+			results[i].Lasts = true
 		}
 	}
 }

@@ -71,7 +71,7 @@ func newSite(t *testing.T, shards int) *site {
 		s.must(err)
 		t.Cleanup(func() { _ = app.Close() })
 		pawl.Register[account](app)
-		pawl.RegisterWorkflow(app, orders, order, pawl.Checked())
+		pawl.RegisterWorkflow(app, orders, order)
 		pawl.RegisterUndo(app, refunds, func(context.Context, int, string, *int) error { return nil })
 		s.must(app.Start(t.Context()))
 		viewer, err := dispatch.New(dispatch.Config{Name: "viewer", Logger: quiet})

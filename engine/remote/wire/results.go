@@ -39,7 +39,7 @@ const (
 	resultRan       = "\x63Ran"
 	resultNext      = "\x64Next"
 	resultNote      = "\x64Note"
-	resultLastsIn   = "\x67LastsIn"
+	resultLasts     = "\x65Lasts" + cborTrue
 	resultDoubt     = "\x65Doubt" + cborTrue
 	resultKeyLife   = "\x61L"
 	resultUsualLife = resultKeyLife + "\x20" // -1
@@ -112,8 +112,8 @@ func appendPlainProgress(b []byte, g *engine.Progress) []byte {
 		} else if r.KeyLife < 0 {
 			b = append(b, resultUsualLife...)
 		}
-		if r.LastsIn != 0 {
-			b = appendHead(b, resultLastsIn, cborNumber, uint64(r.LastsIn))
+		if r.Lasts {
+			b = append(b, resultLasts...)
 		}
 		if r.Note != 0 {
 			b = appendHead(b, resultNote, cborNumber, uint64(r.Note))
@@ -188,10 +188,10 @@ func (in *plainReader) result() (r engine.Result, ok bool) {
 	if r.KeyLife = time.Duration(life); !isStated && in.skip(resultUsualLife) {
 		r.KeyLife = -1
 	}
-	lastsIn, _ := in.head(resultLastsIn, cborNumber)
+	r.Lasts = in.skip(resultLasts)
 	note, _ := in.head(resultNote, cborNumber)
-	r.LastsIn, r.Note = engine.Edition(lastsIn), engine.Note(note)
-	return r, max(lastsIn, note) <= math.MaxUint8 && max(ran, life) <= math.MaxInt64 && in.skip(cborClose)
+	r.Note = engine.Note(note)
+	return r, note <= math.MaxUint8 && max(ran, life) <= math.MaxInt64 && in.skip(cborClose)
 }
 
 func (in *plainReader) skip(part string) (ok bool) {

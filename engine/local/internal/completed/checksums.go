@@ -14,8 +14,7 @@ import (
 )
 
 // A flipped bit in an index would hide a key, and its request would run again. So each index has a second, small file with
-// checksums. They are not in the index, since release 0.9 rejects an index of another size, and would read the whole journal after a
-// rollback. An index without that file is not checked.
+// checksums. An index without that file, as release 0.9 wrote it, is not checked.
 //
 //	the checksum of the index's header | crc32c of its bloom filter | crc32c of its entries and their order
 const (

@@ -78,7 +78,7 @@ func (c *Index) dropBeyond(marker, last queue.Index) error {
 	names, _ := c.fs.List(c.dir) // if there are none yet
 	for _, name := range names {
 		if index, isSums := strings.CutSuffix(name, sumsEnding); isSums && !slices.Contains(names, index) {
-			_ = c.fs.Remove(c.fs.PathJoin(c.dir, name)) // release 0.9 removes only the index
+			_ = c.fs.Remove(c.fs.PathJoin(c.dir, name)) // a crash, or release 0.9, has removed only the index
 		}
 		digits, ok := strings.CutSuffix(name, ".idx")
 		cycle, err := strconv.ParseUint(digits, 16, 32)

@@ -177,11 +177,11 @@ func openShop(t *testing.T, url string, fixed bool) *shop {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "shop", Version: "v1", Logger: quiet, DrainTimeout: time.Millisecond})
 	must(t, err)
 	t.Cleanup(func() { _ = app.Close() })
-	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{fixed: fixed} }, pawl.ParkOnPanic())
+	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{fixed: fixed} })
 	pawl.RegisterWorkflow(app, Long, long)
 	pawl.RegisterWorkflow(app, Brief, func(_ context.Context, s string) (string, error) { return s, nil }, pawl.Keep(time.Millisecond))
 	pawl.RegisterWorkflow(app, Chat, chat)
-	pawl.RegisterWorkflow(app, Saga, saga, pawl.Checked())
+	pawl.RegisterWorkflow(app, Saga, saga)
 	pawl.RegisterWorkflow(app, Manager, manager)
 	pawl.RegisterWorkflow(app, Sale, sale)
 	pawl.RegisterWorkflow(app, Nap, func(ctx context.Context, key string) (string, error) {

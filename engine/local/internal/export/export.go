@@ -111,7 +111,7 @@ func (x *exporter) next() {
 }
 
 func (x *exporter) begin(f *flow.Flow) {
-	writer := f.Writer()
+	writer := flow.ThisWriter
 	if f.Shard != nil {
 		writer.Shard, writer.Shards = f.Shard.Index, len(f.Shard.Peers)
 	}

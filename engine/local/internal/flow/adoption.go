@@ -35,7 +35,6 @@ func writeAdoptions(w *record.Encoder, p *Pending, adoptions []engine.Adoption) 
 		}
 		x := record.UndoOp(p.Request.ID, u)
 		x.Workflow = record.AdoptsUndo
-		w.GuardLives()
 		w.Progress(record.OpWorkflow, x)
 	}
 	if added == nil {

@@ -8,17 +8,16 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/shell"
 )
 
-// In edition 3 only a declared error is an answer. Such an error fails its run, with or without undos, and however the run was started. The
+// Only a declared error is an answer. Such an error fails its run, with or without undos, and however the run was started. The
 // dispatcher parks a run for any other error, and the step with that error is then tried again.
 
 // isAnswer reports whether an error fails the run p although nobody receives it. A run that is an undo has to succeed.
 func (p *Pending) isAnswer(f *engine.Failure) bool {
-	if !p.Request.IsRun() || p.Request.Undo != nil || p.Component == nil || !p.Component.editionOf(p.Request.Actor.Type).Has(edition.DeclaredAnswers) {
+	if !p.Request.IsRun() || p.Request.Undo != nil || p.Component == nil {
 		return false
 	}
 	return !errmark.Spent.IsOn(f) && isDeclared(f)
@@ -36,7 +35,7 @@ func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
 	if fail == nil || run.Tracked || run.NotBefore.IsZero() {
 		return nil
 	}
-	if isRefused := p.Unheard(x) && p.isAnswer(fail); !isRefused && !f.hasMissedDeadline(p, x) {
+	if isRefused := p.Unheard(x) && p.isAnswer(fail); !isRefused && !p.hasMissedDeadline(x) {
 		return nil
 	}
 	r, prefix := newReport(run, nil, run.ID, "", ""), strings.TrimSuffix(run.Actor.ID, run.NotBefore.UTC().Format(time.RFC3339Nano))
@@ -50,12 +49,9 @@ func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
 	return []*engine.Request{r}
 }
 
-// hasMissedDeadline reports whether x ends a run of edition 3 behind its deadline, and no parent or caller learns of that.
-func (f *Flow) hasMissedDeadline(p *Pending, x *record.Ending) bool {
+// hasMissedDeadline reports whether x ends a run behind its deadline, and no parent or caller learns of that.
+func (p *Pending) hasMissedDeadline(x *record.Ending) bool {
 	run := p.Request
-	if run.Within == 0 || x.Ended.Before(run.Deadline()) || run.Kind != engine.KindTell || run.Delegation != nil {
-		return false
-	}
-	ofHosts, _ := f.EditionOfHosts(run.Actor.Type)
-	return max(ofHosts, p.Edition()).Has(edition.DeclaredAnswers)
+	isAwaited := run.Kind != engine.KindTell || run.Delegation != nil
+	return run.Within != 0 && !x.Ended.Before(run.Deadline()) && !isAwaited
 }

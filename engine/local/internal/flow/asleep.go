@@ -73,7 +73,6 @@ func DecodeStored(row []byte) (*Pending, error) {
 func (p *Pending) WriteLoaded(w *record.Encoder) {
 	x := &record.ProgressOp{Invocation: p.Request.ID}
 	if s := p.savedParts(); s != nil {
-		w.GuardRuns()
 		x.Body = s.head
 	} else {
 		x.Body = new(p.Taken()).Encode()

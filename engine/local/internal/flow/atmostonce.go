@@ -3,7 +3,6 @@ package flow
 import (
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/pawl-go/pawl/engine"
 )
@@ -76,28 +75,4 @@ func (f *Flow) leftUnseen(p *Pending, o *engine.Outcome) (reports []*engine.Requ
 		}
 	}
 	return reports
-}
-
-// madeFor is Pending.made. It rewrites the list if the component is of format 46 or older. Such a component gets no run with the
-// mark, but an actor may live there. Its method is then parked at the action. It also announces only the tries that it takes for first tries,
-// and reads neither the life of a key nor a finding.
-func (p *Pending) madeFor(m *Member, now func() time.Time) []engine.Made {
-	list := p.made()
-	if len(m.Types) == 0 || m.Types[0].KnowsAtMostOnce {
-		return list
-	}
-	for i, x := range list {
-		switch {
-		case x.AtMostOnce: // without Failed and Doubt, no retry renews the entry
-			list[i] = engine.Made{ID: x.ID, Result: x.Result, Unexpected: engine.NoTryLeft}
-			if x.Result == nil && m.Types[0].Edition == 0 { // format 44 does not know NoTryLeft
-				list[i].Result = &engine.Outcome{Failure: engine.Fail(engine.ErrBadState, "the action happens at most once, which needs a newer Pawl")}
-			}
-		case hasOldKey(x, now()), x.Doubt && p.findingOf(p.KeptOf(x.ID)) != nil:
-			list[i].Unexpected = engine.HeldForSettle
-		case !x.Doubt && x.Result == nil:
-			list[i].Tries = 0
-		}
-	}
-	return list
 }

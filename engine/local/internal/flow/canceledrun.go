@@ -6,13 +6,12 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // A cancel wakes a run wherever it waits, also if the run is parked or between two attempts, so that its code can clean up. If its code
-// cannot come to its end, the run may leave behind the steps that have no undo. In edition 2 it is then parked. Otherwise the run ends all
-// the same, and a report names these steps.
+// cannot come to its end, the run may leave behind the steps that have no undo. It is then parked. If it ends all the same, as after an
+// operator's skip, a report names these steps.
 
 // WakesForCancel reports whether p is a run whose code may have something to clean up.
 func (p *Pending) WakesForCancel() bool { return p.Request.IsRun() && p.hasTrail() }
@@ -27,10 +26,10 @@ func (p *Pending) AllEntries() (ids []engine.ID) {
 	return ids
 }
 
-// NeedsCleanUp reports whether a canceled run of edition 2 is parked if its code cannot continue: a step stands that has neither an undo
+// NeedsCleanUp reports whether a canceled run is parked if its code cannot continue: a step stands that has neither an undo
 // nor a declaration that it stays.
 func (f *Flow) NeedsCleanUp(p *Pending) bool {
-	if !p.EditionInForce().Has(edition.CancelCleansUp) || !p.WakesForCancel() {
+	if !p.WakesForCancel() {
 		return false
 	}
 	entries := p.entriesByID(f.Origin)
@@ -53,10 +52,10 @@ func (p *Pending) entriesByID(origin engine.Origin) map[engine.ID]rewind.Entry {
 	return entries
 }
 
-// quietRepeats returns the actions of a run that need no report if the code goes without their results (edition.QuietRepeats): those that are
+// quietRepeats returns the actions of a run that need no report if the code goes without their results: those that are
 // safe to repeat, and have no undo. An action before a cleanup is not among them, since its request may land after that cleanup.
 func (p *Pending) quietRepeats(origin engine.Origin) map[engine.ID]bool {
-	if !p.hasTrail() || !p.EditionInForce().Has(edition.QuietRepeats) {
+	if !p.hasTrail() {
 		return nil
 	}
 	quiet := map[engine.ID]bool{}

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
 
 // An operator makes a release current. The other releases of its service then retire: they get only the work that needs them. A release
@@ -96,7 +95,7 @@ func (f *Flow) belongsElsewhere(a *ActorEntry) bool {
 		return false
 	}
 	root, _ := a.Line.Root()
-	return !f.mayGet(m, root) && !f.mayGet(m, a.Next()) && f.MayWrite(record.OpEditions) // a run moves with engine.Progress.WakeAt
+	return !f.mayGet(m, root) && !f.mayGet(m, a.Next())
 }
 
 // MayYield reports whether the actors on a release may have to move to another release.
@@ -125,8 +124,7 @@ func (rs Releases) IsRolledBack(version string) bool {
 // only delays runs.
 func (f *Flow) withoutRolledBack(hosts []Hosting, p *Pending) []Hosting {
 	others := only(hosts, func(o Hosting) bool { return !f.Releases.isRolledBack(o) })
-	lacksEditions := func(o Hosting) bool { return o.Edition == 0 && p.Edition() != 0 }
-	if len(others) == 0 && (p.hasDifferedAnywhere() || slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], lacksEditions)) {
+	if len(others) == 0 && p.hasDifferedAnywhere() {
 		return hosts
 	}
 	return others

@@ -5,7 +5,7 @@ import "hash/crc32"
 // Pending.Lost counts the deaths since an invocation has last made progress. A request that kills its process dies at the same point each
 // time, and a loop on machines that come and go does not.
 
-// The fields of a row for owed.savedAtDeath and owed.excused. Release 0.8 ignores them.
+// The fields of a row for owed.savedAtDeath and owed.excused.
 const (
 	fieldSavedAtDeath = 85
 	fieldExcused      = 86

@@ -45,11 +45,12 @@ func DecodeCopyRecord(b []byte) (*CopyRecord, error) {
 		case record.OpPurged, record.OpPaused:
 			op, err := record.DecodeActorOp(d.Body)
 			x.Actor, d.Err = op.Actor, err
-		case record.OpOpened, record.OpJoined, record.OpIndexed, record.OpOverride, record.OpWorkflow,
-			record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives, record.OpEditions, record.OpPlaces, record.OpAtMostOnce:
+		case record.OpOpened, record.OpJoined, record.OpIndexed, record.OpOverride, record.OpWorkflow:
 			x.Shared = append(x.Shared, rest[:len(rest)-len(d.Rest)]...)
 		default:
-			d.Err = fmt.Errorf("a copy has no op %d: %w", d.Field, record.ErrBad)
+			if !record.IsGuard(d.Field) {
+				d.Err = fmt.Errorf("a copy has no op %d: %w", d.Field, record.ErrBad)
+			}
 		}
 	}
 	return x, d.Err

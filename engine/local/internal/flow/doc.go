@@ -77,9 +77,9 @@
 //   - The check of the invariants: valid.go.
 //
 // Which worker runs an actor:
-//   - Placing actors, and the actors that no worker can host: placement.go, missing.go, lacks.go, builds.go.
+//   - Placing actors, and the actors that no worker can host: placement.go, missing.go, builds.go.
 //   - Workers that join, drain, die or return: sessions.go, draining.go, failure.go, deaths.go, reconcile.go.
-//   - Releases, which release gets a run, and the edition of a run: releases.go, currentrelease.go, runreleases.go, edition.go.
+//   - Releases, and which release gets a run: releases.go, currentrelease.go, runreleases.go.
 //
 // Actions and undos:
 //   - The recorded results and failed attempts of a step: progress.go, kept.go, tries.go, longstep.go.
@@ -101,7 +101,7 @@
 //
 // Repairs:
 //   - Describing an invocation, and carrying out a plan: facts.go, resume.go, redo.go, forecast.go, rewind.go.
-//   - Parked calls, and the runs that wait for them: stalls.go, rejoin.go, rejoinsubstitutes.go, parkedcalls.go, settledcalls.go.
+//   - Parked calls, and the runs that wait for them: stalls.go, rejoin.go, parkedcalls.go, settledcalls.go.
 //   - Repeating a failed child or call: reopen.go, reopensteps.go, repetition.go.
 //   - Removing an actor with its invocations: purge.go.
 //

@@ -6,7 +6,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -20,12 +19,12 @@ func (k *Kept) isInterrupted() bool {
 	return k.Outcome == nil || k.failed() && errmark.Abandoned.IsOn(k.Outcome.Failure)
 }
 
-// leftInDoubt returns the reports for a run of edition 2 that ends with x: one for each action that may have happened, and that no undo
+// leftInDoubt returns the reports for a run that ends with x: one for each action that may have happened, and that no undo
 // takes back. That includes the actions of its failed calls. After a success, the attempt lists the run's own actions (see unused).
 func (f *Flow) leftInDoubt(p *Pending, x *record.Ending) (reports []*engine.Request) {
 	o, fails := x.Outcome, x.Outcome.Failure != nil
 	hasDoubt := fails && o.Failure.InDoubt() || slices.ContainsFunc(p.ownKeys(), func(x keyFact) bool { return x.doubt })
-	if !hasDoubt || !p.EditionInForce().Has(edition.KeptDoubt) || !p.hasTrail() {
+	if !hasDoubt || !p.hasTrail() {
 		return nil
 	}
 	report := func(key engine.ID, name string) {
@@ -39,7 +38,7 @@ func (f *Flow) leftInDoubt(p *Pending, x *record.Ending) (reports []*engine.Requ
 		k := &p.Keeps[i]
 		switch e := entries[k.ID]; {
 		case p.undoOf(k.ID) != nil, e.Declared == rewind.Read, k.isInterrupted() && quiet[k.ID]:
-		case e.CleanUp && (x.Ran != 0 || !k.atMostOnce && !p.Edition().Has(edition.TriesFinish)): // the attempt reports a failed clean-up
+		case e.CleanUp && x.Ran != 0: // the attempt reports a failed clean-up
 		case fails && k.kind == keptAction && k.mayHaveHappened():
 			report(k.ID, k.name)
 		case k.kind == keptCall && k.failed() && !k.Outcome.Failure.Is(engine.ErrParked): // a parked callee is listed itself
@@ -68,7 +67,7 @@ func (f *Flow) leftBehindUndos(p *Pending, undos []*engine.Request) (reports []*
 
 // leftByMethod is leftInDoubt for a failed method whose keys no run will judge: a delegate, or a call that was parked.
 func (f *Flow) leftByMethod(p *Pending, o *engine.Outcome) (reports []*engine.Request) {
-	if o.Failure == nil || p.Request.Delegation == nil && p.parkedCall() == nil || !p.EditionInForce().Has(edition.TriesFinish) && !p.holdsAtMostOnce() {
+	if o.Failure == nil || p.Request.Delegation == nil && p.parkedCall() == nil || !p.isAtTransparentHost() && !p.holdsAtMostOnce() {
 		return nil
 	}
 	all := keyFact{call: true, below: mergeKeys(p.knownKeys(), p.stepKeys())}

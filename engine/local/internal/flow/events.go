@@ -17,12 +17,9 @@ import (
 // the trail records. When a step ends or a question is closed, an answer that was not received goes back among the offers.
 // When the run ends, the sweep turns its offers into reports.
 
-// LeavesEvents reports whether the ending x of p needs record.FlagEvents. The effects of the same record may be nil.
-func (f *Flow) LeavesEvents(p *Pending, x *record.Ending, ef *engine.Effects) bool {
-	switch {
-	case !p.Request.IsRun() || x.Flags&record.FlagKept != 0: // a failed tell may be resumed
-		return false
-	case ef != nil && slices.Contains(ef.Unreached, replay.PageID(0)): // a component of format 42 does not say what it has received
+// LeavesEvents reports whether the ending x of p needs record.FlagEvents.
+func (f *Flow) LeavesEvents(p *Pending, x *record.Ending) bool {
+	if !p.Request.IsRun() || x.Flags&record.FlagKept != 0 { // a failed tell may be resumed
 		return false
 	}
 	return x.Outcome.Tail == nil && (f.MayHaveOffers(ledger.Slot{Actor: p.Request.Actor}) || f.Ledger.Requests.AnyOpen()) || p.unreceived() != nil
@@ -92,10 +89,8 @@ func (f *Flow) writeClose(w *record.Encoder, p *Pending, question engine.ID) {
 	x := &record.ProgressOp{Invocation: r.ID, ID: question, Out: engine.ClosedQuestion, When: f.Now(), Actor: r.Actor, Method: r.Method, Workflow: record.Closes}
 	if a, k := p.OpenAsk(question), p.KeptOf(question); a != nil {
 		x.Name = a.Name
-		w.GuardRuns()
 		w.Progress(record.OpReply, x)
 	} else if k != nil && k.kind == keptAnswer {
-		w.GuardRuns()
 		w.Progress(record.OpWorkflow, x)
 	}
 }
@@ -103,7 +98,6 @@ func (f *Flow) writeClose(w *record.Encoder, p *Pending, question engine.ID) {
 // writeHastened writes the op for engine.Progress.Hastens.
 func writeHastened(w *record.Encoder, open, again *engine.Ask) {
 	if open.Expires.IsZero() || again.Expires.Before(open.Expires) {
-		w.GuardRuns()
 		w.Progress(record.OpAsk, record.AskOp(again))
 	}
 }
@@ -170,10 +164,9 @@ func (f *Flow) WriteReportedEvents(w *record.Encoder, run *engine.Request) (appl
 	for i, p := range reports {
 		r := p.Request
 		offers[i] = engine.Offer{Actor: r.Actor, Name: r.After.Name, Value: r.Payload, Made: r.Created, Expires: f.Now().Add(engine.DefaultKeep)}
-		// From format 46 on, the kind also keeps an event without a key from the run of a waiting start.
-		if detail := (reportedKey{}); json.Unmarshal(r.After.Failure.Detail, &detail) == nil || f.Format >= int(record.OpPlaces) {
-			offers[i].Key, offers[i].Kind = detail.Key, record.OfferAgain
-		}
+		var detail reportedKey
+		_ = json.Unmarshal(r.After.Failure.Detail, &detail)           // an event without a key has no detail
+		offers[i].Key, offers[i].Kind = detail.Key, record.OfferAgain // the kind also keeps the event from the run of a waiting start
 		w.IDOp(record.OpSettled, r.ID)
 		w.Offer(&offers[i])
 	}
@@ -217,14 +210,6 @@ func (f *Flow) MissesRun(canceled []*Pending, unstarted []engine.ID) bool {
 		return p != nil && p.Status != Failed && p.Request.IsRun() && p.Request.Undo == nil
 	}
 	return slices.ContainsFunc(unstarted, isOpen) || slices.ContainsFunc(canceled, func(p *Pending) bool { return p.Request.IsRun() && !isOpen(p.Request.ID) })
-}
-
-// EditionOfHosts returns the highest edition of the living components that host a type, and whether there are any.
-func (f *Flow) EditionOfHosts(typ string) (edition engine.Edition, hosted bool) {
-	for _, h := range f.Placement.Hosts[typ] {
-		edition, hosted = max(edition, h.Edition), true
-	}
-	return edition, hosted
 }
 
 // HasFailedByItself reports whether a run has ended with an error for which neither a cancel nor an operator has asked.

@@ -20,7 +20,7 @@ var (
 // Facts returns the record of p without an origin. A later change of p does not change the record.
 func (p *Pending) Facts() *repair.Record {
 	r := &repair.Record{
-		Request: p.Request, Edition: p.Edition(), EditionInForce: p.EditionInForce(), Status: stopStatuses[p.Status],
+		Request: p.Request, Status: stopStatuses[p.Status],
 		IsEnding: p.CancelMark != nil || p.Ending != nil, Results: make([]repair.Result, len(p.Keeps)),
 		HasDiffered: p.hasDifferedAnywhere(), HasSettlement: p.hasSettlement(), HoldsAtMostOnce: p.holdsAtMostOnce(),
 	}
@@ -168,7 +168,7 @@ func (x *rowReader) describe(c *Copy) *repair.Record {
 func (f *Flow) Reviewer(p *Pending) (newest *Member) {
 	for _, o := range f.Placement.Hosts[p.Request.Actor.Type] {
 		isPassedOver := f.Releases.standing(o.Member.Version) == Retiring && !f.mayGet(o.Member, p)
-		if f.admits(o, p) && !isPassedOver && (newest == nil || !f.Releases.IsNewer(newest.Version, o.Member.Version)) {
+		if f.admits(o) && !isPassedOver && (newest == nil || !f.Releases.IsNewer(newest.Version, o.Member.Version)) {
 			newest = o.Member
 		}
 	}

@@ -5,8 +5,6 @@ import (
 	"math"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/actors"
 	"github.com/pawl-go/pawl/engine/local/internal/board"
@@ -26,7 +24,7 @@ type Flow struct {
 type recorded struct {
 	// App is the name of the application.
 	App string
-	// Format is the format of the data: the highest that a checkpoint, a backup or a record has stated or needed, and at least record.OldestKept.
+	// Format is the format of the data: the highest that a checkpoint or an op format has stated, or 0 if none has.
 	Format int
 	// Origin identifies the data. Ids that come from keys are derived from it.
 	Origin engine.Origin
@@ -166,10 +164,6 @@ type volatile struct {
 	Rows *rowTracker
 	// Parts serves the rows of long runs.
 	Parts Parts
-	// RestoredFormat is the format of the checkpoint from which the flow is restored, or 0.
-	RestoredFormat int
-	// MayWrite reports whether all hosts read a kind of op, and the data have its format. Only the ops that the flow prepares depend on it.
-	MayWrite func(protowire.Number) bool
 	// CommitTime returns the time that a commit takes at present. It is nil if the journal does not know that time.
 	CommitTime func() time.Duration
 	// done is told of every invocation that ends.
@@ -191,7 +185,6 @@ type volatile struct {
 func New(done *completed.Index) *Flow {
 	f := &Flow{
 		recorded: recorded{
-			Format:         record.OldestKept,
 			Sessions:       map[uint64]record.JoinedOp{},
 			Requests:       map[engine.ID]*Pending{},
 			Beside:         map[engine.Actor]*Pending{},
@@ -207,7 +200,7 @@ func New(done *completed.Index) *Flow {
 			Limits:         Limits{Overrides: map[string]engine.Override{}},
 		},
 		volatile: volatile{
-			Placement: Placement{Hosts: map[string][]Hosting{}, lastEditions: map[string]engine.Edition{}, Missing: map[Need]*Absence{}},
+			Placement: Placement{Hosts: map[string][]Hosting{}, transparent: map[string]bool{}, Missing: map[Need]*Absence{}},
 			Pages:     Pages{Limit: math.MaxInt32, Gates: map[engine.Actor]*Gate{}, Open: map[string]int{}, Passes: map[string]*TypePass{}},
 			Held:      map[*ActorEntry]uint64{},
 			Intake:    Intake{OldestHeld: map[string]int64{}},

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/repair"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
@@ -29,7 +28,7 @@ func forecastResume(run *Copy, reader *rowReader) (*Redo, error) {
 		run.addNotes(plan.Notes)
 		run.renewAllBut(plan.Stay)
 	}
-	f := &forecaster{rowReader: reader, rejoins: run.Edition().Has(edition.StopIsPause)}
+	f := &forecaster{rowReader: reader, rejoins: run.Request.IsRun()}
 	plan := engine.RedoPlan{ID: run.Request.ID.String(), Run: run.Request.Actor.String(), Steps: f.steps(run.Pending)}
 	return &Redo{Copy: run, Plan: plan}, f.err
 }
@@ -50,7 +49,7 @@ func (p *Pending) renewAllBut(stay []engine.ID) {
 
 // completePlan adds the forecast to the plan of a redo and to those of its children.
 func (x *Redo) completePlan(reader *rowReader) error {
-	f := &forecaster{rowReader: reader, redone: map[engine.ID]*Redo{}, rejoins: x.Edition().Has(edition.StopIsPause) || !x.Request.IsRun()}
+	f := &forecaster{rowReader: reader, redone: map[engine.ID]*Redo{}, rejoins: true}
 	for i, child := range x.Children {
 		f.redone[child.Request.ID], f.err = child, cmp.Or(f.err, child.completePlan(reader))
 		x.Plan.Children[i] = child.Plan
@@ -243,7 +242,7 @@ func withNewKeys(facts []keyFact) (list []engine.RedoStep) {
 // overCleanUps returns the fates of the steps over which a run goes back if its code continues before its last clean-ups (replay.Run.GoBack).
 func (f *forecaster) overCleanUps(facts *repair.Record) map[*replay.Step]engine.RedoFate {
 	trail, entries := facts.Trail(), map[*replay.Step]rewind.Entry{}
-	if trail.Strict = facts.Edition.Has(edition.ProvenReplay); !trail.HasCleanedUp() {
+	if trail.Strict = true; !trail.HasCleanedUp() {
 		return nil
 	}
 	for _, s := range facts.Steps() {

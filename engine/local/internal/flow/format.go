@@ -13,7 +13,7 @@ import (
 // ErrNewer is the cause of the error for data of a later format.
 var ErrNewer = errors.New("the data is newer than this program")
 
-// Writer identifies the Pawl that has written a checkpoint or a backup. Their decoders skip
+// Writer identifies the Pawl that has written a checkpoint, a backup, or the records from an op format on. Their decoders skip
 // unknown fields, so an older build would open them and lose a part.
 type Writer struct {
 	Format  uint64 // of the data
@@ -26,17 +26,13 @@ type Writer struct {
 const MarkerWriter = 100
 
 // ThisWriter identifies this build.
-var ThisWriter = Writer{Format: uint64(record.Newest), Release: release.Version()}
+var ThisWriter = Writer{Format: record.Format, Release: release.Version()}
 
-// Writer returns ThisWriter with the format of the flow's data.
-func (f *Flow) Writer() Writer { return Writer{Format: uint64(f.Format), Release: ThisWriter.Release} }
-
-// adoptFormat raises the format of the data to that of an encoded Writer, and returns the writer's format.
-func (f *Flow) adoptFormat(encoded []byte) int {
-	b, _ := decodeWriter(encoded) // checkWriter reports the error
-	stated := int(min(b.Format, ThisWriter.Format))
-	f.Format = max(f.Format, stated)
-	return stated
+// adoptFormat raises the format of the data to that of an encoded Writer. It returns the errors of checkWriter.
+func (f *Flow) adoptFormat(encoded []byte) error {
+	b, _ := decodeWriter(encoded)
+	f.Format = max(f.Format, int(b.Format))
+	return checkWriter(encoded)
 }
 
 // Encode returns the stored form of the writer.

@@ -26,7 +26,6 @@ func (f *Flow) replayImported(b []byte, at engine.Position) error {
 		return d.Err
 	case step == ImportBegin && f.Importing == nil:
 		f.Importing = &Importing{}
-		f.adoptFormat(row)
 	case step == ImportRow && f.Importing != nil:
 		s := &SavedRequest{}
 		if err := s.Decode(row, &f.Names); err != nil {

@@ -36,7 +36,7 @@ type Kept struct {
 	final bool
 	// atMostOnce is true for such an action, and for a call that has begun one: see atmostonce.go.
 	atMostOnce bool
-	lastsIn    engine.Edition // see engine.Result
+	lasts      bool // see engine.Result
 
 	failing   *setback      // the last failed try of an action that has no other outcome; of a sleep, only its end
 	saved     []byte        // see engine.Made.Saved
@@ -143,7 +143,7 @@ func (f *Flow) keep(p *Pending, k Kept) {
 	i := p.positionOf(k.ID)
 	if i >= 0 {
 		k.renewed, k.fallback = p.Keeps[i].renewed, p.Keeps[i].fallback
-		k.atMostOnce, k.lastsIn = k.atMostOnce || p.Keeps[i].atMostOnce, max(k.lastsIn, p.Keeps[i].lastsIn)
+		k.atMostOnce, k.lasts = k.atMostOnce || p.Keeps[i].atMostOnce, k.lasts || p.Keeps[i].lasts
 		k.failedTries += p.Keeps[i].failedTries
 		if p.Keeps[i].failed() && p.Keeps[i].ID != k.ID {
 			k.failedTries++
@@ -311,7 +311,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Uint(3, uint64(k.At))
 	w.Flag(4, k.Outcome != nil)
 	w.Flag(5, k.again)
-	w.Flag(10, k.doubt || k.isNotDone()) // format 46 would not announce the next try
+	w.Flag(10, k.doubt)
 	w.Uint(9, uint64(k.kind))
 	k.failing.encode(w, 11)
 	w.Str(12, k.name)
@@ -328,8 +328,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Uint(61, uint64(k.since))
 	w.Flag(62, k.atMostOnce)
 	w.Uint(63, uint64(k.unreplied))
-	w.Flag(64, k.isNotDone())
-	w.Uint(65, uint64(k.lastsIn))
+	w.Flag(65, k.lasts)
 	w.Uint(100, uint64(k.keyLife))
 	w.Uint(record.FieldOmitted, uint64(k.omitted))
 	if !k.succeeded() || !w.WriteCompressed(k.compressed, k.Outcome.Value) {
@@ -383,10 +382,10 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.atMostOnce = d.Num != 0
 		case 63:
 			k.unreplied = int64(d.Num)
-		case 64:
+		case 64: // format 47 set the field 10 also for an action that has had no effect
 			k.doubt = false
 		case 65:
-			k.lastsIn = engine.Edition(d.Num)
+			k.lasts = d.Num != 0
 		case 100:
 			k.keyLife = time.Duration(d.Num)
 		case record.FieldOmitted:

@@ -4,9 +4,7 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/fate"
 )
 
 // A provider forgets an idempotency key some time after its first use. So the engine keeps the earliest possible use of each key
@@ -32,15 +30,6 @@ func (k *Kept) keyLifeAfter(x *record.ProgressOp) time.Duration {
 		return x.KeyLife
 	}
 	return cmp.Or(x.KeyLife, k.keyLife)
-}
-
-// hasOldKey reports whether the next try of an action would come after the recorded life of its key.
-func hasOldKey(m engine.Made, now time.Time) bool {
-	if m.Next.After(now) {
-		now = m.Next
-	}
-	reliesOnKey := m.Doubt && m.Result == nil && m.Saved == nil
-	return reliesOnKey && fate.Life(m.KeyLife).IsOver(now.Sub(m.Since))
 }
 
 // earliestUse returns a time before which no repetition of p has begun an action.

@@ -49,13 +49,11 @@ func (l *recency) noteLabels(p *Pending) {
 	l.labeled.Add(p.Request.ID, note)
 }
 
-// relabel applies the op workflow to the labels, the releases and the edition. The row is touched already.
+// relabel applies the op workflow to the labels and the releases. The row is touched already.
 func (p *Pending) relabel(x *record.ProgressOp) {
 	switch {
 	case x.Workflow == record.BegunBy:
 		p.owing().release = x.Name
-	case x.Workflow == record.RaisesEdition:
-		p.owing().edition = engine.Edition(x.Attempt)
 	case x.Workflow == record.ContinuedBy, x.Workflow == record.DiffersOn:
 		p.noteTried(x)
 	case x.Workflow == record.Read && engine.IsLabelNote(x.ID):

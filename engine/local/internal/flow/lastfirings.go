@@ -8,13 +8,14 @@ import (
 	"github.com/pawl-go/pawl/internal/errmark"
 )
 
-// A method that a reminder fires often sets that reminder again. If a bug ends the method, no further firing comes. So in edition 3 each
-// other release gets such a firing once, as it gets a parked run (runreleases.go). The dispatcher marks the failures for which that is safe.
+// A method that a reminder fires often sets that reminder again. If a bug ends the method, no further firing comes. So each
+// other release gets such a firing once, as it gets a parked run (runreleases.go). The dispatcher marks the failures for which that is safe,
+// and none of a type that is engine.Type.Opaque.
 //
 // A reminder may fire late, so later requests are no obstacle. But the firing must still be wanted: it has to be the *last firing* of a
 // reminder that does not repeat, and that has not been set or removed since.
 
-// The fields of a row for Pending.isLastFiring, and of the marker for Reminders.watchedSince. Release 0.9 skips both.
+// The fields of a row for Pending.isLastFiring, and of the marker for Reminders.watchedSince.
 const (
 	fieldLastFiring   = 87
 	fieldWatchedSince = 51
@@ -58,10 +59,10 @@ func (rs *Reminders) adoptLast(p *Pending) {
 // BugOfFiring returns the op which notes that the release of its component has failed the last firing p with a bug. It returns nil for
 // another request or another failure.
 func (f *Flow) BugOfFiring(p *Pending, why *engine.Failure) *record.ProgressOp {
-	if !p.isLastFiring || p.Component == nil || !errmark.Fixable.IsOn(why) || !f.MayWrite(record.OpWorkflow) {
+	if !p.isLastFiring || p.Component == nil || !errmark.Fixable.IsOn(why) {
 		return nil
 	}
-	return TriedRelease{Version: p.releaseOf(p.Component), Differs: true}.op(p.Request.ID)
+	return TriedRelease{Version: releaseOf(p.Component), Differs: true}.op(p.Request.ID)
 }
 
 // firesMethod reports whether p is the first step of a firing, and starts no run.

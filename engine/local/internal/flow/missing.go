@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/engine/report"
 )
 
 // An actor is stranded when it has requests and no living component has the method of the next one. It is noted
@@ -139,3 +140,16 @@ func (pl *Placement) TellCaller(p *Pending) {
 // MissingPatience is how long something is missing before the log says so: when an application
 // starts, its components join one after the other.
 const MissingPatience = time.Second
+
+// lacks is Placement.lacks, and also explains a run that none of its hosts may get.
+func (f *Flow) lacks(p *Pending) (missing string, why report.Lack) {
+	typ := p.Request.Actor.Type
+	hosts := f.Placement.Hosts[typ]
+	if p.Component != nil || len(hosts) == 0 || len(f.hostsFor(p)) > 0 {
+		return f.Placement.lacks(p), report.Lack{Kind: report.NoWorker, FiresAgain: p.Request.Reminder != "" && !p.isLastFiring}
+	}
+	if fitting := f.fittingHosts(p); len(fitting) > 0 {
+		return typ + " in a release that is not rolled back", report.Lack{Kind: report.OnlyRetiring, Release: fitting[0].Member.Version}
+	}
+	return typ + " in a release that is not barred", report.Lack{Kind: report.OnlyBarred, Release: hosts[0].Member.Version}
+}

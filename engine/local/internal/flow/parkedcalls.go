@@ -105,7 +105,7 @@ func (f *Flow) markRepeated(p *Pending) {
 	}
 	repeated := p.Parent.callFact(p.Request.ID)
 	for x := range repeated.parkedBelow {
-		if old := f.Requests[x.parked]; old.mayRejoin() && (!x.rejoins || x == repeated) { // release 0.7 repeats a call that would rejoin
+		if old := f.Requests[x.parked]; old.mayRejoin() && (!x.rejoins || x == repeated) { // release 0.7, and a run of edition 1, repeated a call that would rejoin
 			f.Rows.touch(old)
 			old.owing().parked = &parkedCall{repeated: true}
 		}
@@ -161,8 +161,8 @@ func (p *Pending) LearnResumedCalls(outcomeOf func(engine.ID) (*engine.Outcome, 
 }
 
 // MayRenew decides whether the failed delegate p, which may be nil, may run again. It returns an error if an operator has resumed a parked
-// call of p that is still open. For each such call that has ended without a known result it returns a report, since p repeats the call;
-// in edition 2 it asks.
+// call of p that is still open. For each such call that has ended without a known result it returns a report, since p repeats the call.
+// For the delegate of a run it returns an Undeclared instead.
 func (f *Flow) MayRenew(p *Pending) (reports []*engine.Request, _ error) {
 	if p == nil {
 		return nil, nil

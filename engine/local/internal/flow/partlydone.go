@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"cmp"
 	"encoding/binary"
 	"hash/fnv"
 	"slices"
@@ -16,8 +15,6 @@ import (
 
 // partial is what the failure of a method would leave behind. A change makes a new value, since a checkpoint may have taken it.
 type partial struct {
-	edition engine.Edition // of the code that has added the last fact
-
 	// These belong to the present step.
 	lastingCalls []uint64 // by ID.Hi: see engine.Progress.LastingCall. An action has that mark in its entry
 	wroteNothing bool     // see engine.Progress.WroteNothing; the next attempt clears it
@@ -56,20 +53,17 @@ func (p *Pending) isInLoop() bool {
 	return visited != nil && slices.Contains(visited, stepDigest(p.Request.Actor, p.Request.Method))
 }
 
-// notesPartial reports whether the records of p get the ops of this file. Code behind the sidecar knows no editions, and a host of an
-// older format than 44 may not skip these ops.
-func (f *Flow) notesPartial(p *Pending) bool {
-	return !p.Request.IsRun() && p.EditionInForce() != 0 && f.MayWrite(record.OpLives)
-}
+// notesPartial reports whether the records of p get the ops of this file.
+func (p *Pending) notesPartial() bool { return !p.Request.IsRun() && p.isAtTransparentHost() }
 
 func writePartial(w *record.Encoder, p *Pending, x *record.ProgressOp) {
-	x.Invocation, x.Attempt = p.Request.ID, uint32(p.EditionInForce())
+	x.Invocation = p.Request.ID
 	w.Progress(record.OpWorkflow, x)
 }
 
 // writeLasting adds engine.Progress.LastingCall and WroteNothing to a record.
 func (f *Flow) writeLasting(w *record.Encoder, p *Pending, g *engine.Progress) {
-	if !f.notesPartial(p) {
+	if !p.notesPartial() {
 		return
 	}
 	if id := g.LastingCall; !id.IsZero() && !slices.Contains(p.partial().lastingCalls, id.Hi) {
@@ -82,14 +76,14 @@ func (f *Flow) writeLasting(w *record.Encoder, p *Pending, g *engine.Progress) {
 
 // WriteCallBack notes in the record with which a call back begins that this record has the writes of p so far.
 func (f *Flow) WriteCallBack(w *record.Encoder, p *Pending, callBack *engine.Request) {
-	if f.notesPartial(p) && p.partial().callBack == "" {
+	if p.notesPartial() && p.partial().callBack == "" {
 		writePartial(w, p, &record.ProgressOp{Workflow: record.WritesEarly, Method: callBack.Method})
 	}
 }
 
 // WriteLink notes in the record of a tail call what the step that ends has changed. A loop on one actor needs no op after its first round.
 func (f *Flow) WriteLink(w *record.Encoder, p *Pending, ef *engine.Effects) {
-	if !f.notesPartial(p) {
+	if !p.notesPartial() {
 		return
 	}
 	r, known, hasEffect := p.Request, p.partial(), p.hasEffect(ef)
@@ -115,7 +109,7 @@ func (p *Pending) hasEffect(ef *engine.Effects) bool {
 func (p *Pending) lastingEffects(yield func(*Kept) bool) {
 	stands := func(k *Kept) bool { return k != nil && (k.succeeded() || k.mayHaveHappened()) && p.undoOf(k.ID) == nil }
 	for i := range p.Keeps {
-		if k := &p.Keeps[i]; k.lastsIn != 0 && stands(k) && !yield(k) {
+		if k := &p.Keeps[i]; k.lasts && stands(k) && !yield(k) {
 			return
 		}
 	}
@@ -129,7 +123,7 @@ func (p *Pending) lastingEffects(yield func(*Kept) bool) {
 // notePartial applies the ops of this file. The row is touched already.
 func (p *Pending) notePartial(x *record.ProgressOp) {
 	next := *p.partial()
-	switch next.edition = engine.Edition(x.Attempt); x.Workflow {
+	switch x.Workflow {
 	case record.CallLasts:
 		next.lastingCalls = append(next.lastingCalls, x.ID.Hi)
 	case record.WroteNothing:
@@ -158,11 +152,11 @@ func (p *Pending) beginPartialAgain() {
 // closePartialStep is called at a tail call. The row is touched already.
 func (p *Pending) closePartialStep() {
 	if old := p.partial(); old.lastingCalls != nil || old.wroteNothing || old.callBack != "" {
-		p.owing().partial = &partial{edition: old.edition, changed: old.changed, visited: old.visited}
+		p.owing().partial = &partial{changed: old.changed, visited: old.visited}
 	}
 }
 
-// fieldPartial is the field of a row for it.
+// fieldPartial is the field of a row for it. Its field 1 is reserved: format 47 stored an edition there.
 const fieldPartial = 90
 
 func (x *partial) encode(w *record.Encoder) {
@@ -170,7 +164,6 @@ func (x *partial) encode(w *record.Encoder) {
 		return
 	}
 	at := w.Open(fieldPartial)
-	w.Uint(1, uint64(x.edition))
 	w.Bytes(2, packNumbers(x.lastingCalls))
 	w.Flag(3, x.wroteNothing)
 	w.Str(4, x.callBack)
@@ -184,8 +177,6 @@ func decodePartial(b []byte) (*partial, error) {
 	d, x := record.Decoder{Rest: b}, &partial{}
 	for d.Next() {
 		switch d.Field {
-		case 1:
-			x.edition = engine.Edition(d.Num)
 		case 2:
 			x.lastingCalls = unpackNumbers(d.Body)
 		case 3:
@@ -219,12 +210,11 @@ func unpackNumbers(b []byte) (numbers []uint64) {
 	return numbers
 }
 
-// EditionOfMethod returns the edition whose rules hold for what the method p leaves behind. It is zero if no record has stated that edition,
-// and this process has seen no host of the type.
-func (f *Flow) EditionOfMethod(p *Pending) engine.Edition {
-	stated := p.partial().edition
-	for k := range p.lastingEffects {
-		stated = max(stated, k.lastsIn)
+// reportsParts reports whether the parts that the method p leaves behind get reports. That is false for a type that is engine.Type.Opaque. Only
+// the other types record facts. Without a fact, it is also false if this process has seen no host of the type, which may be opaque.
+func (f *Flow) reportsParts(p *Pending) bool {
+	for range p.lastingEffects {
+		return true
 	}
-	return cmp.Or(stated, p.EditionInForce(), f.Placement.lastEditions[p.Request.Actor.Type])
+	return p.partial() != &noPartial || p.isAtTransparentHost() || f.Placement.transparent[p.Request.Actor.Type]
 }

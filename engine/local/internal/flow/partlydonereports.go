@@ -44,7 +44,7 @@ var partTexts = map[partKind]struct{ headline, advice string }{
 // leftPartlyDone returns the reports for a step of a method that ends with x. x has its undos already.
 func (f *Flow) leftPartlyDone(p *Pending, x *record.Ending, by Ender) (reports []*engine.Request) {
 	known, fail := p.partial(), x.Outcome.Failure
-	if fail == nil && !known.ranAgain || p.Request.Method == engine.UndoMethod || f.EditionOfMethod(p) == 0 {
+	if fail == nil && !known.ranAgain || p.Request.Method == engine.UndoMethod || !f.reportsParts(p) {
 		return nil
 	}
 	add := func(kind partKind, isCompletedByRepetition bool, details string) {

@@ -7,7 +7,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/limiter"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -15,8 +14,8 @@ import (
 type Placement struct {
 	// Hosts lists the living components of each actor type.
 	Hosts map[string][]Hosting
-	// lastEditions has the edition of each type's newest host, also when that host has left.
-	lastEditions map[string]engine.Edition
+	// transparent is true for a type whose newest host is not engine.Type.Opaque, also when that host has left.
+	transparent map[string]bool
 	// builds lists the versions in the order in which this process has seen them.
 	builds []*Build
 	// releases is Flow.Releases.
@@ -154,7 +153,7 @@ func (f *Flow) deliverNow(p *Pending) {
 		At:         p.At,
 		Attempts:   p.Attempts,
 		Lost:       p.Lost,
-		Made:       p.madeFor(p.Component, f.Now),
+		Made:       p.made(),
 		Cut:        p.wasCut(),
 		Failures:   p.failures,
 		NamedWaits: uint32(p.namedWaits),
@@ -170,9 +169,9 @@ func (f *Flow) deliverNow(p *Pending) {
 		Placed:     placed,
 	}
 	d.FromOther = f.isFromOther(p)
-	d.UndoDigests, d.FromNewer, d.Edition, d.Crowded = p.undoDigests(), f.isFromNewer(p), p.Edition(), p.admission == admittedCrowded
+	d.UndoDigests, d.FromNewer, d.Crowded = p.undoDigests(), f.isFromNewer(p), p.admission == admittedCrowded
 	d.NewerReleases, d.RecordsBegin = f.newerReleases(p), p.Announced == beginAnnounced
-	d.Crowded, d.Moves = d.Crowded || d.RecordsBegin, f.belongsElsewhere(a)
+	d.Moves = f.belongsElsewhere(a)
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
 			d.Await = append(d.Await, c.Request.ID)
@@ -192,6 +191,11 @@ func (f *Flow) deliverNow(p *Pending) {
 
 // Hosted reports whether p is at a living component, which is to end it.
 func (p *Pending) Hosted() bool { return p.Component != nil && !p.Component.Gone }
+
+// isAtTransparentHost reports whether p has a component, whose code for the type is not engine.Type.Opaque.
+func (p *Pending) isAtTransparentHost() bool {
+	return p.Component != nil && slices.ContainsFunc(p.Component.Types, func(t engine.Type) bool { return t.Name == p.Request.Actor.Type && !t.Opaque })
+}
 
 // place finds a component for an actor: of those that have the method of the request
 // that is next there, and are not too old for the actor, the one with the fewest actors.
@@ -235,7 +239,7 @@ func (pl *Placement) Add(m *Member, sessions map[uint64]record.JoinedOp) {
 	for i := range m.Types {
 		t := &m.Types[i]
 		pl.Hosts[t.Name] = append(pl.Hosts[t.Name], m.hosting(t))
-		pl.lastEditions[t.Name] = t.Edition
+		pl.transparent[t.Name] = !t.Opaque
 	}
 }
 
@@ -295,12 +299,12 @@ type Vigil struct {
 	Since   time.Time
 }
 
-// WaitsWithRun begins the wait of the call p anew, and returns true, if the run of edition 2 or the delegate above it has no host either. No code waits for the call
+// WaitsWithRun begins the wait of the call p anew, and returns true, if the run or the delegate above it has no host either. No code waits for the call
 // then, and the error would only reach the run when the workers are back.
 func (f *Flow) WaitsWithRun(p *Pending) bool {
 	for c := p.Parent; c != nil; c = c.Parent {
 		g := c.Request.Delegation
-		if !c.Hosted() && (c.Edition().Has(edition.StopIsPause) || g != nil && g.OfRun) {
+		if !c.Hosted() && (c.Request.IsRun() || g != nil && g.OfRun) {
 			f.expire(p)
 			return true
 		}

@@ -33,7 +33,6 @@ type owed struct {
 	labels  engine.Labels // see labels.go, as for release
 	release string
 	tried   []TriedRelease // see runreleases.go
-	edition engine.Edition // see edition.go
 	refused []string       // see requests.go
 
 	savedAtDeath, excused uint32 // see deaths.go
@@ -186,12 +185,6 @@ func needsRecord(old *Kept, x *record.ProgressOp) bool {
 }
 
 func writeUndo(w *record.Encoder, p *Pending, u *engine.Request) {
-	if u.Undo.When != engine.UndoOnError {
-		w.Guard()
-	}
-	if record.NeedsLives(u) {
-		w.GuardLives()
-	}
 	w.Progress(record.OpUndo, record.UndoOp(p.Request.ID, u))
 }
 
@@ -201,9 +194,6 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 	f.started(f.Woken.runs[p])
 	f.leaveIntake(p)
 	f.reside(p)
-	if p.Request.IsRun() {
-		WriteEdition(w, p)
-	}
 	writeRelease(w, p)
 	for i := range g.Results {
 		r := &g.Results[i]
@@ -216,9 +206,6 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 				w.Progress(record.OpWorkflow, record.NoteOp(p.Request.ID, r, f.Now()))
 			}
 		} else if x := record.ResultOp(p.Request.ID, r, f.Now()); needsRecord(old, x) || p.acceptsCorrection(old, r) {
-			if x.SavesProgress() {
-				w.GuardLives()
-			}
 			w.Progress(record.OpResult, x)
 		}
 	}
@@ -259,9 +246,7 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 				return err
 			}
 			w.Progress(record.OpAsk, record.AskOp(a))
-			if a.Shielded {
-				w.GuardRuns()
-			} else if m := f.CancelOf(p); m != nil {
+			if m := f.CancelOf(p); m != nil && !a.Shielded {
 				w.Progress(record.OpReply, f.CanceledReply(a, m))
 			}
 		}

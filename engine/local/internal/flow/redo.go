@@ -160,7 +160,6 @@ func (x *Redo) Reopens() bool { return x.Ended && x.Request.Delegation == nil }
 // Write adds the ops of progress of the redo to a record.
 func (x *Redo) Write(w *record.Encoder, now time.Time) {
 	id := x.Request.ID
-	w.GuardRuns()
 	for _, u := range x.Requests {
 		if !u.IsReport() {
 			w.Progress(record.OpUndo, record.UndoOp(id, u))

@@ -7,15 +7,14 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/repair"
 )
 
-// A resume, a redo or a renewal in edition 2 never repeats a parked call (spec/books/shipment.go). It marks the call's fact, so that the
+// A resume, a redo or a renewal never repeats a parked call (spec/books/shipment.go). It marks the call's fact, so that the
 // caller's next attempt gets the id of the parked call. When the code comes to that call, the call rejoins its caller: it is resumed as a
 // nested call, with its results and its undos. So it continues only after the steps that the run repeats before it, such as a lock.
 //
-// The op is a resume that names the caller. Release 0.7 ignores the caller, and gets other ops (rejoinsubstitutes.go).
+// The op is a resume that names the caller.
 
 // markRejoining marks the parked calls below the renewed calls of p. The row is touched already.
 func (f *Flow) markRejoining(p *Pending) {
@@ -42,12 +41,12 @@ func withRejoins(facts []keyFact, marks map[engine.ID]bool) []keyFact {
 	return facts
 }
 
-// continuesCalls reports whether p is a run of edition 2, the delegate of such a run, or a call that has rejoined.
+// continuesCalls reports whether p is a run, the delegate of a run, or a call that has rejoined.
 func (f *Flow) continuesCalls(p *Pending) bool {
 	if g := p.Request.Delegation; g != nil && !p.Request.IsRun() {
 		p = f.Requests[g.For]
 	}
-	return p != nil && (p.Edition().Has(edition.StopIsPause) || p.Nested())
+	return p != nil && (p.Request.IsRun() || p.Nested())
 }
 
 // parkedBelowRenewed returns the facts of the parked calls to which p will come again.

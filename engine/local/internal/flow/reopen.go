@@ -7,7 +7,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/repair"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
@@ -77,7 +76,7 @@ func RenewalOp(p *Pending, r *engine.Request, origin engine.Origin, earlierJoins
 	}
 	facts := p.factsIn(origin)
 	reports, undeclared := p.goBack(facts, undone)
-	if undeclared != nil && p.Edition().Has(edition.RepairsAsk) {
+	if undeclared != nil && p.Request.IsRun() {
 		return nil, nil, &Undeclared{child: old.Actor, names: undeclared}
 	}
 	if err := p.reopenTrail(facts, undone, openUndos); err != nil {
@@ -136,7 +135,7 @@ func (p *Pending) reopenFacts(facts *repair.Record, undone map[engine.ID]bool) e
 			states[s.Step] = rewind.Stands
 		}
 	}
-	return trail.Reopen(states, p.Edition())
+	return trail.Reopen(states, engine.Edition3)
 }
 
 // reopenTrail adds the page of replay.Run.Reopen to a last row.

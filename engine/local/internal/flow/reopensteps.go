@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/repair"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
@@ -32,7 +31,7 @@ func (p *Pending) goBack(facts *repair.Record, undone map[engine.ID]bool) (repor
 			entries[i].State = rewind.NoEffect
 		}
 	}
-	strict := p.Edition().Has(edition.RepairsAsk)
+	strict := p.Request.IsRun() // a method cannot declare its steps
 	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Renewal, Strict: strict})
 	for i, s := range steps {
 		switch d := plan.Steps[i]; {
@@ -54,7 +53,7 @@ func (p *Pending) goBack(facts *repair.Record, undone map[engine.ID]bool) (repor
 	return reports, undeclared
 }
 
-// Undeclared is the error of RenewalOp for a child of edition 2 that has such steps. The parent is then parked. A resume with choices is a redo
+// Undeclared is the error of RenewalOp for a child run that has such steps. The parent is then parked. A resume with choices is a redo
 // of the parent, which applies them to the child.
 type Undeclared struct {
 	child engine.Actor

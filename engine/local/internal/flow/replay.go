@@ -19,7 +19,6 @@ func (f *Flow) ReplayRecord(b []byte, at engine.Position) error {
 		if err := f.replayOp(d.Field, d.Body, at); err != nil {
 			return fmt.Errorf("replay record %v: op %d: %w", queue.Index(at), d.Field, err)
 		}
-		f.Format = max(f.Format, record.FormatOf(d.Field))
 	}
 	if d.Err != nil {
 		return fmt.Errorf("replay record %v: %w", queue.Index(at), d.Err)
@@ -79,8 +78,8 @@ func (f *Flow) replayOp(op protowire.Number, b []byte, at engine.Position) error
 		}
 		f.ApplyJoin(x)
 		return nil
-	case record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives, record.OpEditions, record.OpPlaces, record.OpAtMostOnce:
-		return nil
+	case record.OpFormat:
+		return f.adoptFormat(b)
 	case record.OpParcel, record.OpShard:
 		return f.replayShardOp(op, b)
 	case record.OpPaged:

@@ -104,7 +104,6 @@ func writeRefusal(w *record.Encoder, p *Pending, name string) error {
 	if n := len(p.refusedNames()); n >= engine.OpenLimitOfRun {
 		return &engine.Error{Code: engine.ErrTooLarge, Err: fmt.Errorf("the run refuses the requests with %d names, which is the limit", n)}
 	}
-	w.GuardEditions()
 	w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: p.Request.ID, Name: name, Workflow: record.Refuses})
 	return nil
 }

@@ -39,7 +39,7 @@ func (f *Flow) FactsOfLongRun(id engine.ID) *repair.Record {
 func (f *Flow) WriteResume(w *record.Encoder, p *Pending, a engine.Acceptance, decoded *repair.Record) (*repair.Plan, error) {
 	facts := p.Facts()
 	facts.Reuse(decoded)
-	facts.HasPatientHost = slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return o.Patient })
+	facts.HasPatientHost = slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return !o.Opaque })
 	plan, err := repair.Decide(facts, repair.Act{Verb: repair.Resume, Accept: a})
 	if err != nil {
 		return nil, err

@@ -12,7 +12,7 @@ import (
 // parkedRun returns a run that a bug has parked behind some actions, of which the first was refused.
 func parkedRun(steps int) *Pending {
 	p := &Pending{Request: &engine.Request{Method: engine.WorkflowMethod, Keyed: true, Step: 1}, Status: Parked}
-	p.owing().edition, p.End = 2, &record.Ending{Outcome: &engine.Outcome{Failure: &engine.Failure{Kind: engine.FailurePanic}}}
+	p.End = &record.Ending{Outcome: &engine.Outcome{Failure: &engine.Failure{Kind: engine.FailurePanic}}}
 	trail := p.Trail()
 	for i := range steps {
 		s, _ := trail.Begin(replay.ActionWithInput, "charge", replay.Input{}.With(fmt.Append(nil, i)))

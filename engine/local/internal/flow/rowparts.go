@@ -77,7 +77,7 @@ func (f *Flow) chooseSeries(p *Pending, results []engine.Result) engine.ID {
 	for _, u := range p.Undos() {
 		size += undoBytes(u)
 	}
-	if size < cmp.Or(f.Parts.From, splitFrom) || !f.MayWrite(record.OpRuns) {
+	if size < cmp.Or(f.Parts.From, splitFrom) {
 		return engine.ID{}
 	}
 	return engine.ID{Hi: f.Places, Lo: uint64(f.Last)} // places also rise over a restore

@@ -53,7 +53,7 @@ func pausedRowKey(a engine.Actor) []byte {
 // EncodeMarker is the part of the flow that is no row of its own.
 func (f *Flow) EncodeMarker() []byte {
 	w := &record.Encoder{}
-	w.Bytes(MarkerWriter, f.Writer().Encode())
+	w.Bytes(MarkerWriter, ThisWriter.Encode())
 	w.Uint(1, uint64(f.Last))
 	w.Uint(2, f.Epoch)
 	w.Str(3, f.App)
@@ -92,8 +92,7 @@ func (f *Flow) DecodeMarker(b []byte) error {
 	for d.Next() {
 		switch d.Field {
 		case MarkerWriter:
-			d.Err = checkWriter(d.Body)
-			f.RestoredFormat = f.adoptFormat(d.Body)
+			d.Err = f.adoptFormat(d.Body)
 		case 1:
 			f.Last = engine.Position(d.Num)
 		case 2:
@@ -224,7 +223,6 @@ func (p *Taken) Encode() []byte {
 	w.Str(fieldRelease, release)
 	w.Uint(fieldSavedAtDeath, uint64(p.savedAtDeath()))
 	w.Uint(fieldExcused, uint64(p.excused()))
-	w.Uint(fieldEdition, uint64(p.Edition()))
 	for _, name := range p.refusedNames() {
 		w.Str(fieldRefused, name)
 	}
@@ -366,8 +364,6 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().reopened = true
 		case fieldLastFiring:
 			p.isLastFiring = true
-		case fieldEdition:
-			p.owing().edition = engine.Edition(d.Num)
 		case fieldTriedRelease:
 			x, err := record.DecodeProgress(d.Body)
 			p.noteTried(x)

@@ -96,7 +96,6 @@ func (f *Flow) encodeRunLimits(w *record.Encoder) {
 func (f *Flow) WriteRunLimits(w *record.Encoder, m *Member) {
 	for i := range m.Types {
 		if t := &m.Types[i]; t.OpenRuns != nil {
-			w.GuardPlaces()
 			w.Progress(record.OpWorkflow, f.declaredBy(m, t))
 		}
 	}

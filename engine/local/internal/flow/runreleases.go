@@ -8,15 +8,14 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 )
 
 // A run goes to code that can continue it. A replay that differs has done nothing, so the run is offered once to each other release
 // that is up. If none fits, the run is parked, and is tried again when another release joins. A barred release gets no work.
-// The same holds for an undo function that cannot read its recorded values, and for a patient run that has met a bug. If all other releases differ,
+// The same holds for an undo function that cannot read its recorded values, and for a run that has met a bug. If all other releases differ,
 // such a run returns to the release with the bug, so that it is parked with the bug as its reason.
-// In edition 2, each session without a version counts as a release.
+// Each session without a version counts as a release.
 
 // TriedRelease is a release that has had a run, other than the one that has begun it and still fits.
 type TriedRelease struct {
@@ -27,10 +26,10 @@ type TriedRelease struct {
 	FitsRecord bool
 }
 
-// fitsMark is the record.ProgressOp.Attempt for TriedRelease.FitsRecord. Release 0.8 ignores it.
+// fitsMark is the record.ProgressOp.Attempt for TriedRelease.FitsRecord.
 const fitsMark = 1
 
-// fieldTriedRelease is the field of a row for each of them.
+// fieldTriedRelease is the field of a row for each of them. The field 48 is reserved: formats 45 to 47 stored the edition of a run there.
 const fieldTriedRelease = 47
 
 // TriedReleases returns those of a run's present step, the latest last.
@@ -82,9 +81,9 @@ func (t TriedRelease) Stated() string {
 	return t.Version
 }
 
-// releaseOf returns the release as which a component counts for p.
-func (p *Pending) releaseOf(m *Member) string {
-	if m.Version == "" && (p.firesMethod() || p.EditionInForce().Has(edition.SessionIsRelease)) {
+// releaseOf returns the release as which a component counts.
+func releaseOf(m *Member) string {
+	if m.Version == "" {
 		return releaseOfSession(m.Number)
 	}
 	return m.Version
@@ -95,11 +94,6 @@ func (p *Pending) choosesRelease() bool {
 	return p.Request.IsRun() || p.Request.Method == engine.UndoMethod
 }
 
-// hasChoice reports whether the components of its type may differ for p.
-func (f *Flow) hasChoice(p *Pending) bool {
-	return p.choosesRelease() && (len(f.Releases) > 0 || p.EditionInForce().Has(edition.SessionIsRelease))
-}
-
 // hasDiffered reports whether the replay of p has differed on the release of a component. A full list has forgotten older
 // sessions, which must not get the run in turns for ever.
 func (p *Pending) hasDiffered(m *Member) bool {
@@ -107,7 +101,7 @@ func (p *Pending) hasDiffered(m *Member) bool {
 	if tried == nil {
 		return false
 	}
-	release := p.releaseOf(m)
+	release := releaseOf(m)
 	isLater := func(t TriedRelease) bool { return t.Stated() == "" && t.Version > release }
 	return p.differsOn(release) || len(tried) > mostReleases && release != m.Version && slices.ContainsFunc(tried, isLater)
 }
@@ -158,7 +152,7 @@ func writeContinuedBy(w *record.Encoder, p *Pending, begunBy string) {
 	}
 	present := TriedRelease{Version: p.Component.Version}
 	if p.hasDiffered(p.Component) {
-		present.Version = p.releaseOf(p.Component)
+		present.Version = releaseOf(p.Component)
 	}
 	if last != present {
 		w.Progress(record.OpWorkflow, present.op(p.Request.ID))
@@ -184,7 +178,7 @@ func (f *Flow) hostsFor(p *Pending) []Hosting {
 // function goes to a release that is older than its record only if no other is up.
 func (f *Flow) fittingHosts(p *Pending) []Hosting {
 	hosts := f.Placement.Hosts[p.Request.Actor.Type]
-	if !f.hasChoice(p) {
+	if !p.choosesRelease() {
 		return f.Releases.Unbarred(hosts)
 	}
 	suited := only(hosts, func(o Hosting) bool { return f.suits(o, p) })
@@ -192,7 +186,7 @@ func (f *Flow) fittingHosts(p *Pending) []Hosting {
 		if fitting := only(hosts, func(o Hosting) bool { return f.fitsWithBug(o, p) }); len(fitting) > 0 {
 			return fitting
 		}
-		return only(hosts, func(o Hosting) bool { return f.admits(o, p) })
+		return only(hosts, f.admits)
 	}
 	if p.Request.IsRun() {
 		return suited
@@ -212,15 +206,13 @@ func only(hosts []Hosting, keep func(Hosting) bool) []Hosting {
 	return slices.DeleteFunc(slices.Clone(hosts), drop)
 }
 
-// admits reports whether a host may get p at all.
-func (f *Flow) admits(o Hosting, p *Pending) bool {
-	return !f.Releases.bars(o.Member.Version) && (o.Edition != 0 || p.Edition() == 0) && (o.KnowsAtMostOnce || !p.hasAtMostOnce())
-}
+// admits reports whether a host may get work at all.
+func (f *Flow) admits(o Hosting) bool { return !f.Releases.bars(o.Member.Version) }
 
-func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o, p) && !p.hasDiffered(o.Member) }
+func (f *Flow) suits(o Hosting, p *Pending) bool { return f.admits(o) && !p.hasDiffered(o.Member) }
 
 func (f *Flow) fitsWithBug(o Hosting, p *Pending) bool {
-	return f.admits(o, p) && slices.ContainsFunc(p.TriedReleases(), func(t TriedRelease) bool { return t.FitsRecord && t.Version == p.releaseOf(o.Member) })
+	return f.admits(o) && slices.ContainsFunc(p.TriedReleases(), func(t TriedRelease) bool { return t.FitsRecord && t.Version == releaseOf(o.Member) })
 }
 
 func (f *Flow) mayGet(m *Member, p *Pending) bool {
@@ -236,7 +228,7 @@ func (f *Flow) leaveUnsuited(p *Pending) {
 	}
 	mayMove := f.Releases.MayYield(m.Version) && p.Attempts == 0 && !p.Request.InPlace || p.isTriedFiring() && !p.Begun && !p.Retrying
 	switch {
-	case f.hasChoice(p):
+	case p.choosesRelease():
 		if !f.mayGet(m, p) {
 			f.Unplace(a)
 		}
@@ -259,7 +251,7 @@ func (f *Flow) isFromOther(p *Pending) bool {
 
 // differs reports whether a component parks p for a replay that another release might continue.
 func (f *Flow) differs(p *Pending, why *engine.Failure) bool {
-	return why.AwaitsRelease() && f.hasChoice(p) && p.Component != nil
+	return why.AwaitsRelease() && p.choosesRelease() && p.Component != nil
 }
 
 // missesRecord reports whether a run is parked by code that does not come to its frontier.
@@ -271,7 +263,7 @@ func missesRecord(why *engine.Failure) bool {
 // WriteDiffers adds to the record with which a component parks p that the replay differs on its release, if that is the reason.
 func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) {
 	if step, _ := why.DiffersAt(); f.differs(p, why) {
-		tried := TriedRelease{Version: p.releaseOf(p.Component), Differs: true, Step: step, FitsRecord: !missesRecord(why) && p.Request.IsRun()}
+		tried := TriedRelease{Version: releaseOf(p.Component), Differs: true, Step: step, FitsRecord: !missesRecord(why) && p.Request.IsRun()}
 		w.Progress(record.OpWorkflow, tried.op(p.Request.ID))
 	} else if bug := f.BugOfFiring(p, why); bug != nil {
 		w.Progress(record.OpWorkflow, bug)
@@ -283,7 +275,7 @@ func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
 	if _, differs := why.DiffersAt(); !differs || !f.differs(p, why) || !p.Request.IsRun() {
 		return why
 	}
-	present := TriedRelease{Version: p.releaseOf(p.Component), Differs: true}
+	present := TriedRelease{Version: releaseOf(p.Component), Differs: true}
 	switch fitting := p.fittingAmong(p.triedWith(present), f.Releases); {
 	case fitting.Stated() == "":
 	case fitting.FitsRecord:
@@ -306,16 +298,15 @@ func (f *Flow) WriteHandOver(w *record.Encoder, p *Pending, by engine.Attempt, w
 
 // WriteRunsAgain writes the ops that give the run p another attempt, although the attempt by has asked to park p with why.
 func (f *Flow) WriteRunsAgain(w *record.Encoder, p *Pending, by engine.Attempt, why *engine.Failure) {
-	WriteEdition(w, p)
 	f.WriteDiffers(w, p, why)
 	w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: by.ID, Attempt: by.N, When: f.Now(), Workflow: record.RunsAgain})
 }
 
 // hasUntriedRelease reports whether a release is up that has not tried p, besides that of its component.
 func (f *Flow) hasUntriedRelease(p *Pending) bool {
-	own, strict := p.releaseOf(p.Component), p.EditionInForce().Has(edition.Recorded)
-	return f.hasChoice(p) && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool {
-		return p.releaseOf(o.Member) != own && f.suits(o, p) && (o.Edition != 0 || !strict)
+	own := releaseOf(p.Component)
+	return p.choosesRelease() && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool {
+		return releaseOf(o.Member) != own && f.suits(o, p)
 	})
 }
 
@@ -325,7 +316,7 @@ func (f *Flow) MayFitNow(p *Pending) bool {
 	if p.isLastFiring {
 		return len(f.hostsToResumeOn(p)) > 0 && !f.AwaitsIdleActor(p)
 	}
-	if p.Status != Parked || p.End == nil || !f.hasChoice(p) {
+	if p.Status != Parked || p.End == nil || !p.choosesRelease() {
 		return false
 	}
 	why := p.End.Outcome.Failure

@@ -11,7 +11,7 @@ import (
 
 // An operator settles an action in doubt (engine.Settlement). A value or a refusal becomes a note with an engine.ActionFinding, and the action
 // stays in doubt until its code records that outcome. An action that has not happened gets a refusal, which the resume in the same record
-// renews. So every format reads a settlement. This file describes the actions, and settlement_write.go writes the records.
+// renews. This file describes the actions, and settlement_write.go writes the records.
 
 // settlementOf returns the note of the last settlement of an action, or nil. The note's name is the key that was settled.
 func (p *Pending) settlementOf(action engine.ID) *Kept { return p.KeptOf(engine.SettlementOf(action)) }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -59,9 +58,9 @@ func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settleme
 	if p.awaitsOperator() {
 		stay = p.StayOnRelease()
 	}
-	renewed, resumes, isExamined := map[engine.ID]bool{}, f.ResumesWith(p, s), f.wantsExamination(p, s) && f.examinesFindings(p)
+	renewed, resumes := map[engine.ID]bool{}, f.ResumesWith(p, s)
 	for _, x := range list {
-		f.writeSettled(w, p, x, cmp.Or(person, "an operator"), isExamined)
+		f.writeSettled(w, p, x, cmp.Or(person, "an operator"))
 		if x.outcome == nil && !resumes { // a resume would give the action its next key
 			w.Progress(record.OpResult, record.ResultOp(p.Request.ID, &engine.Result{ID: x.ID.Again(), Name: x.name, Next: f.Now(), Withdrawn: true}, f.Now()))
 		}
@@ -71,14 +70,14 @@ func (f *Flow) WriteSettlement(w *record.Encoder, p *Pending, s *engine.Settleme
 	return slices.DeleteFunc(stay, func(id engine.ID) bool { return renewed[id] }), nil
 }
 
-func (f *Flow) writeSettled(w *record.Encoder, p *Pending, x settling, person string, isExamined bool) {
+func (f *Flow) writeSettled(w *record.Encoder, p *Pending, x settling, person string) {
 	id, now := p.Request.ID, f.Now()
 	write := func(r *engine.Result) { w.Progress(record.OpResult, record.ResultOp(id, r, now)) }
 	note := fmt.Appendf(nil, "%s has settled that the request with the key %v %s", person, x.ID, x.words())
 	switch {
 	case x.outcome == nil:
 		write(&engine.Result{ID: x.ID, Name: x.name, Outcome: engine.Outcome{Failure: &engine.Failure{Message: notHappened}}})
-	case !isExamined:
+	case mutant.Is(mutant.SettledUnexamined):
 		write(&engine.Result{ID: x.ID, Name: x.name, Outcome: *x.outcome})
 	default:
 		d := p.doubtOf(x.Kept)
@@ -100,19 +99,6 @@ func (x settling) words() string {
 		return "is refused"
 	}
 	return "has happened"
-}
-
-// wantsExamination is false for a request that a script for edition 1 or 2 may have sent. Such a script may leave out the members that its code ignores.
-func (f *Flow) wantsExamination(p *Pending, s *engine.Settlement) bool {
-	ofHosts, isHosted := f.EditionOfHosts(p.Request.Actor.Type)
-	isUnknown := !isHosted && !p.Request.IsRun() // a method does not record its edition
-	return s.Examine || isUnknown || max(ofHosts, p.Edition()).Has(edition.StrictSettlements)
-}
-
-// examinesFindings is false while a worker of format 46 may get p. Such a worker needs the result on record.
-func (f *Flow) examinesFindings(p *Pending) bool {
-	isOlder := func(o Hosting) bool { return !o.KnowsAtMostOnce && f.admits(o, p) }
-	return !slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], isOlder) && !mutant.Is(mutant.SettledUnexamined)
 }
 
 // writeSettledInputs lets settled steps have other inputs: with their new keys, or if the run is parked for that very difference.
@@ -151,10 +137,7 @@ func (f *Flow) WriteHolds(w *record.Encoder, p *Pending) (holds []engine.ID) {
 
 // WriteParkedHolds holds the actions of a parked invocation if there are several. The settlement of one resumes the invocation, and
 // must not let the others have a try while the operator asks about them.
-func (f *Flow) WriteParkedHolds(w *record.Encoder, p *Pending, s *engine.Settlement) {
-	if !f.wantsExamination(p, s) {
-		return
-	}
+func (f *Flow) WriteParkedHolds(w *record.Encoder, p *Pending) {
 	unanswered := slices.DeleteFunc(p.settleable(), func(k *Kept) bool { return k.Outcome != nil })
 	for _, k := range unanswered {
 		if len(unanswered) > 1 && !k.isHeld() && p.findingOf(k) == nil {

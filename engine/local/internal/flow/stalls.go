@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/repair"
 )
 
-// A run of edition 2 that passes on the error parked stops with its callee. This file finds each from the other, so that an operator's act on
+// A run that passes on the error parked stops with its callee. This file finds each from the other, so that an operator's act on
 // either holds for both.
 
 // StalledCalls returns the parked calls with which a run is parked.

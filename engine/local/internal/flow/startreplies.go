@@ -6,7 +6,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file has the rules for the answer to a start, and for its start reply (engine.Starter). See decision 222.
@@ -29,7 +28,7 @@ func (f *Flow) JoinOpenRun(firing *engine.Request) {
 		return
 	}
 	run := f.Requests[f.Origin.RunID(firing.Actor)]
-	if run == nil || !run.EditionInForce().Has(edition.StartReplies) {
+	if run == nil {
 		return
 	}
 	if found := f.AsFound(run); !found.IsOver && found.Fingerprint == Fingerprint(firing) {

@@ -36,7 +36,7 @@ func (p *Pending) RefusesCorrection(finger uint64) error {
 		"the run with this id is parked, because its input does not decode as the workflow's input type; " + engine.HowToFreeID(r.Actor))}
 }
 
-// GivesWay reports whether a start with a fingerprint replaces p, since p is a run of edition 2 that has never begun, for its input did not fit.
+// GivesWay reports whether a start with a fingerprint replaces p, since p is a run that has never begun, for its input did not fit.
 func (p *Pending) GivesWay(finger uint64) bool {
 	return p.RefusesCorrection(finger) != nil && p.End.Outcome.Failure.IsRejectedStart() && !p.cut && len(p.Undos()) == 0
 }
@@ -88,7 +88,6 @@ func CancelOpOf(o *engine.Offer, run engine.ID, when time.Time) *record.Progress
 // writeCanceledStarts writes those ops stop behind their requests. They are not among the encoder's Progressed: see cancelIfAwaited.
 func (ef *Effects) writeCanceledStarts(w *record.Encoder) {
 	for _, x := range ef.canceledStarts {
-		w.Guard()
 		at := w.Open(record.OpStop)
 		w.ProgressBody(x)
 		w.Shut(at)

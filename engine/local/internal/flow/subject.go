@@ -31,7 +31,7 @@ func (f *Flow) SubjectOf(op protowire.Number, b []byte) string {
 		if p := f.Requests[id]; p != nil {
 			return "a step of " + p.Request.Actor.String()
 		}
-		if !id.IsZero() { // else the op only guards a format
+		if !id.IsZero() { // else it is the empty op that formats 42 to 47 wrote before a run
 			return "a step of invocation " + id.String()
 		}
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // setback is an attempt, or a try of an action, that has failed: why, and when the next one is due.
@@ -85,7 +84,7 @@ func (f *Flow) Retry(p *Pending, attempt uint32, s engine.Setback) {
 // result applies the op result.
 func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 	k := Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, doubt: x.Kind.InDoubt(), kind: keptAction, recordedAt: record.Nanos(x.When)}
-	k.atMostOnce, k.unreplied, k.lastsIn = x.AtMostOnce, nanosOf(x.Unreplied), x.LastsIn
+	k.atMostOnce, k.unreplied, k.lasts = x.AtMostOnce, nanosOf(x.Unreplied), x.Lasts
 	k.compressed, k.omitted = x.Compressed, uint32(x.Omitted)
 	switch x.Kind {
 	case record.TriesNow:
@@ -177,9 +176,7 @@ func (p *Pending) addStreak(s *report.Stop) {
 	for k := range p.failingActions {
 		s.Streak = max(s.Streak, k.failing.streak)
 	}
-	if p.EditionInForce().Has(edition.Policies) { // edition 1 records no streak
-		s.InARow = s.Streak
-	}
+	s.InARow = s.Streak
 }
 
 // sharedCause returns an equal cause in place of a new one, if it can: in an outage most are the same.

@@ -176,7 +176,6 @@ func (f *Flow) writeDropUndos(w *record.Encoder, p *Pending, g *engine.Progress)
 		dropped = append(dropped, u.Undo.Of)
 	}
 	if dropped != nil {
-		w.GuardRuns()
 		w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: p.Request.ID, When: f.Now(), Body: record.PackIDs(dropped), Workflow: record.DropsUndos})
 	}
 }

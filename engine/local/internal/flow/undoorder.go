@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -36,14 +35,14 @@ func (b *batch) add(u *engine.Request, span replay.Span) bool {
 // order lets the undos that p sends in one record await each other, if they are ordered. At the end of the run, the first ones
 // await what its delegates and callees still take back. The undos are changed in place.
 func (f *Flow) order(p *Pending, undos []*engine.Request, ends bool) {
-	if !f.orders(undos) {
+	if !areOrdered(undos) {
 		return
 	}
 	trail := p.Trail()
 	steps := p.Steps(f.Origin, trail)
 	var awaits []engine.ID
-	if ends { // a program of an earlier release may rely on finding its undos in their lines as soon as the run has ended
-		awaits = f.openBelow(p, steps, slices.ContainsFunc(undos, record.NeedsLives))
+	if ends {
+		awaits = f.openBelow(p, steps, slices.ContainsFunc(undos, awaitsFinallys))
 		awaits = append(awaits, f.openAmong(trail.AwaitedUndos())...) // of a redo, which has taken back later steps
 	}
 	spans := spansOf(steps, trail)
@@ -84,13 +83,19 @@ func (f *Flow) openAmong(ids []engine.ID) []engine.ID {
 
 // OrderRedo is order for the requests that a redo sends.
 func (f *Flow) OrderRedo(x *Redo, sent []*engine.Request) {
-	if f.orders(sent) {
+	if areOrdered(sent) {
 		f.chain(sent, x.spans, nil)
 	}
 }
 
-func (f *Flow) orders(undos []*engine.Request) bool {
-	return slices.ContainsFunc(undos, func(u *engine.Request) bool { return u.Undo.Ordered }) && f.MayWrite(record.OpLives)
+// awaitsFinallys reports whether an undo also waits for the Finallys of the delegates that have succeeded. A plain undo method does not, so it
+// is in its line as soon as the run has ended.
+func awaitsFinallys(u *engine.Request) bool {
+	return u.Undo.Finally || u.Method == engine.UndoMethod || u.AwaitsTurn()
+}
+
+func areOrdered(undos []*engine.Request) bool {
+	return slices.ContainsFunc(undos, func(u *engine.Request) bool { return u.Undo.Ordered })
 }
 
 // spansOf returns the spans of steps by their ids. The zero span of a step from before a tail call overlaps no other.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -34,7 +33,7 @@ func (p *Pending) unused(origin engine.Origin, unreached, unwanted []engine.ID, 
 		case sentAt(undo, o), quiet[k.ID] && (k.isInterrupted() || isUnwanted[k.ID]):
 		case undo != nil && (isUnwanted[k.ID] || k.fallback && replaced && !k.isUnconfirmed()):
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
-		case k.doubt && p.Edition().Has(edition.KeptDoubt), isUnwanted[k.ID], p.Edition().Has(edition.TriesFinish):
+		case isUnwanted[k.ID], p.Request.IsRun():
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), "the run continued without using its result"))
 		default:
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),

@@ -4,8 +4,6 @@ import (
 	"slices"
 	"time"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 )
@@ -199,14 +197,6 @@ func (f *Flow) PutBackOp(p *Pending) *record.ProgressOp {
 		return nil
 	}
 	return &record.ProgressOp{Invocation: p.Request.ID, When: f.Now(), Workflow: record.PutsBack}
-}
-
-// NeedsToPutBack returns the op that all hosts must read before the engine puts p back.
-func (p *Pending) NeedsToPutBack() protowire.Number {
-	if p.admission == toBeHeld {
-		return record.OpEditions
-	}
-	return record.OpRuns
 }
 
 // IsPutBack reports whether p is a suspended run that only waits for room, or for a place.

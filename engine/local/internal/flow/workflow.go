@@ -198,16 +198,13 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 		x := &record.ProgressOp{Invocation: id, Attempt: by.N, When: f.Now(), Body: record.PackIDs(g.Awaits), Workflow: record.Suspends}
 		if !f.waitsOn(p, g.Awaits, g.Shielded) {
 			x.Workflow = record.RunsAgain
-		} else if x.ID = f.chooseSeries(p, g.Results); !x.ID.IsZero() {
-			w.GuardRuns()
+		} else {
+			x.ID = f.chooseSeries(p, g.Results)
 		}
-		if !g.AwaitsUndo.IsZero() && f.MayWrite(record.OpLives) {
-			w.GuardLives()
+		if !g.AwaitsUndo.IsZero() {
 			x.Out.Value = record.PackIDs([]engine.ID{g.AwaitsUndo})
 		}
-		if x.Due = g.WakeAt; !x.Due.IsZero() {
-			w.GuardEditions()
-		}
+		x.Due = g.WakeAt
 		w.Progress(record.OpWorkflow, x)
 		return nil
 	}

@@ -174,7 +174,6 @@ func (k ChoreKey) encode() string { return idKey(k.Join) + idKey(k.Delegate) }
 // SetAside stores a chore outside of the queue, in place of another chore with its key.
 func (x *Changes) SetAside(c *Chore) {
 	x.Set(mapSetAside, c.Key().encode(), c.Encode())
-	x.NeedsLives = true
 }
 
 // DropSetAside undoes SetAside.
@@ -184,7 +183,7 @@ func (x *Changes) DropSetAside(c *Chore) { x.Set(mapSetAside, c.Key().encode(), 
 func (x *Changes) Requeue(c Chore) {
 	x.DropSetAside(&c)
 	c.Awaits = nil
-	x.Chore, x.NeedsLives = c.Encode(), true
+	x.Chore = c.Encode()
 }
 
 // ChoreSetAside returns the chore that is set aside under a key, or nil.

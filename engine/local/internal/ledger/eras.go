@@ -29,7 +29,6 @@ func forgetID(run engine.ID) engine.ID { return wakeID(lapseID(run)) }
 // ForgetIDAt has the sweep look at the count of an ended run at a time.
 func (x *Changes) ForgetIDAt(t time.Time, run *engine.Request) {
 	x.Set(mapDue, dueKey(t, forgetID(run.ID)), []byte(withType(run.Actor.Type, dueID+numberKey(run.Generation+1))))
-	x.NeedsEditions = true
 }
 
 // ForgetID adds the changes that delete the count of an entry of the kind IDLapses.
@@ -37,13 +36,12 @@ func (s *Eras) ForgetID(x *Changes, due *DueEntry) {
 	if x.Set(mapRuns, idKey(due.ID), nil); due.Generation > s.First(due.Type) {
 		x.Set(mapEras, eraFirst+due.Type, []byte(numberKey(due.Generation)))
 	}
-	x.Guarded = true
 }
 
 // SkipFirst returns the changes that format 43 has made when the first run of a workflow lapsed. It is for tests.
 func (s *Eras) SkipFirst(workflow string) *Changes {
 	const second = 1024
-	x := &Changes{record.BookedOp{Guarded: true}}
+	x := &Changes{}
 	x.Set(mapEras, eraFirst+workflow, []byte(numberKey(max(second, s.First(workflow)))))
 	return x
 }

@@ -98,7 +98,7 @@ func (x *Changes) SpendNextRun(o *Offer) {
 // LookAfterRun adds the chore RunIsOver, which starts the next run or frees the id. Moves is the present Stored.Moves of the run:
 // by it the sweep notices that the run has changed since.
 func (x *Changes) LookAfterRun(a engine.Actor, moves uint32) {
-	x.Chore, x.NeedsLives = (&Chore{Kind: RunIsOver, Slot: Slot{Actor: a}, Index: int(moves)}).Encode(), true
+	x.Chore = (&Chore{Kind: RunIsOver, Slot: Slot{Actor: a}, Index: int(moves)}).Encode()
 }
 
 // Touch marks a run as changed, so that a start which is reading the ledger reads it again.

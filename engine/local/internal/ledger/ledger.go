@@ -61,7 +61,7 @@ type Changes struct{ record.BookedOp }
 
 // TakeEntries moves the changes of entries into new Changes, for a record of their own.
 func (x *Changes) TakeEntries() *Changes {
-	taken := &Changes{record.BookedOp{Entries: x.Entries, Guarded: x.Guarded}}
+	taken := &Changes{record.BookedOp{Entries: x.Entries}}
 	x.Entries = nil
 	return taken
 }

@@ -27,11 +27,9 @@ func (o *Offer) key() *OfferKey {
 func (k *OfferKey) due() engine.ID { return engine.ID{Hi: 1, Lo: k.number} }
 
 func (x *Changes) setOfferKey(k *OfferKey) {
-	value := numberKey(k.number)
-	if x.Guarded {
-		if value += timeKey(k.expires); k.reported {
-			value += "r"
-		}
+	value := numberKey(k.number) + timeKey(k.expires)
+	if k.reported {
+		value += "r"
 	}
 	x.Set(mapOfferKeys, k.entry, []byte(value))
 }
@@ -69,7 +67,7 @@ func (r Reader) keyOf(o *Offer) (*OfferKey, error) {
 }
 
 // ClaimKey makes an offer the first with its key. If an older offer has that key, ClaimKey reports a duplicate instead,
-// and the caller must remove the offer. The key has the form of format 42 unless x is Guarded.
+// and the caller must remove the offer.
 func (r Reader) ClaimKey(o *Offer, x *Changes) (duplicate bool, _ error) {
 	first, err := r.storedKey(o)
 	if first != nil && first.number != o.Number && o.Kind != record.OfferAgain {
@@ -84,7 +82,7 @@ func (r Reader) ClaimKey(o *Offer, x *Changes) (duplicate bool, _ error) {
 func (r Reader) NoteReport(o *Offer, x *Changes) error {
 	k, err := r.keyOf(o)
 	if k != nil {
-		k.reported, x.Guarded = true, true
+		k.reported = true
 		x.setOfferKey(k)
 	}
 	return err
@@ -146,7 +144,7 @@ func (r Reader) LapsingKey(e *DueEntry) (_ *OfferKey, of engine.Actor, err error
 
 // RenewOfferKey lets a key last until a later time. The caller removes its entry of Due.
 func (x *Changes) RenewOfferKey(k *OfferKey, until time.Time) {
-	k.expires, x.Guarded = until, true
+	k.expires = until
 	x.setOfferKey(k)
 	x.Set(mapDue, dueKey(until, k.due()), []byte(mapOfferKeys+beforeEntry+k.entry))
 }

@@ -38,9 +38,11 @@ func TestRemovedOfferKeyLeavesNoEntry(t *testing.T) {
 		l, r := New(state.set, state.set, func() {}), NewReader(state)
 		o := &Offer{Offer: engine.Offer{Actor: engine.Actor{Type: "A", ID: "ann"}, Name: "paid", Key: "secret", Expires: time.Unix(9, 0)}}
 		l.Offers.Add(&o.Offer)
-		x.Guarded = format43
 		if duplicate, err := r.ClaimKey(o, x); duplicate || err != nil {
 			t.Fatal(duplicate, err)
+		}
+		if !format43 { // the value had no expiry
+			x.Set(mapOfferKeys, o.key().entry, []byte(numberKey(o.Number)))
 		}
 		x.RemoveOffer(o)
 		l.Apply(&x.TakeEntries().BookedOp, nil)

@@ -103,7 +103,7 @@ func (x *Changes) RemoveOffer(o *Offer) {
 func (r Reader) RenewOffer(o *Offer, until time.Time, x *Changes) error {
 	k, err := r.keyOf(o)
 	renewed := *o
-	renewed.Expires, x.Guarded = until, true
+	renewed.Expires = until
 	x.Set(mapDue, dueKey(o.Expires, o.due()), nil)
 	x.Set(mapOffers, o.entry(), renewed.encode())
 	x.Set(mapDue, dueKey(until, o.due()), []byte(mapOffers+beforeEntry+o.entry()))

@@ -83,7 +83,7 @@ func (x *Changes) PostponeRequest(q *Request, until time.Time) {
 
 // LookAtLeftRequests adds the chore RequestsLeft.
 func (x *Changes) LookAtLeftRequests(run engine.Actor, requests []engine.ID) {
-	x.Chore, x.NeedsEditions = (&Chore{Kind: RequestsLeft, Slot: Slot{Actor: run}, Awaits: requests}).Encode(), true
+	x.Chore = (&Chore{Kind: RequestsLeft, Slot: Slot{Actor: run}, Awaits: requests}).Encode()
 }
 
 // CloseRequest gives a request without an outcome its outcome, which is kept until a time.

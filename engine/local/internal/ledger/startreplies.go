@@ -15,7 +15,7 @@ const (
 	OtherInput
 )
 
-// StartReply is what a Request keeps about a start, besides its answer. A build of format 46 skips it.
+// StartReply is what a Request keeps about a start, besides its answer.
 type StartReply struct {
 	Token   uint64          // of the run that the start has begun or found
 	Digest  uint64          // engine.InputDigest of an engine.OfferStart; 0 for other starts

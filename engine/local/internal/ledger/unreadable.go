@@ -103,7 +103,7 @@ func (l Lost) Of(run string) string {
 
 var (
 	errResultLost = Unreadable("the result of the run was in a damaged file when the backup was made")
-	// lostResult is the outcome that release 0.9 finds in the entry of WithoutResult.
+	// lostResult is the outcome in the entry of WithoutResult.
 	lostResult = &engine.Outcome{Failure: engine.Fail(engine.ErrNotFound, string(errResultLost))}
 )
 

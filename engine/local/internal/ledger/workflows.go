@@ -72,7 +72,7 @@ type EndedRun struct {
 	isResultLost bool // see WithoutResult
 }
 
-// The fields of these in an entry. They stand inside its request, where a build of format 42 skips them.
+// The fields of these in an entry. They stand inside its request.
 const (
 	fieldLabels  = 45
 	fieldRelease = 46

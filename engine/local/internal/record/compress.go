@@ -9,14 +9,10 @@ import (
 )
 
 // A large result of an action is compressed once, before the engine's mutex is locked. The journal, the rows of the store and
-// the backups all get the same compressed bytes. Builds below FormatOf(OpCompressed) would skip the field, and so lose the value.
+// the backups all get the same compressed bytes.
 
-const (
-	// OpCompressed is the kind of op that guards a record with a compressed value.
-	OpCompressed = OpAtMostOnce
-	// FieldCompressed replaces the field of the value, in an op of progress and in an entry of a row. It has one frame of Zstandard.
-	FieldCompressed protowire.Number = 110
-)
+// FieldCompressed replaces the field of the value, in an op of progress and in an entry of a row. It has one frame of Zstandard.
+const FieldCompressed protowire.Number = 110
 
 // Compressed is a value with its compressed form. Those of records and rows always have a frame.
 type Compressed = compressed.Value

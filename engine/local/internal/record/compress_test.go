@@ -9,8 +9,8 @@ import (
 	"github.com/pawl-go/pawl/internal/compressed"
 )
 
-// resultOp returns the body of the op result for a value, and the format of its record.
-func resultOp(prepared, value []byte) (body []byte, format int) {
+// resultOp returns the body of the op result for a value.
+func resultOp(prepared, value []byte) (body []byte) {
 	w := NewEncoder()
 	defer w.Free()
 	w.UseCompressed(compressed.Of(prepared, false))
@@ -18,7 +18,7 @@ func resultOp(prepared, value []byte) (body []byte, format int) {
 	for d := (Decoder{Rest: w.Whole()}); d.Next(); {
 		body = d.Body
 	}
-	return body, w.Format()
+	return body
 }
 
 func TestOnlyTheCompressedSliceGetsItsFrame(t *testing.T) {
@@ -28,12 +28,12 @@ func TestOnlyTheCompressedSliceGetsItsFrame(t *testing.T) {
 		compressed, value []byte
 		shrinks           bool
 	}{"text": {text, text, true}, "noise": {noise, noise, false}, "a part": {text, text[:4000], false}, "another value": {text, bytes.ToUpper(text), false}} {
-		body, format := resultOp(c.compressed, c.value)
+		body := resultOp(c.compressed, c.value)
 		if x, err := DecodeProgress(body); err != nil || !bytes.Equal(x.Out.Value, c.value) {
 			t.Errorf("%s does not come back: %v", name, err)
 		}
-		if (len(body) < len(c.value)) != c.shrinks || (format == FormatOf(OpCompressed)) != c.shrinks {
-			t.Errorf("%s takes %d bytes, and format %d", name, len(body), format)
+		if (len(body) < len(c.value)) != c.shrinks {
+			t.Errorf("%s takes %d bytes", name, len(body))
 		}
 		if x, err := DecodeProgress(WithoutValue(body)); err != nil || x.Out.Value != nil || x.Omitted != len(c.value) || x.Tries != 2 {
 			t.Errorf("%s without its value is %+v: %v", name, x, err)
@@ -43,7 +43,7 @@ func TestOnlyTheCompressedSliceGetsItsFrame(t *testing.T) {
 
 func FuzzCompressedResult(f *testing.F) {
 	text := bytes.Repeat([]byte("text "), 300)
-	body, _ := resultOp(text, text)
+	body := resultOp(text, text)
 	f.Add(body)
 	f.Fuzz(func(t *testing.T, b []byte) {
 		WithoutValue(b)

@@ -6,7 +6,10 @@
 //
 // A new kind of record needs a number in ops.go, a message in journal.proto, its codec here, a golden record in
 // the engine's tests, and a case in the engine's internal/flow/replay.go. Numbers of ops and fields are never used again.
-// While an older host runs, the engine refuses to write the new kind. If applications get it without using a new
-// feature, ask the engine's mayWrite first, and keep the former behaviour until that is true; raise its completeFormat too.
-// Any other record with the kind raises the format of the data: name its feature in the engine's FormatAdvice, and let RaiseFormat write the kind.
+// So does a new field that a reader must not skip, since decoders ignore unknown fields.
+//
+// If the present [Format] is released, either change also needs the next number there. The engine then states that format in
+// the op format when it opens older data, and in each checkpoint and backup, so that older builds refuse them. While a host with
+// an older format runs, the engine refuses to write (checkReadable in its engine_upgrade.go). A release that is to roll through
+// running hosts has to delay that op, and its new kinds, until all hosts read them.
 package record

@@ -94,15 +94,6 @@ func decodeWrite(b []byte, names *Names) (w engine.Write, err error) {
 
 // Reminder writes the op reminder.
 func (w *Encoder) Reminder(c *engine.ReminderChange) {
-	if c.ByMonths() {
-		w.Shut(w.Open(OpGuard))
-	}
-	if c.Overlap != engine.OverlapAllow {
-		w.GuardPlaces()
-	}
-	if c.Within != 0 {
-		w.GuardAtMostOnce()
-	}
 	at := w.Open(OpReminder)
 	w.Actor(1, c.Actor)
 	w.Str(3, c.Name)

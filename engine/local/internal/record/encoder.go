@@ -34,10 +34,6 @@ type Encoder struct {
 	// ParcelsTo and ParcelFrom are sets of shards, with the bit 1<<shard for each: those to which the record sends a parcel, and
 	// the one from which it takes a parcel.
 	ParcelsTo, ParcelFrom uint16
-
-	// Books is true if the record has a field of format 41 that applications get without using a new feature. A build
-	// of format 40 ignores the field, and acts as its release did. The engine adds GuardBooks once all hosts read it.
-	Books bool
 }
 
 var encoders = sync.Pool{New: func() any { return &Encoder{Buf: make([]byte, 0, 512), refers: true} }}
@@ -86,7 +82,7 @@ func (w *Encoder) Reset() {
 	clear(w.Progressed)
 	w.Chore = nil
 	w.Buf, w.Asked, w.Timed, w.Person, w.Progressed = w.Buf[:0], 0, false, "", w.Progressed[:0]
-	w.Books, w.ParcelsTo, w.ParcelFrom = false, 0, 0
+	w.ParcelsTo, w.ParcelFrom = 0, 0
 }
 
 // Empty reports whether the record has no op.

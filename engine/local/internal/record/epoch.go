@@ -14,8 +14,6 @@ type OpenedOp struct {
 	Origin engine.Origin
 	// Continues is the last record of the epoch before, if its sessions stay on record.
 	Continues engine.Position
-	// Format is the least format that the data have from here on, or 0. No build stops at this field.
-	Format int
 }
 
 // Opened writes the op opened.
@@ -26,7 +24,6 @@ func (w *Encoder) Opened(x *OpenedOp) {
 	w.Uint(3, x.Tokens)
 	w.Uint(4, uint64(x.Origin))
 	w.Uint(5, uint64(x.Continues))
-	w.Uint(6, uint64(x.Format))
 	w.Shut(at)
 }
 
@@ -45,8 +42,6 @@ func (x *OpenedOp) Decode(b []byte) error {
 			x.Origin = engine.Origin(d.Num)
 		case 5:
 			x.Continues = engine.Position(d.Num)
-		case 6:
-			x.Format = int(min(d.Num, uint64(Newest)))
 		}
 	}
 	if x.Tokens == 0 {

@@ -13,15 +13,6 @@ const OfferAgain engine.OfferKind = 64
 
 // Offer writes the op offer.
 func (w *Encoder) Offer(o *engine.Offer) {
-	if o.Kind != engine.OfferEvent || o.NextRun != nil {
-		w.GuardLives()
-	}
-	if o.Kind == engine.OfferWithdrawal || o.Kind == engine.OfferRejection || !o.Sender.IsZero() {
-		w.GuardEditions()
-	}
-	if o.Kind == engine.OfferStart {
-		w.GuardPlaces()
-	}
 	at := w.Open(OpOffer)
 	w.OfferBody(o)
 	w.Shut(at)
@@ -97,12 +88,6 @@ type BookedOp struct {
 	Entries []Entry
 	Done    uint64 // the number of items that leave the sweep's queue
 	Chore   []byte // an item for the end of that queue; nil for none
-	// Guarded is true if a build of format 42 would misread the entries. It is not stored.
-	Guarded bool
-	// NeedsLives is the same for format 43 and the chore.
-	NeedsLives bool
-	// NeedsEditions is the same for format 44.
-	NeedsEditions bool
 }
 
 // Entry is a change of an entry of the ledger. A nil value removes it.
@@ -123,15 +108,6 @@ func (x *BookedOp) Set(cell, key string, value []byte) {
 
 // Booked writes the op booked.
 func (w *Encoder) Booked(x *BookedOp) {
-	if x.Guarded {
-		w.GuardRuns()
-	}
-	if x.NeedsLives {
-		w.GuardLives()
-	}
-	if x.NeedsEditions {
-		w.GuardEditions()
-	}
 	at := w.Open(OpBooked)
 	for _, e := range x.Entries {
 		from := w.Open(1)
@@ -179,11 +155,6 @@ const (
 	fieldJoin       = 31
 	fieldAnswerName = 32
 )
-
-// joins reports whether r is a delegate, or a step that waits for many.
-func joins(r *engine.Request) bool {
-	return r.Delegation != nil || r.After != nil && r.After.Join != nil
-}
 
 // joinFields writes the fields of a delegate, and those that a step has beside its After.
 func (w *Encoder) joinFields(r *engine.Request) {

@@ -23,7 +23,7 @@ const (
 	FlagSkipped              // a firing that its schedule has skipped for overlap
 )
 
-// patchedFlags are the flags that fit the byte of Patch. The others have their own field, which a build of format 46 skips.
+// patchedFlags are the flags that fit the byte of Patch. The others have their own field.
 const patchedFlags = 1<<7 - 1
 
 // Ending is an outcome as it is recorded.
@@ -74,9 +74,6 @@ func (x *Ending) Attempts() uint32 {
 func (w *Encoder) Outcome(op protowire.Number, x *Ending) {
 	for _, u := range x.Undos {
 		w.Request(u, engine.ID{}, false)
-	}
-	if o := x.Outcome; o != nil && o.Tail != nil && joins(o.Tail) {
-		w.Shut(w.Open(OpGuard))
 	}
 	w.Timed = true
 	at := w.Open(op)

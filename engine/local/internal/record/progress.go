@@ -41,25 +41,15 @@ type ProgressOp struct {
 	AtMostOnce bool
 	Unreplied  time.Time
 	KeyLife    time.Duration
-	LastsIn    engine.Edition
+	Lasts      bool
 	Attempt    uint32 // the attempt that sleeps, rests or announces
 }
 
 // Progress writes an op of progress, and notes it in Progressed.
 func (w *Encoder) Progress(op protowire.Number, x *ProgressOp) {
 	x.Op, w.Progressed = op, append(w.Progressed, x)
-	if op == OpStop {
-		w.Guard()
-	}
-	if x.Batch.Most > 0 {
-		w.GuardLives()
-	}
-	if x.AtMostOnce {
-		w.GuardAtMostOnce()
-	}
 	if c := w.compressedFormOf(x.Out.Value); c != nil && op == OpResult {
 		x.Compressed = c
-		w.Shut(w.Open(OpCompressed))
 	}
 	at := w.Open(op)
 	w.ProgressBody(x)

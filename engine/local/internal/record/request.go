@@ -24,22 +24,6 @@ const flagShielded = 1 << 10
 // Request writes the op by which a request enters the flow (or the schedule).
 // Sender is the attempt that made it, kept for tells made once.
 func (w *Encoder) Request(r *engine.Request, sender engine.ID, scheduled bool) {
-	if r.Generation > 0 || r.Within != 0 || joins(r) {
-		w.Guard()
-	}
-	if r.IsReport() || r.Delegation != nil && r.Delegation.Undo != nil {
-		w.GuardBooks()
-	}
-	if r.IsRun() {
-		w.GuardWorkflow()
-	}
-	if r.Shielded || r.Delegation != nil && r.Delegation.OfRun {
-		w.GuardRuns()
-	}
-	if NeedsLives(r) || r.Delegation != nil && NeedsLives(r.Delegation.Undo) {
-		w.GuardLives()
-	}
-	w.Books = w.Books || r.KeyScope != 0
 	w.Timed = true
 	at := w.Open(OpRequest)
 	w.RequestBody(r, sender, scheduled || r.AwaitsTurn())

@@ -48,7 +48,7 @@ func (x *ProgressOp) SavesProgress() bool { return x.Kind == Unanswered && len(x
 func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
 	x.Streak, x.OnRelease, x.Since, x.KeyLife = r.Streak, r.OnRelease, r.Since, r.KeyLife
-	x.NotDone, x.AtMostOnce, x.Unreplied, x.LastsIn = r.NotDone, r.AtMostOnce, r.Unreplied, r.LastsIn
+	x.NotDone, x.AtMostOnce, x.Unreplied, x.Lasts = r.NotDone, r.AtMostOnce, r.Unreplied, r.Lasts
 	flags := resultFlags{doubt: r.Doubt}
 	if r.Withdrawn {
 		flags.idle = idleWithdrawn
@@ -57,8 +57,7 @@ func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	return x
 }
 
-// StepOp returns the op of a kind that concerns the whole step. It has Due, so that a build of format 37
-// keeps nothing of it.
+// StepOp returns the op of a kind that concerns the whole step.
 func StepOp(kind ResultKind, by engine.Attempt, now time.Time) *ProgressOp {
 	return &ProgressOp{Kind: kind, Invocation: by.ID, Attempt: by.N, Due: now}
 }
@@ -69,7 +68,7 @@ type resultFlags struct {
 	idle            uint64
 }
 
-// The values of the field idle. A build of format 40 ignores those that it does not know.
+// The values of the field idle.
 const (
 	idleSleeps = iota + 1
 	idleRests
@@ -111,7 +110,7 @@ func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Flag(27, x.AtMostOnce)
 	w.Time(28, x.Unreplied)
 	w.Uint(29, protowire.EncodeZigZag(int64(x.KeyLife)))
-	w.Uint(30, uint64(x.LastsIn))
+	w.Flag(30, x.Lasts)
 }
 
 // resultField reads the current field if resultFields has written it.
@@ -146,6 +145,6 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 	case 29:
 		x.KeyLife = time.Duration(protowire.DecodeZigZag(d.Num))
 	case 30:
-		x.LastsIn = engine.Edition(d.Num)
+		x.Lasts = d.Num != 0
 	}
 }

@@ -14,7 +14,6 @@ type ParcelOp struct {
 
 // Parcel writes the op parcel.
 func (w *Encoder) Parcel(x *ParcelOp) {
-	w.GuardLives()
 	w.ParcelsTo |= 1 << x.To
 	at := w.Open(OpParcel)
 	w.Uint(1, uint64(x.To))
@@ -80,7 +79,6 @@ type Starts struct {
 
 // Shard writes the op shard.
 func (w *Encoder) Shard(x *ShardOp) {
-	w.GuardLives()
 	if x.Kind == Arrived {
 		w.ParcelFrom = 1 << x.Shard
 	}
@@ -150,7 +148,7 @@ func EncodeParcel(e *engine.Effects, starts *Starts) []byte {
 func DecodeParcel(b []byte) (*engine.Effects, Starts, error) {
 	e, d := &engine.Effects{}, Decoder{Rest: b}
 	var shard ShardOp
-	for d.Next() {
+	for d.NextOp() {
 		switch d.Field {
 		case OpStop:
 			var x *ProgressOp
@@ -169,7 +167,7 @@ func DecodeParcel(b []byte) (*engine.Effects, Starts, error) {
 			e.Requests = append(e.Requests, x.Request)
 		case OpShard:
 			d.Err = shard.Decode(d.Body)
-		case OpGuard, OpBooks, OpWorkflow, OpRuns, OpLives, OpEditions, OpPlaces, OpAtMostOnce:
+		case OpWorkflow: // formats 44 to 47 wrote an empty one before the request of a run
 		default: // a later release has made the parcel, which waits until this shard is upgraded
 			d.Err = ErrBad
 		}

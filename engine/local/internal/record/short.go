@@ -69,7 +69,6 @@ func (w *Encoder) Retry(by engine.Attempt, s engine.Setback, ran time.Duration) 
 	w.Uint(7, flags)
 	w.Bytes(8, PackIDs(s.Unseen))
 	w.Shut(at)
-	w.Books = w.Books || s.KeepsRefusals || s.Unseen != nil
 }
 
 // Setback returns the content of an op retry.
@@ -97,7 +96,6 @@ func (w *Encoder) Rejoined(x *SmallOp) {
 		w.Bytes(10, x.Input)
 	}
 	w.Shut(at)
-	w.Books = w.Books || x.Stay != nil
 }
 
 // Advanced writes when a reminder has fired, and when it is due again.

@@ -6,7 +6,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// Starter writes the maker of a start, which may be nil. It needs no guard: a build of format 46 keeps no start reply.
+// Starter writes the maker of a start, which may be nil.
 func (w *Encoder) Starter(field protowire.Number, s *engine.Starter) {
 	if s == nil {
 		return

@@ -5,11 +5,6 @@ import "github.com/pawl-go/pawl/engine"
 // fieldUndo is the field of a request for engine.Undo.
 const fieldUndo = 23
 
-// NeedsLives reports whether a build of format 43 would treat an undo, which may be nil, wrongly.
-func NeedsLives(u *engine.Request) bool {
-	return u != nil && u.Undo != nil && (u.Undo.Finally || u.Method == engine.UndoMethod || u.AwaitsTurn())
-}
-
 func (w *Encoder) undo(u *engine.Undo) {
 	at := w.Open(fieldUndo)
 	w.Buf = PutUint(putID(putID(w.Buf, 1, u.Of), 3, u.Replaces), 5, uint64(u.Rank))

@@ -9,7 +9,7 @@ import (
 // WorkflowKind says what an op workflow means. The numbers are part of the stored format.
 type WorkflowKind uint8
 
-// The kinds of the op workflow. The zero kind changes nothing: see Encoder.GuardWorkflow.
+// The kinds of the op workflow. The zero kind changes nothing: formats 42 to 47 wrote it before the request of a run.
 const (
 	// Read, Sent and Delegated are the results with engine.NoteRead, NoteSent and NoteDelegates.
 	Read WorkflowKind = iota + 1
@@ -23,14 +23,14 @@ const (
 	OpensAll
 	OpensAny
 	// Suspends: the attempt has ended, and the run waits for the questions, sleeps and actions whose ids Body has. ID, if set,
-	// names the series of parts in which its row is stored. Out.Value has engine.Progress.AwaitsUndo, if the record has the op lives.
-	// Due is engine.Progress.WakeAt, and needs the op editions.
+	// names the series of parts in which its row is stored. Out.Value has engine.Progress.AwaitsUndo.
+	// Due is engine.Progress.WakeAt.
 	Suspends
 	// RunsAgain is Suspends for a run whose wait is over already.
 	RunsAgain
 	// Wakes: a suspended run enters the flow again.
 	Wakes
-	// Stays is engine.Stay, with the ids in Body and the explanation in Name. A build of format 42 may skip it.
+	// Stays is engine.Stay, with the ids in Body and the explanation in Name.
 	Stays
 	// Closes is engine.Progress.Close for a question that has an answer. An open question gets an op reply with this kind.
 	Closes
@@ -44,7 +44,7 @@ const (
 	DropsUndos
 )
 
-// The kinds that only serve operators. A build of format 42 may skip them.
+// The kinds that only serve operators.
 const (
 	// BegunBy: a component with the version Name has begun the run.
 	BegunBy WorkflowKind = iota + 20
@@ -56,17 +56,16 @@ const (
 // the run. Out.Value lists the ended children whose ids become free.
 const Redoes WorkflowKind = 24
 
-// PutsBack suspends a woken run again, since its components have no room. The run is due at When. Its record has the op runs.
-// With the op editions, the run may be a start that has not begun.
+// PutsBack suspends a woken run again, since its components have no room. The run is due at When. It may be a start that has not begun.
 const PutsBack WorkflowKind = 28
 
 // Restates marks an op loaded with the whole row of a run that is in memory, and whose step is about to end.
 const Restates WorkflowKind = 26
 
-// The kinds for releases of the application. A build of format 43 may skip the first three, unless their record has the op lives.
+// The kinds for releases of the application.
 const (
 	// DescribesRelease has the version in Name, the rank in ID.Lo, and the types in Body. Shielded is true for a barred release.
-	// Attempt is 1 for a current release and 2 for a retiring release, which a build of format 45 may ignore.
+	// Attempt is 1 for a current release and 2 for a retiring release.
 	DescribesRelease WorkflowKind = iota + 40
 	// ContinuedBy: a component with the version Name has continued the run.
 	ContinuedBy
@@ -76,19 +75,18 @@ const (
 	AdoptsUndo
 )
 
-// RaisesEdition gives a run the edition in Attempt. Its record has the op editions.
-const RaisesEdition WorkflowKind = 50
+// The kind 50 is reserved. Formats 45 to 47 stored the edition of a run with it, which readers skip.
 
-// Refuses is engine.Progress.Refuses, with the name in Name. Its record has the op editions.
+// Refuses is engine.Progress.Refuses, with the name in Name.
 const Refuses WorkflowKind = 51
 
-// ClearsProgress drops the saved progress of the actions whose keys Body has, also in a method. A build of format 44 may skip it.
+// ClearsProgress drops the saved progress of the actions whose keys Body has, also in a method.
 const ClearsProgress WorkflowKind = 54
 
 // StopsStart marks an op stop that stands in the record of its request.
 const StopsStart WorkflowKind = 60
 
-// The kinds for the places of runs, in data of format 46.
+// The kinds for the places of runs.
 const (
 	// LimitsRuns sets or removes the limit on the open runs of the workflow Name. Body has the limit.
 	LimitsRuns WorkflowKind = iota + 70
@@ -97,8 +95,7 @@ const (
 	SetsTicket
 )
 
-// The kinds that say what the failure of a method would leave behind. Attempt has the edition of its code. They only serve a
-// report, so a build of format 44 or later may skip them.
+// The kinds that say what the failure of a method would leave behind. They only serve a report.
 const (
 	// CallLasts has engine.Progress.LastingCall in ID.
 	CallLasts WorkflowKind = iota + 90
@@ -109,9 +106,6 @@ const (
 	// EndsLink: a step with Actor and Method ends with a tail call. Shielded is true if that step has had an effect.
 	EndsLink
 )
-
-// GuardWorkflow writes an empty op workflow, at which a build of format 41 or older stops.
-func (w *Encoder) GuardWorkflow() { w.Shut(w.Open(OpWorkflow)) }
 
 // NoteOp returns the op for a result of a run that is not that of an action.
 func NoteOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {

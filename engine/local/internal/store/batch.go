@@ -48,7 +48,7 @@ func (s *Store) Commit(b *Batch) error {
 	return b.Commit(pebble.NoSync)
 }
 
-// largeField returns the size from which a field of a long row has a key of its own, or 0 if the format of the data has no such keys.
+// largeField returns the size from which a field of a long row has a key of its own, or 0 if the batch adds nothing to the value log.
 func (b *Batch) largeField() int {
 	if b.log.At == 0 {
 		return 0

@@ -22,7 +22,7 @@ import (
 // checkpoint. Those mostly lapse together, so the file is then deleted as a whole. Only this package sees pointers.
 //
 // The head of an ended run is its entry without the result, so the sweep never reads a payload. Other values have no head, and nor
-// have the pointers of release 0.9, which ignores a head.
+// have the pointers of release 0.9.
 
 // loggedMap is a map of the ledger whose large values are in the value log. Its values are messages, which never begin with 0.
 type loggedMap struct {

@@ -91,7 +91,7 @@ func (x *traced) op(op protowire.Number, b []byte) error {
 		}
 		x.add(e)
 		return nil
-	case record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives, record.OpEditions, record.OpPlaces, record.OpAtMostOnce, record.OpOffer, record.OpBooked,
+	case record.OpIndexed, record.OpStored, record.OpPaged, record.OpFormat, record.OpOffer, record.OpBooked,
 		record.OpParcel, record.OpShard:
 		return nil
 	case record.OpSession:

@@ -109,7 +109,7 @@ func (t *Teller) op(op protowire.Number, b []byte) error {
 		return t.joined(b)
 	case record.OpImported: // these invocations have not ended, so their later records yield events
 		return nil
-	case record.OpSession, record.OpIndexed, record.OpStored, record.OpPaged, record.OpGuard, record.OpBooks, record.OpRuns, record.OpLives, record.OpEditions, record.OpPlaces, record.OpAtMostOnce, record.OpOffer, record.OpBooked,
+	case record.OpSession, record.OpIndexed, record.OpStored, record.OpPaged, record.OpFormat, record.OpOffer, record.OpBooked,
 		record.OpParcel, record.OpShard:
 		return nil
 	case record.OpOverride:

@@ -37,9 +37,9 @@ func pastNames(typ, id, method string) [3]chronicle.Key {
 const pastLookups = 500
 
 // ExcerptOf reads a cycle of the journal, and returns the part that belongs into the history. The history keeps that part
-// for the time age, and the data have a format. It calls rest before each record.
-func (v *Views) ExcerptOf(c queue.CycleInfo, age time.Duration, format int, rest func()) (*chronicle.Writer, error) {
-	x := &excerpt{v: v, format: format, Writer: chronicle.NewWriter(c.Number, c.Created, c.Ended), steps: map[engine.ID]pastStep{}}
+// for the time age. It calls rest before each record.
+func (v *Views) ExcerptOf(c queue.CycleInfo, age time.Duration, rest func()) (*chronicle.Writer, error) {
+	x := &excerpt{v: v, Writer: chronicle.NewWriter(c.Number, c.Created, c.Ended), steps: map[engine.ID]pastStep{}}
 	x.results = pastResults{src: v.src, age: age, cycle: c, rest: rest}
 	t := v.src.NewTailer(c.First)
 	defer t.Close()
@@ -64,7 +64,6 @@ type excerpt struct {
 	v       *Views
 	kept    record.Encoder // the ops of the present record
 	steps   map[engine.ID]pastStep
-	format  int
 	results pastResults
 	lookups int
 	names   record.Names
@@ -97,7 +96,7 @@ func (x *excerpt) record(at queue.Index, b []byte) error {
 		case d.Field != record.OpSession || x.kept.Empty(): // the op session ends a record, and has the time of its other ops
 			continue
 		}
-		if d.Field == record.OpResult && x.format >= record.FormatOf(record.OpCompressed) { // an older release would show an empty result
+		if d.Field == record.OpResult {
 			d.Body = x.results.shorten(d.Body)
 		}
 		x.kept.Bytes(d.Field, d.Body)
