@@ -6,7 +6,7 @@ import (
 	core "github.com/pawl-go/pawl/internal/replay"
 )
 
-// fitsWithoutEarlySteps is the dry pass of an exact run. It holds each early step, and has no effect.
+// fitsWithoutEarlySteps is the dry pass of a replay. It holds each early step, and has no effect.
 func (w *world) fitsWithoutEarlySteps(p program) bool {
 	a := &attempt{world: w, run: w.load(), isDry: true}
 	a.run.EarlySteps = core.HeldForGood

@@ -8,7 +8,7 @@ import (
 
 func named(debt string) step { return step{kind: core.Action, name: debt, debt: debt} }
 
-// Edition 2 stands for the mutant: each program must show its guess there.
+// As a control, each program must show its guess under rules that allow late steps.
 func TestAnExactReplayNeverGuesses(t *testing.T) {
 	t.Parallel()
 	for name, p := range map[string]program{
@@ -32,11 +32,11 @@ func TestAnExactReplayNeverGuesses(t *testing.T) {
 			a.do(named("bill"), func() { a.require(a.ended["approval"], "a wait is passed over") })
 		},
 	} {
-		if _, parked, err := explore(p, edition3, 0, nil); err != nil || parked == 0 {
+		if _, parked, err := (setting{}).explore(p); err != nil || parked == 0 {
 			t.Errorf("%s: %d parked, %v", name, parked, err)
 		}
-		if _, _, err := explore(p, edition2, 0, nil); err == nil {
-			t.Errorf("%s: the program does not tell the editions apart", name)
+		if _, _, err := (setting{allowsLateSteps: true}).explore(p); err == nil {
+			t.Errorf("%s: the program shows no guess", name)
 		}
 	}
 }
@@ -50,5 +50,5 @@ func TestABranchGoesOnAtItsOwnFrontier(t *testing.T) {
 		}
 		a.sequence(nothing, steps...)
 		a.sequence(nothing, nap("b"), named("b2"), nap("end"))
-	}, nil, false)
+	}, setting{}, false)
 }

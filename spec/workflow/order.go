@@ -24,22 +24,18 @@ type step struct {
 // program runs its code until it waits. Later is true in all attempts but the first, and stands for a release, or for chance.
 type program func(a *attempt, later bool)
 
-// rules are the rules of replay for which a program is written.
-type rules string
-
-const (
-	unchecked rules = "edition 1"
-	checked   rules = "edition 1 with Checked"
-	edition2  rules = "edition 2"
-	edition3  rules = "edition 3"
-)
+// setting is the same on all paths of an exploration.
+type setting struct {
+	mutant   core.Mutant
+	operator *operator // nil if nobody redoes the run
+	// allowsLateSteps gives the run the rules of a canceled run, which need not come to its records first.
+	allowsLateSteps bool
+}
 
 // world is what outlasts an attempt.
 type world struct {
-	rules    rules
-	mutant   core.Mutant
-	choose   func(n int) int
-	operator *operator // nil if nobody redoes the run
+	setting
+	choose func(n int) int
 
 	pages     map[engine.ID]*engine.Outcome
 	debts     map[string]string // by the keys under which they were paid
@@ -193,11 +189,9 @@ func (a *attempt) goOn(w *openStep) {
 func (w *world) load() *core.Run {
 	run, err := core.Load(func(id engine.ID) *engine.Outcome { return w.pages[id] })
 	w.require(err == nil, "the trail cannot be read")
-	run.Checked, run.Strict, run.Mutant = w.rules != unchecked, w.rules == edition2 || w.rules == edition3, w.mutant
-	if w.rules == edition3 {
-		run.MakeExact()
-	}
-	run.Prepare(func() bool { return false })
+	run.Checked, run.Strict, run.Mutant = true, true, w.mutant
+	run.MakeExact()
+	run.Prepare(func() bool { return w.allowsLateSteps })
 	return run
 }
 
@@ -224,11 +218,11 @@ func (w *world) finish(p program) (parked bool) {
 }
 
 // explore runs a program on every path. It returns their number, and the number of those that end parked.
-func explore(p program, r rules, m core.Mutant, o *operator) (paths, parked int, err error) {
+func (s setting) explore(p program) (paths, parked int, err error) {
 	for open := [][]int{nil}; len(open) > 0; paths++ {
 		path, made := open[len(open)-1], 0
 		open = open[:len(open)-1]
-		w := &world{rules: r, mutant: m, operator: o, pages: map[engine.ID]*engine.Outcome{}, debts: map[string]string{}, ended: map[string]bool{}, abandoned: map[string]bool{}}
+		w := &world{setting: s, pages: map[engine.ID]*engine.Outcome{}, debts: map[string]string{}, ended: map[string]bool{}, abandoned: map[string]bool{}}
 		w.choose = func(n int) int {
 			if made++; made > len(path) {
 				for other := 1; other < n; other++ {

@@ -22,20 +22,12 @@ func calls(first, next string) program {
 	}
 }
 
-// checkedRules has the rules under which a replay that differs is parked.
-var checkedRules = []rules{edition3, edition2, checked}
-
-// addsLateStep names the program that only edition 3 parks.
-const addsLateStep = "a release adds an action to a branch"
-
-// holds explores a program under each of checkedRules.
-func holds(t *testing.T, name string, p program, o *operator, mayPark bool) {
+// holds explores a program, and expects no violation.
+func holds(t *testing.T, name string, p program, s setting, mayPark bool) {
 	t.Helper()
-	for _, r := range checkedRules {
-		paths, parked, err := explore(p, r, 0, o)
-		if t.Logf("%s, %s: %d paths, %d parked", name, r, paths, parked); err != nil || parked > 0 && !mayPark && (r != edition3 || name != addsLateStep) {
-			t.Errorf("%s, %s: %d parked, %v", name, r, parked, err)
-		}
+	paths, parked, err := s.explore(p)
+	if t.Logf("%s: %d paths, %d parked", name, paths, parked); err != nil || parked > 0 && !mayPark {
+		t.Errorf("%s: %d parked, %v", name, parked, err)
 	}
 }
 
@@ -43,6 +35,7 @@ func TestOrderOfEnds(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
 		program
+		setting
 		mayPark bool // as when the release comes while a call of that name is under way
 		refutes core.Mutant
 	}{
@@ -68,7 +61,7 @@ func TestOrderOfEnds(t *testing.T) {
 				a.sequence(nothing, closure("sorry"), nap("end"))
 			})
 		}},
-		addsLateStep: {refutes: core.AddedStepsEndLate, program: func(a *attempt, later bool) {
+		"a release adds an action to a branch": {refutes: core.AddedStepsEndLate, setting: setting{allowsLateSteps: true}, program: func(a *attempt, later bool) {
 			steps := []step{nap("a"), closure("a")}
 			if later {
 				steps = []step{nap("a"), {kind: core.Action, name: "audit", debt: "audit"}, closure("a")}
@@ -81,22 +74,17 @@ func TestOrderOfEnds(t *testing.T) {
 		"a release removes a call": {refutes: core.LoansUnsettled, program: calls("abc", "bc"), mayPark: true},
 		"the order of a map":       {refutes: core.LoansUnsettled, program: calls("abcd", "dcab"), mayPark: true},
 	} {
-		holds(t, name, c.program, nil, c.mayPark)
-		if _, _, err := explore(c.program, unchecked, 0, nil); err != nil && !c.mayPark {
-			t.Errorf("%s, not checked: %v", name, err)
-		}
-		if _, _, err := explore(c.program, map[bool]rules{false: unchecked, true: checked}[c.mayPark], c.refutes, nil); err == nil {
+		holds(t, name, c.program, c.setting, c.mayPark)
+		// A wrong order may park the run before it pays, so a needless stop refutes a mutant too.
+		c.mutant = c.refutes
+		if _, parked, err := c.explore(c.program); err == nil && (parked == 0 || c.mayPark) {
 			t.Errorf("%s: the mutant %d is not refuted", name, c.refutes)
-		}
-		// In edition 2 a wrong order parks the run before it pays, so a needless stop refutes a mutant too.
-		if _, parked, err := explore(c.program, edition2, c.refutes, nil); err == nil && (parked == 0 || c.mayPark) {
-			t.Errorf("%s: the mutant %d is not refuted in edition 2", name, c.refutes)
 		}
 	}
 }
 
-// A release puts a closure before a recorded closure with the same name. Edition 1 then pays the recorded debt again.
-func TestAddedNamesakeStopsInEdition2(t *testing.T) {
+// A release puts a closure before a recorded closure with the same name. A replay that continued would pay the recorded debt again.
+func TestAddedNamesakeStops(t *testing.T) {
 	t.Parallel()
 	addsNamesake := func(a *attempt, _ bool) {
 		steps := []step{closure("a"), nap("wait"), nap("end")}
@@ -105,10 +93,9 @@ func TestAddedNamesakeStopsInEdition2(t *testing.T) {
 		}
 		a.sequence(nothing, steps...)
 	}
-	if _, parked, err := explore(addsNamesake, edition2, 0, nil); err != nil || parked == 0 {
-		t.Errorf("%d parked, %v", parked, err)
-	}
-	if _, _, err := explore(addsNamesake, checked, 0, nil); err == nil {
-		t.Error("the program does not tell the editions apart")
+	for _, s := range []setting{{}, {allowsLateSteps: true}} {
+		if _, parked, err := s.explore(addsNamesake); err != nil || parked == 0 {
+			t.Errorf("%+v: %d parked, %v", s, parked, err)
+		}
 	}
 }

@@ -33,10 +33,8 @@ func changesBank(a *attempt, later bool) {
 
 func TestTwoPlacesAgreeOnAPatch(t *testing.T) {
 	t.Parallel()
-	holds(t, "a patch", changesBank, nil, false)
-	for _, r := range checkedRules {
-		if _, _, err := explore(changesBank, r, core.PatchTurnsAnywhere, nil); err == nil {
-			t.Errorf("%s: a patch that turns at any place is not refuted", r)
-		}
+	holds(t, "a patch", changesBank, setting{}, false)
+	if _, _, err := (setting{mutant: core.PatchTurnsAnywhere}).explore(changesBank); err == nil {
+		t.Error("a patch that turns at any place is not refuted")
 	}
 }

@@ -27,11 +27,9 @@ func TestRedo(t *testing.T) {
 		"branches with closures": {program: branches(closure), refutes: operator{trustsClosures: true}},
 		"branches with inputs":   {program: branches(withInput), refutes: operator{dropsDoubt: true}, mayPark: true},
 	} {
-		holds(t, name, c.program, &operator{}, c.mayPark)
-		for _, r := range checkedRules {
-			if _, _, err := explore(c.program, r, 0, &c.refutes); err == nil {
-				t.Errorf("%s, %s: the fault %+v is not refuted", name, r, c.refutes)
-			}
+		holds(t, name, c.program, setting{operator: &operator{}}, c.mayPark)
+		if _, _, err := (setting{operator: &c.refutes}).explore(c.program); err == nil {
+			t.Errorf("%s: the fault %+v is not refuted", name, c.refutes)
 		}
 	}
 }

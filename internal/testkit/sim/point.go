@@ -16,7 +16,7 @@ type Kind string
 const (
 	Start    Kind = "start"    // an attempt is to begin: asked before, on the goroutine that would run it
 	Begin    Kind = "begin"    // Session.Begin: the beginning is recorded, with the writes so far of the one below it
-	Send     Kind = "send"     // Session.Send: requests, a Sync, reminders
+	Send     Kind = "send"     // Session.Send: requests, early writes, reminders
 	Finish   Kind = "finish"   // Session.Finish: the outcome
 	Park     Kind = "park"     // Session.Park
 	Postpone Kind = "postpone" // Session.Postpone

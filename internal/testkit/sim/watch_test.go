@@ -108,7 +108,6 @@ func (d *doomed) run(t *testing.T, durability queue.Durability) {
 	})
 	w.On("Task.task", func(s *enginetest.Scene) dispatch.Result {
 		s.Tell("Log/l", "log", "y")
-		s.Sync()
 		return enginetest.Value("done")
 	})
 	w.On("Log.log", func(s *enginetest.Scene) dispatch.Result { s.Say("logged"); return enginetest.Value("") })

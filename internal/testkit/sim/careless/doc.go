@@ -1,4 +1,4 @@
-// Package careless checks that a replay of edition 3 neither guesses nor stops without need.
+// Package careless checks that a replay neither guesses nor stops without need.
 //
 // A random workflow, written with the public Go API, has each kind of step in branches, races, clean-ups and agents' loops. Its runs begin
 // hours apart, and meet releases with random edits, crashes, retries, cancels and redos. A witness outside of Pawl judges:

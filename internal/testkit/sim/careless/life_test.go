@@ -18,8 +18,7 @@ import (
 // rollout says how a team releases its code.
 type rollout struct {
 	edit     func(*author, step) block
-	editions [4]int // of the releases; a release that changes the edition has no edits
-	keepsOld bool   // the old releases stay up
+	keepsOld bool // the old releases stay up
 	mayStop  bool
 	repairs  bool // an operator cancels and redoes some runs
 }
@@ -37,6 +36,8 @@ type life struct {
 	stopped  map[int]bool
 }
 
+const releases = 4
+
 // mostHours bounds the time that the runs need after the last release.
 const mostHours = 200
 
@@ -46,11 +47,11 @@ func live(w *pawltest.World, seed uint64, r rollout) *life {
 		l.codec = new(sim.Nonces)
 	}
 	code := l.program()
-	for i, edition := range r.editions {
-		for n := l.IntN(3); n >= 0 && i > 0 && edition == r.editions[i-1]; n-- {
+	for i := range releases {
+		for n := l.IntN(3); n >= 0 && i > 0; n-- {
 			code = l.edited(code, func(s step) block { return r.edit(&l.author, s) })
 		}
-		l.deploy(release{edition, code, &l.witness})
+		l.deploy(release{code, &l.witness})
 		for range 2 {
 			id := fmt.Sprint(len(l.runs))
 			l.runs = append(l.runs, order.Start(l.Context(), id, id))

@@ -127,11 +127,3 @@ func (a *author) underPatch(s step) block {
 	}
 	return block{{verb: patched, name: a.name(), blocks: [2]block{a.carelessly(s), {s}}}}
 }
-
-// asEdition2Allows makes the edits after which a run of edition 2 continues, with late steps and with records that it has passed over.
-func (a *author) asEdition2Allows(s step) block {
-	if s.verb == sleep || s.verb == read {
-		return nil
-	}
-	return block{{verb: read, name: a.name()}, s}
-}

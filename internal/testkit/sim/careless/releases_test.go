@@ -1,6 +1,7 @@
 package careless
 
 import (
+	"errors"
 	"flag"
 	"fmt"
 	"testing"
@@ -14,18 +15,13 @@ var (
 )
 
 var (
-	exact = [4]int{3, 3, 3, 3}
-
-	withPatches  = rollout{edit: (*author).underPatch, editions: exact, repairs: true}
-	alone        = rollout{edit: (*author).carelessly, editions: exact, mayStop: true}
-	besideTheOld = rollout{edit: (*author).carelessly, editions: exact, keepsOld: true, repairs: true}
+	withPatches  = rollout{edit: (*author).underPatch, repairs: true}
+	alone        = rollout{edit: (*author).carelessly, mayStop: true}
+	besideTheOld = rollout{edit: (*author).carelessly, keepsOld: true, repairs: true}
 )
 
-// guessed counts the runs of edition 2 that have guessed.
-const guessed = "guessed in edition 2"
-
-// play runs one program, and adds its runs to counts.
-func (r rollout) play(t *testing.T, seed uint64, counts map[string]int) {
+// play runs one program, adds its runs to counts, and returns their guesses.
+func (r rollout) play(t *testing.T, seed uint64, counts map[string]int) (guesses error) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		l := live(w, seed, r)
 		counts["runs"] += len(l.runs)
@@ -33,27 +29,31 @@ func (r rollout) play(t *testing.T, seed uint64, counts map[string]int) {
 		for i := range l.runs {
 			if repair := l.repaired[i]; repair != "" {
 				counts[repair]++
-			} else if err := l.fileOf(fmt.Sprint(i)).guess(); err != nil && r.editions == exact {
-				w.Errorf("the run %d: %v", i, err)
-			} else if err != nil {
-				counts[guessed]++
+			} else if err := l.fileOf(fmt.Sprint(i)).guess(); err != nil {
+				guesses = errors.Join(guesses, fmt.Errorf("the run %d: %w", i, err))
 			}
 		}
 	}, pawltest.Seed(seed))
+	return guesses
 }
 
-func (r rollout) playAll(t *testing.T) map[string]int {
+func (r rollout) check(t *testing.T, seed uint64, counts map[string]int) {
+	if err := r.play(t, seed, counts); err != nil {
+		t.Error(err)
+	}
+}
+
+func (r rollout) playAll(t *testing.T) {
 	t.Parallel()
 	counts := map[string]int{}
 	for seed := *from; seed < *from+uint64(*programs); seed++ {
-		t.Run(fmt.Sprint(seed), func(t *testing.T) { r.play(t, seed, counts) })
+		t.Run(fmt.Sprint(seed), func(t *testing.T) { r.check(t, seed, counts) })
 	}
 	t.Logf("%d programs: %v", *programs, counts)
-	return counts
 }
 
 func TestUnchangedCodeNeverStops(t *testing.T) {
-	rollout{edit: func(_ *author, s step) block { return block{s} }, editions: exact, repairs: true}.playAll(t)
+	rollout{edit: func(_ *author, s step) block { return block{s} }, repairs: true}.playAll(t)
 }
 
 func TestPatchedCodeNeverStops(t *testing.T)        { withPatches.playAll(t) }
@@ -61,14 +61,6 @@ func TestOldReleasesContinueTheirRuns(t *testing.T) { besideTheOld.playAll(t) }
 
 func TestCarelessCodeNeverGuesses(t *testing.T) {
 	alone.playAll(t)
-}
-
-// The guesses of edition 2 also show that the witness sees guesses.
-func TestACanaryOfEdition3StrandsNoRun(t *testing.T) {
-	counts := rollout{edit: (*author).asEdition2Allows, editions: [4]int{2, 2, 3, 2}}.playAll(t)
-	if counts[guessed] == 0 && *programs > 10 {
-		t.Error("no run of edition 2 has had a late step, or has passed over a record")
-	}
 }
 
 func TestRareSeeds(t *testing.T) {
@@ -84,6 +76,6 @@ func TestRareSeeds(t *testing.T) {
 		"an accepted plan goes to another release":               {besideTheOld, 201},
 		"a plan lacks the new step behind a patch":               {withPatches, 201},
 	} {
-		t.Run(fault, func(t *testing.T) { c.play(t, c.seed, map[string]int{}) })
+		t.Run(fault, func(t *testing.T) { c.check(t, c.seed, map[string]int{}) })
 	}
 }

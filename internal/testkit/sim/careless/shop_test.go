@@ -29,13 +29,11 @@ func (*clerk) Look(_ context.Context, name string) (string, error) { return name
 
 // release is a build of the application, which interprets a program.
 type release struct {
-	edition int
 	code    block
 	witness *witness
 }
 
 func (r release) register(app *pawl.App) {
-	pawl.Edition(app, r.edition)
 	pawl.RegisterFunc(app, func(string) *clerk { return &clerk{} }, pawl.ReadOnly((*clerk).Look))
 	pawl.RegisterWorkflow(app, parcel, func(ctx context.Context, name string) (string, error) {
 		return name, pawl.Sleep(ctx, "ship", time.Hour)

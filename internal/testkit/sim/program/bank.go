@@ -96,8 +96,8 @@ func (b *bank) treat(name string) treatment {
 	return choices[rand.New(rand.NewPCG(b.seed+uint64(b.requests[name]), h.Sum64())).IntN(len(choices))]
 }
 
-// endingOf describes a try without an answer to code of edition 2. Half of them get a plain error in place of an error of the network: a 503, or
-// in a run also the error of a statement behind the charge. Code of edition 1 gets none, since it would take that error for a refusal.
+// endingOf describes a try without an answer. Half of them get a plain error in place of an error of the network: a 503, or
+// in a run also the error of a statement behind the charge.
 func (b *bank) endingOf(debt string, try int, inRun bool) fate.Ending {
 	h := fnv.New64a()
 	h.Write([]byte(debt))

@@ -57,7 +57,7 @@ func (w *world) attemptFails(r *run, repeated bool) {
 	}
 	v.retries = repeated
 	if repeated {
-		r.renews()
+		r.invocation.renews(false)
 	}
 }
 
@@ -66,7 +66,7 @@ func (w *world) deferred(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if r.counts() && !r.try.Request().Nested() && !r.script.tails() {
-		r.invocation.yields = slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Name == r.inst.id.Type && (t.Pass || t.Parks) }) || w.p.isStrict()
+		r.invocation.yields = r.typ().Pass || !r.typ().Opaque
 		w.deferring[r.inst.id] = r.invocation
 	}
 }
@@ -115,7 +115,7 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 		w.failLocked("rule 4: %s begins the action %s, although %s", r.text(), action.Name(), why)
 	}
 	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && v.hurried == 0 && time.Since(last) < a.After*9/10 &&
-		!r.inst.c.triesOnRelease(last) && !w.exempt(cutOffForgets, v.id, v.cut) {
+		!r.triesOnRelease(last) && !w.exempt(cutOffForgets, v.id, v.cut) {
 		w.failLocked("rule 5: %s tries the action %s again after %v, and its policy says %v", r.text(), action.Name(), time.Since(last), a.After)
 	}
 	w.lastTry[action.Key()] = time.Now()
@@ -278,7 +278,7 @@ func (c *checker) checkBooks() {
 	}
 	for debt, list := range standing {
 		isKnown := func(x *charge) bool { return c.reported[x.key] || x.isChosen() || c.isChosenCall(x.by[0]) }
-		if n := len(slices.DeleteFunc(slices.Clone(list), isKnown)); n > 1 && !c.isGuessed(list[0]) {
+		if n := len(slices.DeleteFunc(slices.Clone(list), isKnown)); n > 1 {
 			c.wrong("rule 2: %d charges stand for the debt %s, and none is reported", n, debt)
 		}
 		for i, x := range list {

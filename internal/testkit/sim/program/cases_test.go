@@ -121,7 +121,6 @@ func TestResumeOfARepeatedCall(t *testing.T) {
 		p := calm([]Request{{Verb: Tell}}, []Moment{{At: time.Minute, Trouble: Restore}, {At: 2 * time.Minute, Trouble: Resume}, {At: 3 * time.Minute, Trouble: Restore}},
 			Script{Acts: []Act{{Verb: Once, Script: 1, Catch: catch}}, Again: 1, After: longWait, End: Value},
 			Script{Acts: []Act{{Verb: Charge, Undo: true, Catch: SecondCard}, {Verb: Charge}}, End: Stumble})
-		p.Types[0].Parks = true
 		for p.Seed = range uint64(24) {
 			if r := RunTwins(t, p); r.Err != nil {
 				t.Fatalf("seed %d, catch %q: %v", p.Seed, catch, r.Err)
@@ -177,7 +176,6 @@ func TestResumedCallOfASuspendedRun(t *testing.T) {
 	p := calm([]Request{{Verb: Tell}}, []Moment{{At: 10 * time.Minute, Trouble: Resume}, {At: 15 * time.Minute, Trouble: Restore}},
 		Script{Acts: []Act{{Verb: Once, Script: 1}, {Verb: Charge, After: longWait}}, Again: 1, After: time.Second, End: Value},
 		Script{Acts: []Act{{Verb: Charge, Undo: true, After: time.Second}}, End: Stumble})
-	p.Types[0].Parks = true
 	withRuns(p, 0)
 	for p.Seed = range uint64(40) { // the seed decides whether the bank charges the callee, and makes the run wait
 		if r := RunTwins(t, p); r.Err != nil {
@@ -246,7 +244,7 @@ func TestFailedFiringAwaitsAnIdleActor(t *testing.T) {
 	p := calm([]Request{{Verb: Tell}}, nil,
 		Script{Acts: []Act{{Verb: Remind, Script: 1, After: time.Second}, {Verb: Remind, Script: 2, After: time.Second}}, End: Value},
 		Script{End: Panic}, Script{End: Value})
-	p.Bank, p.Components, p.Editions = false, [][]int{{0}, {0}}, [builds]engine.Edition{3, 3, 3}
+	p.Bank, p.Components = false, [][]int{{0}, {0}}
 	p.Scripts[1].Actor, p.Scripts[2].Actor = 0, 0
 	r := Record(t, p)
 	if run := strings.Join(r.Points, "\n"); r.Err != nil || !strings.Contains(run, "attempt 2") {
@@ -261,7 +259,7 @@ func TestFailedFiringInACluster(t *testing.T) {
 		p := calm([]Request{{Verb: Tell}}, nil,
 			Script{Acts: []Act{{Verb: Remind, Script: 1, After: time.Second}}, End: Value},
 			Script{Acts: []Act{{Verb: verb, Script: 2}}, End: Panic}, Script{End: Value})
-		p.Bank, p.Calm, p.Keepers, p.Components, p.Editions = false, false, true, [][]int{{0}, {0}}, [builds]engine.Edition{3, 3, 3}
+		p.Bank, p.Calm, p.Keepers, p.Components = false, false, true, [][]int{{0}, {0}}
 		r := Record(t, p)
 		resumes := slices.DeleteFunc(r.Trace, func(e trace.Event) bool { return e.Kind != trace.Resume })
 		if r.Err != nil || len(resumes) != want {
@@ -271,33 +269,17 @@ func TestFailedFiringInACluster(t *testing.T) {
 }
 
 // A release removes a step that the bank has refused, and a redo drops the sleep behind it. The new sleep then stands before a record that
-// the code has not reached, as if the release had added it. So a cancel skips that sleep and the charge, and the run ends as canceled.
-// In edition 3 that replay differs.
-func TestCancelSkipsALateSleep(t *testing.T) {
+// the code has not reached, as if the release had added it. That replay differs, so a cancel does not skip the sleep.
+func TestCancelSkipsNoSleep(t *testing.T) {
 	first, second := Line{Name: "e0.1", Debt: "e0.1"}, Line{Name: "e0.2", Debt: "e0.2"}
 	p := calm([]Request{{Verb: Tell}},
 		[]Moment{{At: time.Minute, Trouble: Deploy}, {At: 2 * time.Minute, Trouble: Redo}, {At: 3 * time.Minute, Trouble: Stop}},
 		Script{Acts: []Act{{Verb: Stretch, Lines: &[builds][]Line{{first, second}, {first}, {first}}}, {Verb: Sleep, After: longWait}, {Verb: Charge}}, End: Value})
 	withRuns(p, 0)
 	p.Walk, p.Calm = []int{0, 1}, false
-	for _, edition := range []engine.Edition{1, 2, 3} {
-		p.Editions = [builds]engine.Edition{edition, edition, edition}
-		skipped := 0
-		for p.Seed = range uint64(24) { // the seed decides on the bank's answer, and on the step of the redo
-			r := Record(t, p)
-			if r.Err != nil {
-				t.Fatalf("edition %d, seed %d: %v", edition, p.Seed, r.Err)
-			}
-			if skipped += r.SkippedSleeps; r.SkippedSleeps == 0 {
-				continue
-			}
-			_, afterCancel, _ := strings.Cut(strings.Join(r.Points, "\n"), "the application cancels")
-			if seen := strings.Join(r.seen, "\n"); strings.Contains(afterCancel, "the bank gets") || !strings.Contains(seen, "script 0, canceled") {
-				t.Errorf("edition %d, seed %d: the canceled run continues:%s\n%s", edition, p.Seed, afterCancel, seen)
-			}
-		}
-		if skips := skipped > 0; skips != (edition < 3) {
-			t.Errorf("edition %d: %d sleeps were skipped", edition, skipped)
+	for p.Seed = range uint64(24) { // the seed decides on the bank's answer, and on the step of the redo
+		if r := Record(t, p); r.Err != nil {
+			t.Fatalf("seed %d: %v", p.Seed, r.Err)
 		}
 	}
 }

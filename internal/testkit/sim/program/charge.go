@@ -9,7 +9,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 )
@@ -146,11 +145,11 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 	return outcome.Failure, nil
 }
 
-// beginCharge begins an action. In a checked run the debt is its input, and unless a release changes the action, it stands
+// beginCharge begins an action. In a run the debt is its input, and unless a release changes the action, it stands
 // under a patch that the code has always had.
 func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dispatch.Action, error) {
 	var input []byte
-	if run := r.try.Run(); run != nil && run.Checked() {
+	if run := r.try.Run(); run != nil {
 		if input = []byte(debt); a.Verb != Stretch && !run.Patched("charges", "") && r.counts() && !r.w.holdsPatches(r.invocation) {
 			r.w.fail("a run: %s has not always had its patch", r.text())
 		}
@@ -158,7 +157,7 @@ func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dis
 	action, err := r.try.NewAction(name, input, r.undo(a))
 	if err == nil {
 		action.Declared, action.Language, action.AtMostOnce = a.Declared, fate.Go, r.isAtMostOnce(debt, a)
-		action.Backoff = dispatch.Backoff{Attempts: a.Tries, First: a.After, Patient: r.inst.c.isPatient()}
+		action.Backoff = dispatch.Backoff{Attempts: a.Tries, First: a.After, Patient: !r.typ().Impatient && !r.typ().Opaque}
 		err = action.Begin(r.scope(a), limits...)
 	}
 	return action, err
@@ -195,10 +194,8 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			o := &engine.Outcome{Failure: f}
 			return o, action.End(o)
 		}
-		ending := fate.Ending{Kind: fate.Network}
-		if errors.Is(answer, errRefused) {
-			ending.Kind = fate.NotDone
-		} else if r.inst.c.edition().Has(edition.DeclaredRefusals) {
+		ending := fate.Ending{Kind: fate.NotDone}
+		if !errors.Is(answer, errRefused) {
 			ending = r.w.bank.endingOf(debt, action.Try(), r.try.Run() != nil)
 		}
 		if ending.SQLState != "" {

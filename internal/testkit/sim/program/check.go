@@ -251,11 +251,7 @@ func (c *checker) step(key string, s *stamp) {
 		}
 	}
 	for _, script := range s.Set {
-		// A Sync may have recorded it in earlier attempts too.
 		least, most := 1, 1
-		if slices.ContainsFunc(c.p.Scripts[s.Script].Acts, func(a Act) bool { return a.Verb == Sync }) {
-			most = s.Attempt
-		}
 		if c.p.stepFails(script) {
 			least, most = 0, 0
 		}

@@ -7,10 +7,9 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// In edition 2 a run goes back over a step without an undo or a declaration only after an operator's choice. This file has the operator who
+// A run goes back over a step without an undo or a declaration only after an operator's choice. This file has the operator who
 // makes that choice, and the check that no other charge happens twice.
 
 // redoChoices returns the choices with which an operator begins a redo.
@@ -72,10 +71,10 @@ func (c *checker) isChosenCall(v *invocation) bool {
 	return false
 }
 
-// checkAsked checks that a run of edition 2 has not made a charge a second time, unless an operator has chosen that. A report is no excuse.
+// checkAsked checks that a run has not made a charge a second time, unless an operator has chosen that. A report is no excuse.
 func (c *checker) checkAsked(x *charge, earlier []*charge) {
 	isSame := func(y *charge) bool { return y.by[0] == x.by[0] && y.action() == x.action() }
-	if x.by[0].isRun && c.p.Editions[0].Has(edition.RepairsAsk) && !x.isChosen() && slices.ContainsFunc(earlier, isSame) {
+	if x.by[0].isRun && !x.isChosen() && slices.ContainsFunc(earlier, isSame) {
 		c.wrong("going back: %s has paid the debt %s again, and no operator has chosen that", x.name, x.debt)
 	}
 }

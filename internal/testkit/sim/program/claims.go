@@ -11,7 +11,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // A claim is a workflow whose runs take turns, under a limit on open runs or as the firings of a schedule. This file has its code,
@@ -231,20 +230,19 @@ func (c *claim) delegate() error {
 	}
 	answers, _, err := c.try.Run().Await(c.try, join)
 	for _, a := range answers {
-		isDeadlock := a.Failure != nil && a.Failure.Is(engine.ErrDeadlock)
-		if isDeadlock {
-			c.w.checkDeadlock(children[a.Name])
+		if a.Failure != nil && a.Failure.Is(engine.ErrDeadlock) {
+			c.w.fail("turns: %s fails with a deadlock, although its ancestors lend their places", children[a.Name].key)
 		}
-		if a.Failure != nil && (!isDeadlock || c.seed%3 > 0) {
+		if a.Failure != nil {
 			err = errRefused
 		}
 	}
 	return err
 }
 
-// mayNest reports whether the run may have children of claimType. Without loans, most grandchildren would fail.
+// mayNest reports whether the run may have children of claimType.
 func (c *claim) mayNest() bool {
-	return c.Above == "" || c.w.p.Editions[1].Has(edition.LentPlaces) && c.run.parent == c.run.root()
+	return c.Above == "" || c.run.parent == c.run.root()
 }
 
 // undo takes some seconds. Some undos are refused once, and some runs leave the work to a child of the limited workflow.

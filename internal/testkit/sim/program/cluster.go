@@ -17,7 +17,6 @@ import (
 	"github.com/pawl-go/pawl/engine/shelf/memshelf"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
 )
@@ -286,8 +285,8 @@ func (w *world) undisturbed() error {
 // (docs/guides/schedules.md, "A chain of reminders").
 func (r *run) isTriedByEachRelease() bool {
 	isFailingFiring := r.try.Request().Reminder != "" && r.script.End == Panic
-	repeats := func(a Act) bool { return slices.Contains([]Verb{Call, Go, TellNow, Sync}, a.Verb) }
-	return isFailingFiring && r.inst.c.edition().Has(edition.ChainsResume) && !slices.ContainsFunc(r.script.Acts, repeats)
+	repeats := func(a Act) bool { return slices.Contains([]Verb{Call, Go, TellNow}, a.Verb) }
+	return isFailingFiring && !r.typ().Opaque && !slices.ContainsFunc(r.script.Acts, repeats)
 }
 
 // operatedOn reports whether an operator's act can have reached an actor. mu is held.

@@ -10,7 +10,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file has the debts that span calls. All calls for one debt have one invocation.name, whichever ids Pawl gives them,
@@ -75,8 +74,8 @@ func (c *checker) checkWrites() {
 	}
 }
 
-// isSettled reports whether a call, or a caller of it, was undone or reported. The repetitions of a call share one report, which is no
-// excuse in edition 2.
+// isSettled reports whether a call, or a caller of it, was undone or reported. The report that the repetitions of a call share
+// is no excuse.
 func (c *checker) isSettled(v *invocation) bool {
 	if v == nil {
 		return false
@@ -86,5 +85,5 @@ func (c *checker) isSettled(v *invocation) bool {
 			return true // a repetition that has succeeded stands for the failed ones, whose calls it has kept
 		}
 	}
-	return !c.p.Editions[0].Has(edition.RepairsAsk) && c.reported[engine.ID{Hi: v.once}.String()] || v.wasCall && c.isSettled(v.origin)
+	return v.wasCall && c.isSettled(v.origin)
 }

@@ -12,7 +12,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -178,7 +177,7 @@ func (d *digest) withUndo(name string, finally bool, code func(*dispatch.Action)
 	return code(action)
 }
 
-// export submits a job unless it has one, commits the job's id, and polls the job until it is done. In edition 2 the error for a
+// export submits a job unless it has one, commits the job's id, and polls the job until it is done. The error for a
 // lost job parks some runs.
 func (d *digest) export(action *dispatch.Action) error {
 	ctx, cancel := context.WithCancel(d.try)
@@ -200,7 +199,7 @@ func (d *digest) export(action *dispatch.Action) error {
 		err := action.Interrupted()
 		switch f := (&engine.Failure{Message: answer.Error()}); {
 		case err != nil:
-		case errors.Is(answer, errJobIsLost) && d.try.Edition().Has(edition.DeclaredRefusals) && d.seed%2 == 0:
+		case errors.Is(answer, errJobIsLost) && d.seed%2 == 0:
 			action.Backoff.Attempts = 1
 			_, err = action.Failed(d.try, fate.Ending{Kind: fate.Unknown}, f)
 		default:

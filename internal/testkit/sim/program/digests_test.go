@@ -39,7 +39,7 @@ func TestRareNextRuns(t *testing.T) {
 	for seed, name := range map[uint64]string{
 		246: "a canceled run makes a tail call while the Finally of its DropUndos is parked",
 	} {
-		if r := program.Record(t, program.WithEdition(randomNextRuns(seed))); r.Err != nil {
+		if r := program.Record(t, randomNextRuns(seed)); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
 		}
 	}

@@ -18,7 +18,7 @@ import (
 //   - A lock has one holder, and is free at the end. Only its holder works.
 //   - No job runs at the end whose id was committed, and a try finds that id unless an operator has cleared it.
 //   - Each acknowledged note is mailed once, is in a report, or was received by a run that is canceled or can still be redone.
-//   - In edition 2, no run that starts after a cancel receives a note from before that cancel.
+//   - No run that starts after a cancel receives a note from before that cancel.
 
 // DigestCounts says what the digests of a program have met.
 type DigestCounts struct {
@@ -203,7 +203,7 @@ func (w *world) receivesNotes(r *engine.Request, notes []string) {
 		n := x.notes[value]
 		n.receivedBy = run
 		for _, c := range x.cancels {
-			if w.p.isStrict() && c.counts && c.digest == n.digest && n.acked != 0 && n.acked <= c.notesBefore && run.created.After(c.returned) {
+			if c.counts && c.digest == n.digest && n.acked != 0 && n.acked <= c.notesBefore && run.created.After(c.returned) {
 				w.fail("digests: the note %s from before a cancel reaches a run that has started after that cancel", value)
 			}
 		}

@@ -26,7 +26,7 @@ func TestDrainsAtEveryPoint(t *testing.T) {
 	}
 	const mostSteps, never = 120, 1 << 30
 	for s, left := *from, max(*programs/150, 1); left > 0; s++ {
-		p := withEdition(randomBooks(s))
+		p := randomBooks(s)
 		steps := program.Run(t, program.WithOneDrain(p, never)).Steps
 		if steps > mostSteps {
 			continue

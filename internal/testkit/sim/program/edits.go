@@ -6,8 +6,6 @@ import (
 	"slices"
 	"strings"
 	"time"
-
-	"github.com/pawl-go/pawl/engine"
 )
 
 // This file generates the releases of a program. releases.go deploys and checks them, and stretch.go runs their code.
@@ -70,20 +68,19 @@ type editor struct {
 	stretches [][]Line
 }
 
-// WithReleases gives the runs of a program stretches that releases edit, declares the workflow as checked, and returns the program. The
+// WithReleases gives the runs of a program stretches that releases edit, and returns the program. The
 // releases are a random walk over the builds. Then each build is deployed once more, so that one fits each run.
 func WithReleases(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0x2e1e))
 	p.Walk = append([]int{0, 1 + r.IntN(builds-1), r.IntN(builds), r.IntN(builds)}, r.Perm(builds)...)
 	p.Versions = []Versions{ByBuild, ByBuild, ByRelease, NoVersions}[r.IntN(4)]
 	p.SideBySide = p.Versions == ByBuild && r.IntN(4) > 0
-	p.Editions = [][builds]engine.Edition{{1, 1, 1}, {1, 2, 2}, {2, 2, 2}, {2, 2, 2}}[r.IntN(4)]
+	reads := r.IntN(4) > 0 // without such steps, dry passes get further
 	workflow := slices.IndexFunc(p.Types, func(t Type) bool { return t.Workflow })
-	p.Types[workflow].Checked = true
 	p.Components = append(p.Components, []int{workflow})
 	for n := range p.Scripts {
 		if p.inWorkflow(n) {
-			p.addStretches(n, r)
+			p.addStretches(n, r, reads)
 		}
 	}
 	at := time.Duration(r.Int64N(int64(longWait / 2))) // so that naps begin under one release, and end under the next
@@ -95,10 +92,9 @@ func WithReleases(p *Program) *Program {
 }
 
 // addStretches inserts one or two stretches into a script, each with a nap behind it.
-func (p *Program) addStretches(script int, r *rand.Rand) {
+func (p *Program) addStretches(script int, r *rand.Rand, reads bool) {
 	s := &p.Scripts[script]
-	e := &editor{Rand: r, script: script, stretches: make([][]Line, 1+r.IntN(2))}
-	e.reads = p.isStrict()                                                                  // edition 1 would run such a step without a proof
+	e := &editor{Rand: r, script: script, reads: reads, stretches: make([][]Line, 1+r.IntN(2))}
 	e.undos = !slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Verb == DropUndos }) // an added charge may follow a DropUndos that stands behind it
 	for range 1 + len(e.stretches) + r.IntN(2) {
 		l := e.charge()

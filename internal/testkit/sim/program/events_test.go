@@ -62,7 +62,9 @@ func TestReplies(t *testing.T) {
 
 // In this schedule the timer of a run saves its trail while the run ends, and the next run with its id begins.
 func TestALateRecordStaysOutOfTheNextRun(t *testing.T) {
-	if r := program.Record(t, program.WithNewestEdition(program.WithDesks(program.Random(9)))); r.Err != nil {
+	p := withUsualTypes(program.WithDesks(program.Random(9)))
+	p.LateSweeps = false
+	if r := program.Record(t, p); r.Err != nil {
 		t.Error(r.Err)
 	}
 }

@@ -13,7 +13,6 @@ const (
 	forcedInDoubt     Exemption = "forced: in doubt"
 	inheritedKey      Exemption = "inherited key"
 	undoneDoubt       Exemption = "undone doubt"
-	retryOfABatch     Exemption = "retry of a batch"
 	resumedAlone      Exemption = "resumed alone"
 	deferredLater     Exemption = "deferred later"
 	cancelOnItsWay    Exemption = "cancel on its way"
@@ -21,20 +20,18 @@ const (
 	purgedState       Exemption = "purged"
 	ranAhead          Exemption = "ran ahead"
 	redoneInOtherCode Exemption = "redone in other code"
-	redoneInEdition1  Exemption = "redone in edition 1"
 	redoneLockInDoubt Exemption = "redone lock in doubt"
 	redonePastKept    Exemption = "redone past a kept step"
 	redoneReport      Exemption = "redone report"
 	refusedRepetition Exemption = "refused repetition"
-	guessedInEdition1 Exemption = "guessed in edition 1"
 	lostEarlyBegin    Exemption = "lost early begin"
 	untracedRestore   Exemption = "untraced restore"
 )
 
 var exemptions = []Exemption{
-	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, retryOfABatch, resumedAlone,
-	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneInEdition1, redoneLockInDoubt,
-	redonePastKept, redoneReport, refusedRepetition, guessedInEdition1, lostEarlyBegin, untracedRestore,
+	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, resumedAlone,
+	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneLockInDoubt,
+	redonePastKept, redoneReport, refusedRepetition, lostEarlyBegin, untracedRestore,
 }
 
 // exemptedSubject is an invocation, a step or a component that has needed an exemption.

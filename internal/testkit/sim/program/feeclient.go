@@ -16,10 +16,10 @@ const ChargeFees Verb = "charge fees"
 
 const feesOfProgram = 12
 
-// WithFees adds fees and their client to a program without a bank, and returns the program. The program needs edition 3.
+// WithFees adds fees and their client to a program without a bank, and returns the program.
 func WithFees(p *Program) *Program {
-	p.hostEverywhere(Type{Name: feeType, Workflow: true, Checked: true})
-	p.hostEverywhere(Type{Name: feeStarterType, Workflow: true, Checked: true})
+	p.hostEverywhere(Type{Name: feeType, Workflow: true})
+	p.hostEverywhere(Type{Name: feeStarterType, Workflow: true})
 	p.hostEverywhere(Type{Name: feeClerkType})
 	p.Clients, p.RehearsesLess = append(p.Clients, []Request{{Verb: ChargeFees}}), true
 	for i := range p.Failures { // the fees make the schedule longer

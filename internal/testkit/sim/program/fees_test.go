@@ -17,9 +17,6 @@ func TestStarts(t *testing.T) {
 	var mu sync.Mutex
 	met := map[string]int{}
 	c := runAll(t, n, randomFees, func(t *testing.T, p *program.Program) *program.Result {
-		for i := range p.Editions {
-			p.Editions[i] = 3
-		}
 		r := program.Record(t, p)
 		mu.Lock()
 		defer mu.Unlock()

@@ -24,7 +24,7 @@ const holdInput = "hold "
 type hold struct {
 	key, input string
 	by         *invocation
-	// inside has the locks that the same checked run has taken later, and has held together with this one.
+	// inside has the locks that the same run has taken later, and has held together with this one.
 	inside []*hold
 	got    bool      // the code has received the action's value
 	freed  time.Time // zero while it is held
@@ -98,7 +98,7 @@ func (w *world) takeHold(r *run, key, input string) {
 	l := &hold{key: key, input: input, by: r.invocation}
 	w.holds[key] = l
 	w.res.Holds++
-	if run := r.try.Run(); run != nil && run.Checked() && r.counts() {
+	if r.try.Run() != nil && r.counts() {
 		for _, outer := range r.held {
 			outer.inside = append(outer.inside, l)
 		}

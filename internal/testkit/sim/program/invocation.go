@@ -29,7 +29,7 @@ type invocation struct {
 	step       uint32      // the step of its newest attempt
 	lateStep   uint32      // the step that has arrived between a drain and the close of its component
 	late       bool        // such a step has counted as begun
-	yields     bool        // its type gives the actor up when it retries or panics
+	yields     bool        // its type gives the actor up when it retries or is parked
 	retries    bool        // its last attempt has asked for another one, which has not begun
 	canceled   bool        // a cancel of it has returned
 	dropped    bool        // that cancel has found it before its first attempt or between two
@@ -112,7 +112,7 @@ func (w *world) invocation(id engine.ID) *invocation {
 	v := w.invocations[id.String()]
 	if v == nil {
 		v = &invocation{id: id.String(), failures: map[int]int{}, way: map[string]*sight{}, delegatedAt: map[string]uint32{}}
-		v.passed, v.begunIn, v.waived, v.refusals = map[string]time.Time{}, map[string]string{}, map[string]bool{}, map[Line]bool{}
+		v.passed, v.waived = map[string]time.Time{}, map[string]bool{}
 		w.invocations[v.id] = v
 	}
 	return v

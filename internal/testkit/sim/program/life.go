@@ -12,7 +12,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/testkit/sim"
 )
 
@@ -82,7 +81,7 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 		}
 	}
 	cfg := dispatch.Config{Name: c.name, Version: c.version, Types: types, Logger: quiet, Jitter: jitter(w.p.Seed, number), Linger: w.p.Linger, EndsProcess: p != nil}
-	if number%3 != 0 { // the others send plain results, as an older release does
+	if number%3 != 0 { // the others send small results in their records
 		cfg.LargeValuesFrom = 1
 	}
 	if w.p.Rests {
@@ -115,12 +114,9 @@ func (c *component) host(t Type) *dispatch.Type {
 		IdleAfter:         5 * time.Second,
 		PassWhileRetrying: t.Pass,
 		ActionsOnly:       t.Early,
-		Edition:           c.edition(),
-		Patient:           c.isPatient(),
-		Checked:           t.Checked,
 		FormerSteps:       map[string]string{renamedPrefix + "*": "*"},
 		OtherPlaceholders: true,
-		ParkOnPanic:       t.Parks,
+		Opaque:            t.Opaque,
 		OpenRuns:          c.limitOf(t.Name),
 	}
 	if t.Name == digestUndoType || t.Name == claimUndoType {
@@ -153,19 +149,10 @@ func (c *component) host(t Type) *dispatch.Type {
 	return hosted
 }
 
-func (c *component) edition() engine.Edition { return c.life.w.p.Editions[c.build] }
-
 // triesOnRelease reports whether a change of the hosts may have ended the wait of a patient action since its last try. The engine does
 // that within two rounds of 5 s. world.mu is held.
-func (c *component) triesOnRelease(last time.Time) bool {
-	return c.isPatient() && last.Sub(c.life.w.hostsChangedAt) < 11*time.Second
-}
-
-// isPatient is true for the programs with edition 3, and for a quarter of the others. It holds for their builds from edition 2 on.
-func (p *Program) isPatient() bool { return p.Seed%4 == 2 || p.Editions[1].Has(edition.Patient) }
-
-func (c *component) isPatient() bool {
-	return c.edition().Has(edition.Policies) && c.life.w.p.isPatient()
+func (r *run) triesOnRelease(last time.Time) bool {
+	return !r.typ().Opaque && last.Sub(r.w.hostsChangedAt) < 11*time.Second
 }
 
 // jitter draws the backoffs of a component.

@@ -38,7 +38,7 @@ type meterWorld struct {
 	faulty map[engine.Actor]string // the first release that has received the meter's faulty tick
 }
 
-// WithMeters adds meters and their client to a program without a bank, and returns the program. The program needs edition 3.
+// WithMeters adds meters and their client to a program without a bank, and returns the program.
 func WithMeters(p *Program) *Program {
 	p.hostEverywhere(Type{Name: meterType})
 	p.Clients = append(p.Clients, []Request{{Verb: TendMeters}})

@@ -17,7 +17,7 @@ func TestChains(t *testing.T) {
 	var mu sync.Mutex
 	met := map[string]int{}
 	c := runAll(t, n, randomMeters, func(t *testing.T, p *program.Program) *program.Result {
-		r := recordInEdition3(t, p)
+		r := program.Record(t, p)
 		mu.Lock()
 		defer mu.Unlock()
 		for _, thing := range r.MeterCases {
@@ -29,13 +29,6 @@ func TestChains(t *testing.T) {
 	for _, thing := range []string{"a chain that another release has resumed", "a chain that is stopped after its bug"} {
 		c.require(t, thing, met[thing])
 	}
-}
-
-func recordInEdition3(t *testing.T, p *program.Program) *program.Result {
-	for i := range p.Editions {
-		p.Editions[i] = 3
-	}
-	return program.Record(t, p)
 }
 
 func randomMeters(seed uint64) *program.Program {

@@ -37,12 +37,12 @@ func TestMutantsOfWorkflows(t *testing.T) {
 
 // TestMutantsOfPlaces: the programs whose runs take turns catch each fault of places.
 func TestMutantsOfPlaces(t *testing.T) {
-	catch(t, mutant.OfPlaces(), func(seed uint64) *program.Program { return program.WithNewestEdition(program.RandomTurns(seed)) }, program.Run)
+	catch(t, mutant.OfPlaces(), program.RandomTurns, program.Run)
 }
 
 // TestMutantsOfDrains: the programs with rolling deployments catch each fault of a drain.
 func TestMutantsOfDrains(t *testing.T) {
-	catch(t, mutant.OfDrains(), func(seed uint64) *program.Program { return withEdition(program.WithDrains(randomBooks(seed))) }, program.Run)
+	catch(t, mutant.OfDrains(), func(seed uint64) *program.Program { return program.WithDrains(randomBooks(seed)) }, program.Run)
 }
 
 // TestMutantsOfSessions: the programs with keepers catch the faults that need no rare moment.

@@ -313,7 +313,7 @@ func (w *world) resume(most int) error {
 // resumeOrSkip resumes a parked invocation. If the list advises to skip it, the resume must be refused.
 func (w *world) resumeOrSkip(in *engine.Info) error {
 	ctx, op, id := context.Background(), w.life.checker.Operator(), in.Request.ID
-	if a := report.Advise(in.Request, in.Status, in.Outcome.Failure); a != nil && a.Act == report.Choose && w.p.isStrict() && !w.p.Calm && w.resumeAnswering(id) {
+	if a := report.Advise(in.Request, in.Status, in.Outcome.Failure); a != nil && a.Act == report.Choose && !w.p.Calm && w.resumeAnswering(id) {
 		return nil
 	}
 	skips := strings.Contains(in.Why, "twice: skip it")

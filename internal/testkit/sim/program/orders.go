@@ -10,7 +10,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -96,13 +95,13 @@ func (t *trader) order() (*engine.Failure, error) {
 	return nil, t.effect(t.try, stepShip, nil, func(string) {})
 }
 
-// request draws the request of an order. Some have a name that the stocks refuse, and in edition 2 some have the wrong shape.
+// request draws the request of an order. Some have a name that the stocks refuse, and some have the wrong shape.
 func (t *trader) request() dispatch.Offer {
 	o := dispatch.Offer{
 		Offer:  engine.Offer{Actor: stockOf(t.IntN(4) / 3), Name: stepReserve, Value: strconv.AppendQuote(nil, t.try.Self().ID)},
 		Starts: true, StartsNext: true, Input: fmt.Append(nil, t.Uint32()),
 	}
-	if t.IntN(6) == 0 && t.try.Edition().Has(edition.AnsweredRequests) {
+	if t.IntN(6) == 0 {
 		o.Value = []byte("[]")
 	}
 	if t.IntN(10) == 0 {

@@ -60,9 +60,8 @@
 //
 // With [WithMeters] chains of reminders panic on one release. Another release resumes each, unless its reminder was removed meanwhile.
 //
-// With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits, in all editions,
+// With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
-// [WithEdition] gives any program edition 2, in which the bank also answers with plain errors. [WithNewestEdition] gives most programs edition 3.
 // With [WithLapses] the program runs again after the end of Keep, with new keys, and once more on a backup, with the keys that were lost.
 // With [WithUnknownFields] its methods report a stored field that their code lacks.
 // With [WithReader] a client asks every kind of query meanwhile, among values and times at their limits.
@@ -127,9 +126,8 @@ type Program struct {
 
 	Walk       []int // the build of each release; nil for one release. See WithReleases
 	Versions   Versions
-	Editions   [builds]engine.Edition // of each build; see WithEdition
-	SideBySide bool                   // the second release runs beside the first
-	RollsBack  bool                   // an operator makes each release current that comes back, and a host of the former release stays
+	SideBySide bool // the second release runs beside the first
+	RollsBack  bool // an operator makes each release current that comes back, and a host of the former release stays
 
 	ClientsHaveVersion bool // that of the first build
 
@@ -166,10 +164,11 @@ type Type struct {
 	Pass  bool // a retry goes to the end of the flow
 	Early bool // it has the option ActionsOnly
 	Limit bool // its scripts are under methodLimit
-	Parks bool // it has the option ParkOnPanic
+
+	Opaque    bool // see dispatch.Type; never true for a workflow
+	Impatient bool // its actions are not patient
 
 	Timeout  time.Duration // of an attempt; 0 for none
-	Checked  bool          // the workflow has that option
 	Workflow bool          // its scripts are the steps of runs
 }
 
@@ -192,7 +191,6 @@ type Verb string
 // The verbs of scripts.
 const (
 	Write   Verb = "write"    // an early write: kept only with the outcome, or through re-entry
-	Sync    Verb = "sync"     // record the writes so far
 	Call    Verb = "call"     // and wait
 	Once    Verb = "once"     // call once, and wait
 	Go      Verb = "go"       // call beside the method

@@ -25,7 +25,6 @@ var (
 	shrinks  = flag.Int("shrinks", 2000, "how many runs may be used to make a failing program smaller")
 	survey   = flag.Bool("survey", false, "go on after a failure, and give each one line")
 
-	older     = flag.Bool("older", false, "use only the editions 1 and 2, as the lists of rare seeds do")
 	workflows = flag.Bool("workflows", false, "give workflows to the programs of all seeds")
 )
 
@@ -244,7 +243,7 @@ func TestRareSeeds(t *testing.T) {
 		"a dying component records a failed attempt":        {program.WithProgress(withLives(5039)), program.Record},
 		"a branch announces an action that is withdrawn":    {program.WithFinallys(withEverything(program.RandomWorkflows(2446))), program.Record},
 		"a branch interrupts the tries of a clean-up":       {program.WithFinallys(withEverything(program.RandomWorkflows(5578))), program.Record},
-		"a run is resumed beside its parked call":           {program.WithEdition(program.WithProgress(withLives(95))), program.Record},
+		"a run is resumed beside its parked call":           {program.WithProgress(withLives(95)), program.Record},
 		"a close meets the announcement of a waiter":        {program.RandomWorkflowTwin(4396), program.RunTwins},
 		"a repetition is canceled by force in its action":   {program.WithFinallys(program.WithHabits(program.RandomBooks(7549))), program.Record},
 		"a child ends at the deadline of its parent":        {program.WithProgress(program.WithReplies(program.WithFinallys(withEverything(program.RandomWorkflowTwin(688))))), program.RunTwins},
@@ -290,18 +289,11 @@ func withChildren(seed uint64) *program.Program {
 	return program.WithChildren(program.WithEvents(program.WithHabits(program.RandomWorkflows(seed))))
 }
 
-func withEdition(p *program.Program) *program.Program {
-	if *older {
-		return program.WithEdition(p)
-	}
-	return program.WithNewestEdition(p)
-}
-
-// runAll runs the programs of so many seeds, or that of the flag seed. Most have edition 3.
+// runAll runs the programs of so many seeds, or that of the flag seed.
 func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) *tally {
 	name, c := t.Name(), &tally{began: time.Now()} //nolint:forbidigo // see tally.String
 	if *seed != 0 {
-		p := withEdition(random(*seed))
+		p := random(*seed)
 		r := run(t, p)
 		if r.Err != nil {
 			t.Log(r.Log) // of the processes of a cluster
@@ -317,7 +309,7 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 			t.Run(fmt.Sprint(w), func(t *testing.T) {
 				t.Parallel()
 				for i := taken.Add(1) - 1; i < int64(n) && (*survey || !c.stop()); i = taken.Add(1) - 1 {
-					p := withEdition(random(*from + uint64(i)))
+					p := random(*from + uint64(i))
 					r := run(t, p)
 					switch c.add(r); {
 					case r.Err == nil:

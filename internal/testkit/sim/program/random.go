@@ -24,6 +24,9 @@ func Random(seed uint64) *Program {
 	for i := range g.p.Types {
 		g.p.Types[i].Early = seed%3 == 0 && g.chance(70)
 	}
+	for i := range g.p.Types {
+		g.p.Types[i].Opaque = g.chance(30)
+	}
 	return g.p
 }
 
@@ -140,7 +143,7 @@ func (g *generator) script(actor int, callers []int, beside bool) int {
 
 // act makes an act.
 func (g *generator) act(held []int, beside bool) []Act {
-	verbs := []Verb{Write, Sync, Call, Call, Call, Once, Go, Go, Wait, Tell, Tell, Tell, TellNow, Remind}
+	verbs := []Verb{Write, Write, Call, Call, Call, Once, Go, Go, Wait, Tell, Tell, Tell, TellNow, Remind}
 	return g.actOf(verbs[g.IntN(len(verbs))], held, beside)
 }
 

@@ -24,7 +24,7 @@ func randomBooks(seed uint64, calm, workflows bool) *Program {
 	p.Ordered, g.budget = true, 3+g.IntN(8)
 	for i := range p.Types {
 		t := &p.Types[i]
-		t.Early, t.Limit, t.Parks, t.Pass = g.chance(25), g.chance(25), g.chance(30), t.Pass && !calm
+		t.Early, t.Limit, t.Opaque, t.Pass = g.chance(25), g.chance(25), g.chance(30), t.Pass && !calm
 		if !calm && g.chance(20) {
 			t.Timeout = lateBy - time.Second
 		}
@@ -129,9 +129,9 @@ func (g *booksGenerator) act(actor int, nested bool) []Act {
 	if g.workflows && g.chance(20) {
 		return g.startOfRun(actor)
 	}
-	verbs := []Verb{Charge, Charge, Charge, Charge, Charge, Once, Once, Once, Await, Defer, Tell, Append, Call, Sync}
+	verbs := []Verb{Charge, Charge, Charge, Charge, Charge, Once, Once, Once, Await, Defer, Tell, Append, Call, Append}
 	if g.p.Calm {
-		verbs = verbs[:len(verbs)-2] // a restart repeats these
+		verbs = verbs[:slices.Index(verbs, Call)] // a restart repeats a plain call
 	}
 	return g.complete(Act{Verb: verbs[g.IntN(len(verbs))]}, actor, nested, false)
 }

@@ -15,7 +15,8 @@ const visitTime = 20
 // WithDesks adds desks and their clients to a program without a bank, and returns it.
 func WithDesks(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0xde5c))
-	p.Types = append(p.Types, Type{Name: deskType, Workflow: true, Checked: r.IntN(2) == 0}, Type{Name: parcelType, Workflow: true})
+	p.LateSweeps = r.IntN(2) == 0
+	p.Types = append(p.Types, Type{Name: deskType, Workflow: true}, Type{Name: parcelType, Workflow: true})
 	for i := range p.Components {
 		p.Components[i] = append(p.Components[i], len(p.Types)-2, len(p.Types)-1)
 	}
@@ -25,7 +26,7 @@ func WithDesks(p *Program) *Program {
 	for i := range p.Failures { // the visits make the schedule longer
 		p.Failures[i].Step *= 1 + r.IntN(4)
 	}
-	p.Linger, p.LateSweeps = []time.Duration{time.Second, never}[r.IntN(2)], r.IntN(2) == 0
+	p.Linger = []time.Duration{time.Second, never}[r.IntN(2)]
 	return p
 }
 
@@ -50,7 +51,7 @@ func RandomDeskLives(seed uint64) *Program {
 	slices.SortStableFunc(p.Failures, func(x, y Failure) int { return x.Step - y.Step })
 	p.DeskOperator, p.DeskRepairs, p.SideBySide = true, seed%3 != 0, r.IntN(2) == 0
 	if seed%3 != 1 {
-		p.Walk, p.Versions, p.Types[0].Checked = []int{0, 1, 0, 2}, ByBuild, true
+		p.Walk, p.Versions = []int{0, 1, 0, 2}, ByBuild
 	}
 	for i := 1; i < len(p.Walk); i++ {
 		p.Moments = append(p.Moments, Moment{At: someSeconds(r, visitTime), Trouble: Deploy})

@@ -9,9 +9,10 @@ import (
 // WithDigests adds digests, their clients and their operator to a program without a bank, and returns it.
 func WithDigests(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0xd16e))
-	checked, first := r.IntN(3) > 0, len(p.Types)
+	p.BriefKeep = r.IntN(4) == 0
+	first := len(p.Types)
 	p.Types = append(p.Types,
-		Type{Name: digestType, Workflow: true, Checked: checked}, Type{Name: digestChildType, Workflow: true, Checked: checked}, Type{Name: digestUndoType})
+		Type{Name: digestType, Workflow: true}, Type{Name: digestChildType, Workflow: true}, Type{Name: digestUndoType})
 	for i := range p.Components {
 		p.Components[i] = append(p.Components[i], first, first+1, first+2)
 	}
@@ -23,7 +24,6 @@ func WithDigests(p *Program) *Program {
 		p.Failures[i].Step *= 1 + r.IntN(4)
 	}
 	p.Linger, p.LateSweeps = []time.Duration{time.Second, never}[r.IntN(2)], r.IntN(2) == 0
-	p.BriefKeep = WithEdition(p).isStrict() && r.IntN(4) == 0 // edition 1 frees the id of a run whose undos are open
 	return p
 }
 
@@ -32,7 +32,7 @@ func WithSubscriptions(p *Program) *Program {
 	for i := range p.Components {
 		p.Components[i] = append(p.Components[i], len(p.Types))
 	}
-	p.Types = append(p.Types, Type{Name: digestAgentType, Workflow: true, Checked: true})
+	p.Types = append(p.Types, Type{Name: digestAgentType, Workflow: true})
 	for _, requests := range p.Clients {
 		if requests[0].Verb == SendNotes {
 			requests[0].Verb = Subscribe

@@ -3,7 +3,7 @@ package program
 import "math/rand/v2"
 
 // WithHabits gives a program with a bank the habits of ordinary code, and returns it: some charges loop until their debt is
-// paid, some errors are passed on unchanged, and half of the workflows are checked.
+// paid, and some errors are passed on unchanged.
 func WithHabits(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0x4ab1))
 	for _, s := range p.Scripts {
@@ -14,9 +14,6 @@ func WithHabits(p *Program) *Program {
 				a.UntilPaid = 2 + r.IntN(2)
 			}
 		}
-	}
-	for i := range p.Types {
-		p.Types[i].Checked = p.Types[i].Workflow && r.IntN(2) == 0
 	}
 	return p
 }

@@ -14,9 +14,9 @@ import (
 // WithTurns adds claims, their limits, their schedules and their client to a program without a bank, and returns the program.
 func WithTurns(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0x7a22))
-	checked := r.IntN(3) > 0 || p.Walk != nil
+	p.Pages = r.IntN(3) == 0
 	for _, name := range []string{claimType, claimPartType, claimTickType} {
-		p.hostEverywhere(Type{Name: name, Workflow: true, Checked: checked, Parks: true})
+		p.hostEverywhere(Type{Name: name, Workflow: true})
 	}
 	p.hostEverywhere(Type{Name: claimUndoType})
 	p.OpenRuns = map[string]*engine.Limit{claimType: randomLimit(r, "claims"), claimPartType: randomLimit(r, "parts")}
@@ -36,7 +36,7 @@ func WithTurns(p *Program) *Program {
 	for i := range p.Failures {
 		p.Failures[i].Step *= longer
 	}
-	p.Linger, p.LateSweeps, p.Pages = []time.Duration{time.Second, time.Second, never}[r.IntN(3)], r.IntN(3) == 0, r.IntN(3) == 0
+	p.Linger, p.LateSweeps = []time.Duration{time.Second, time.Second, never}[r.IntN(3)], r.IntN(3) == 0
 	return p
 }
 

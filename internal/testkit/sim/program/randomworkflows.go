@@ -25,7 +25,7 @@ func (g *booksGenerator) addWorkflowType() {
 	if p.Calm && p.Linger == never {
 		p.Linger = time.Second
 	}
-	t := Type{Name: workflowType, Workflow: true, Parks: g.chance(30), Early: g.chance(25)}
+	t := Type{Name: workflowType, Workflow: true, Impatient: g.chance(30), Early: g.chance(25)}
 	t.Limit = g.chance(20) && !p.Calm && p.Linger != never // a run in memory keeps its permit
 	home := g.IntN(len(p.Components))
 	for c := range p.Components {

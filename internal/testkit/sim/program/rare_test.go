@@ -8,7 +8,7 @@ import (
 )
 
 // TestRareSeedsOfMakeSim runs programs that only make sim reaches, each of which has shown a fault in going back.
-// To see one, run its test with the seed: -run '^TestBooks$' -seed 1328 -older -v.
+// To see one, run its test with the seed: -run '^TestBooks$' -seed 1328 -v.
 func TestRareSeedsOfMakeSim(t *testing.T) {
 	if testing.Short() {
 		t.Skip("further random programs")
@@ -25,12 +25,13 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 		{"TestLives", randomLives, program.Record, []uint64{117, 1255, 2289, 2562, 2621, 2876, 2882, 4016, 4020, 4930}},
 		{"TestLapses", randomLapses, program.Record, []uint64{52, 489, 598}},
 		{"TestRequests", randomOrders, program.Record, []uint64{404}},
-		{"TestTurns", untendedTurns, program.Record, []uint64{23, 277, 435, 553, 555, 637}},
+		{"TestTurns", untendedTurns, program.Record, []uint64{277, 435, 553, 637}},
+		{"TestTurns", unpagedTurns, program.Record, []uint64{23, 555}},
 		{"TestTwins", randomTwins, program.RunTwins, []uint64{896, 3760, 3886, 3970, 4226}},
 	} {
 		for _, seed := range c.seeds {
 			t.Run(fmt.Sprintf("%s-%d", c.test, seed), func(t *testing.T) {
-				if r := c.run(t, program.WithEdition(c.random(seed))); r.Err != nil {
+				if r := c.run(t, c.random(seed)); r.Err != nil {
 					t.Error(r.Err)
 				}
 			})
@@ -38,8 +39,27 @@ func TestRareSeedsOfMakeSim(t *testing.T) {
 	}
 }
 
-// TestRareSeedsOfEdition3 does the same for the programs that make sim runs without -older.
-func TestRareSeedsOfEdition3(t *testing.T) {
+func unpagedTurns(seed uint64) *program.Program {
+	p := untendedTurns(seed)
+	p.Pages = false
+	return p
+}
+
+func withBriefKeep(p *program.Program) *program.Program {
+	p.BriefKeep = true
+	return p
+}
+
+// withUsualTypes makes all types of a program patient and not opaque, as the cases of some rare seeds need.
+func withUsualTypes(p *program.Program) *program.Program {
+	for i := range p.Types {
+		p.Types[i].Opaque, p.Types[i].Impatient = false, false
+	}
+	return p
+}
+
+// TestRareSeedsOfUsualTypes runs further programs that only make sim reaches, each of which has the case of its name.
+func TestRareSeedsOfUsualTypes(t *testing.T) {
 	for name, c := range map[string]struct {
 		program *program.Program
 		run     runner
@@ -61,12 +81,12 @@ func TestRareSeedsOfEdition3(t *testing.T) {
 		"a validation follows a step that has moved up": {randomReads(411), program.Record},
 		"a client asks for a delegate that is parked":   {randomReads(772), program.Record},
 		"an operator redoes a firing that has expired":  {randomTurns(305), program.Record},
-		"a redone run asks for a run that has lapsed":   {randomNextRuns(502), program.Record},
+		"a redone run asks for a run that has lapsed":   {withBriefKeep(randomNextRuns(502)), program.Record},
 		"a kept answer follows a final refusal":         {program.WithCanaries(randomRollBacks(2409)), program.Record},
 		"a rollback follows the stop at an old answer":  {program.WithCanaries(randomRollBacks(2725)), program.Record},
-		"a resumed firing fails on the host it is on":   {randomMeters(59), recordInEdition3},
+		"a resumed firing fails on the host it is on":   {randomMeters(59), program.Record},
 	} {
-		if r := c.run(t, program.WithNewestEdition(c.program)); r.Err != nil {
+		if r := c.run(t, withUsualTypes(c.program)); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
 		}
 	}

@@ -3,14 +3,12 @@ package program
 import (
 	"fmt"
 	"maps"
-	"math/rand/v2"
 	"regexp"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 )
 
@@ -31,28 +29,6 @@ const (
 
 // settled is the time within which a run has gone to another release, or has committed a step, unless something fails.
 const settled = time.Minute
-
-// WithEdition gives edition 2 to two of five programs that have no edition yet, and returns the program.
-func WithEdition(p *Program) *Program {
-	if p.Editions[0] == 0 && rand.New(rand.NewPCG(p.Seed, 0xed17)).IntN(5) < 2 {
-		p.Editions = [builds]engine.Edition{2, 2, 2}
-	}
-	return p
-}
-
-// WithNewestEdition is WithEdition, but gives edition 3 to two of three programs. A quarter of those with releases move there and back.
-func WithNewestEdition(p *Program) *Program {
-	switch n := rand.New(rand.NewPCG(p.Seed, 0xed13)).IntN(6); {
-	case n == 0 && p.Walk != nil:
-		p.Editions = [builds]engine.Edition{2, 3, 2}
-	case n < 4:
-		p.Editions = [builds]engine.Edition{3, 3, 3}
-	}
-	return WithEdition(p)
-}
-
-// isStrict reports whether a run is of edition 2 or later as soon as it meets changed code.
-func (p *Program) isStrict() bool { return p.Editions[1].Has(edition.ProvenReplay) }
 
 // buildOf returns the build with which a component joins now.
 func (w *world) buildOf(slot int) int {
@@ -115,7 +91,7 @@ func (w *world) checkStops() error {
 		}
 		// At an old answer the build fits, and the run waits for an operator's choice (docs/operate/bad-release.md).
 		_, differs := in.Outcome.Failure.DiffersAt()
-		if !differs || errmark.OldAnswer.IsOn(in.Outcome.Failure) || !w.p.promisesToGoOn() {
+		if !differs || errmark.OldAnswer.IsOn(in.Outcome.Failure) {
 			continue
 		}
 		mayFitAnother := false
@@ -135,27 +111,6 @@ func (w *world) checkStops() error {
 func (w *world) passesKeptStep(v *invocation, why string) bool {
 	mayBeReplaced := len(v.versions) > 1 || w.p.Versions == NoVersions || v.patched
 	return w.exempt(redonePastKept, v.id, v.redone && mayBeReplaced && strings.Contains(why, "a trial replay does not reach the kept step"))
-}
-
-// promisesToGoOn is false where edition 1 needs an operator: without versions, and if it runs an added step that may be the cause of
-// an error before the open wait.
-func (p *Program) promisesToGoOn() bool {
-	return p.isStrict() || p.Versions != NoVersions && !slices.ContainsFunc(p.Scripts, Script.addsValidation)
-}
-
-func (s Script) addsValidation() bool {
-	return slices.Contains(slices.Concat(s.Changes[:]...), AddValidation)
-}
-
-// hasGuessed reports whether isGuessed holds for any charge of a run.
-func (c *checker) hasGuessed(v *invocation) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Values(c.bank.charges)), func(x *charge) bool { return len(x.by) > 0 && x.by[0] == v && c.isGuessed(x) })
-}
-
-// isGuessed reports whether edition 1 may have run a charge without a proof, since a validation has ended each dry pass.
-func (c *checker) isGuessed(x *charge) bool {
-	v := x.by[0]
-	return c.exempt(guessedInEdition1, v.id, !c.p.isStrict() && editedName.MatchString(x.debt) && v.hasSeveralBuilds() && slices.ContainsFunc(c.p.Scripts, Script.addsValidation))
 }
 
 // settledBuilds says for each build whether it has hosted the workflow for some time. mu is held.
@@ -200,13 +155,6 @@ func ordersSecondCharge(plan *engine.RedoPlan) bool {
 	return slices.ContainsFunc(plan.Steps, func(s engine.RedoStep) bool { return s.Fate == engine.RedoReport && editedName.MatchString(s.Name) })
 }
 
-// isRedoneInEdition1 reports whether edition 1 has paid a debt under two names after a redo, and had no versions or no answer to one of the charges.
-func (c *checker) isRedoneInEdition1(x, y *charge) bool {
-	v := x.by[0]
-	inDoubt := slices.Contains(v.open, x.key) || slices.Contains(v.open, y.key) || v.cut
-	return c.exempt(redoneInEdition1, v.id, !c.p.isStrict() && v.redone && (inDoubt || c.p.Versions == NoVersions))
-}
-
 // checkReleases checks that no stretch has paid a debt twice. A report is no excuse.
 func (c *checker) checkReleases() {
 	standing := map[string]*charge{}
@@ -215,7 +163,7 @@ func (c *checker) checkReleases() {
 		if !editedName.MatchString(x.debt) || !x.stands() {
 			continue
 		}
-		if first := standing[x.debt]; first != nil && !c.isRedoneInEdition1(first, x) && !c.isGuessed(x) {
+		if first := standing[x.debt]; first != nil {
 			c.wrong("a release: %s and %s have both paid the debt %s", first.name, x.name, x.debt)
 		}
 		standing[x.debt] = x

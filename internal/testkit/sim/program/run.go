@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"runtime"
 	"runtime/debug"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -43,9 +44,13 @@ type run struct {
 	released []*hold         // that it had received before
 	undoing  bool            // its present act has an undo
 	waives   []string        // the fees that it has left out
-	place    string          // of its last stretch
-	isAhead  bool            // see noteMovedLine
 	offers   []string        // that have answered its questions
+}
+
+// typ returns the type of the attempt's actor.
+func (r *run) typ() Type {
+	types := r.w.p.Types
+	return types[slices.IndexFunc(types, func(t Type) bool { return t.Name == r.inst.id.Type })]
 }
 
 // beside is a call that runs beside the method.
@@ -183,8 +188,6 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 	case Write:
 		r.stamp.Early++
 		r.inst.add(cellEarly, fmt.Sprintf("%s#%d", r.stamp.Key, r.stamp.Attempt))
-	case Sync:
-		return r.wait(func() error { return r.try.Sync(r.try) })
 	case Call, Once:
 		return r.callUntilPaid(a)
 	case Go:

@@ -26,7 +26,7 @@ const (
 // WithOrders adds orders, stocks and their client to a program without a bank, and returns it.
 func WithOrders(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0x02d5))
-	p.Types = append(p.Types, Type{Name: orderType, Workflow: true, Checked: true}, Type{Name: stockType, Workflow: true, Checked: true}, Type{Name: clerkType})
+	p.Types = append(p.Types, Type{Name: orderType, Workflow: true}, Type{Name: stockType, Workflow: true}, Type{Name: clerkType})
 	for i := range p.Components {
 		p.Components[i] = append(p.Components[i], len(p.Types)-3, len(p.Types)-2, len(p.Types)-1)
 	}

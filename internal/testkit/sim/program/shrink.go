@@ -3,7 +3,6 @@ package program
 import (
 	"slices"
 
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -132,11 +131,8 @@ func (s *shrinker) lines(script, index int) (did bool) {
 }
 
 func (s *shrinker) world() (did bool) {
-	if s.p.Walk == nil && s.p.isStrict() {
-		did = s.try(func(p *Program) { p.Editions = [builds]engine.Edition{1, 1, 1} })
-	}
 	for i := range s.p.Types {
-		if plain := (Type{Name: s.p.Types[i].Name, Workflow: s.p.Types[i].Workflow, Checked: s.p.Types[i].Checked && s.p.Walk != nil}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
+		if plain := (Type{Name: s.p.Types[i].Name, Workflow: s.p.Types[i].Workflow}); s.p.Types[i] != plain && s.try(func(p *Program) { p.Types[i] = plain }) {
 			did = true
 		}
 	}

@@ -30,7 +30,7 @@ func TestNextRunsOfStarts(t *testing.T) {
 
 // TestRareNextRunsOfStarts runs a program in which a redo brings reported events back while a start waits.
 func TestRareNextRunsOfStarts(t *testing.T) {
-	if r := program.Record(t, program.WithEdition(randomSubscriptions(59))); r.Err != nil {
+	if r := program.Record(t, randomSubscriptions(59)); r.Err != nil {
 		t.Error(r.Err)
 	}
 }

@@ -52,7 +52,6 @@ func (p *Program) String() string {
 	b.WriteString(when(p.Rests, "attempts rest\n") + when(p.Pages, "tells go to disk\n") + when(p.Ahead, "the sweep reads ahead\n"))
 	b.WriteString(when(p.Linger > 0, "runs are suspended after %v\n", p.Linger))
 	b.WriteString(when(p.Walk != nil, "the releases have the builds %v, and the versions %q\n", p.Walk, p.Versions))
-	b.WriteString(when(p.isStrict(), "the builds have the editions %v\n", p.Editions))
 	b.WriteString(when(p.RollsBack, "an operator makes each release current that comes back\n"))
 	b.WriteString(when(p.SideBySide, "the last component keeps the first release beside the second\n"))
 	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
@@ -75,7 +74,7 @@ func when(holds bool, format string, args ...any) string {
 
 func (t Type) text() string {
 	return t.Name + when(t.Early, " (begins early)") + when(t.Pass, " (passes while retrying)") + when(t.Limit, " (limited)") +
-		when(t.Checked, " (checked)") + when(t.Parks, " (parks on panic)") + when(t.Timeout > 0, " (times out after %v)", t.Timeout)
+		when(t.Opaque, " (opaque)") + when(t.Impatient, " (impatient)") + when(t.Timeout > 0, " (times out after %v)", t.Timeout)
 }
 
 func (a Act) text() string {

@@ -4,15 +4,14 @@ import (
 	"hash/crc32"
 
 	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
-// Code of edition 3 declares some charges as at most once, and takes some refusals for tries that were not done. Package unkind
+// The code declares some charges as at most once, and takes some refusals for tries that were not done. Package unkind
 // has partners whose requests take time.
 
-// picks draws one of n debts for such code.
+// picks draws one of n debts.
 func (r *run) picks(n uint32, debt string) bool {
-	return r.inst.c.edition().Has(edition.TriesFinish) && (crc32.ChecksumIEEE([]byte(debt))+uint32(r.w.bank.seed))%n == 0
+	return (crc32.ChecksumIEEE([]byte(debt))+uint32(r.w.bank.seed))%n == 0
 }
 
 // isAtMostOnce leaves out the charges that would need a settlement, which the operator does not make, and those of methods, which may have a plain caller.

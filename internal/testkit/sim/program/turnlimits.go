@@ -5,7 +5,6 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file checks the limits on open runs. Each violation begins with "turns:".
@@ -13,7 +12,7 @@ import (
 //   - When a run begins, fewer runs than its limit allows are open in its shard, in all and for its tenant. A pause allows none.
 //     A run that lends its place does not count while a descendant is open, so siblings count one each.
 //   - Each acknowledged start begins, unless it is canceled or has a deadline, and receives the event that has come during its wait.
-//   - A child fails with a deadlock only below a run of its own limit, in an edition that lends no places.
+//   - No child fails with a deadlock, not even below a run of its own limit (claims.go).
 //   - The rules of schedules are in turnfirings.go, and turnprobes.go checks that no place stays taken.
 
 // meets notes that the program has had a case, so that a test can require it. The lock of the turns is held.
@@ -32,20 +31,6 @@ func (w *world) checkEvidence(t *turn, f *engine.Failure) {
 	if isOwed && f != nil && f.Is(engine.ErrExpired) {
 		w.fail("turns: %s misses the event that has come while it waited", t.key)
 	}
-}
-
-// checkDeadlock is called for a child that has failed with a deadlock.
-func (w *world) checkDeadlock(child *turn) {
-	l := w.p.OpenRuns[child.actor.Type]
-	for t := child.parent; t != nil && !w.p.Editions[0].Has(edition.LentPlaces); t = t.parent {
-		if w.p.OpenRuns[t.actor.Type] == l && (l.AtOnce > 0 || t.tenant == child.tenant) {
-			w.turns.Lock()
-			defer w.turns.Unlock()
-			w.meets("a deadlock", true)
-			return
-		}
-	}
-	w.fail("turns: %s fails with a deadlock, and no ancestor withholds a place that it needs", child.key)
 }
 
 // checkTurns is called when all runs have ended.
@@ -107,7 +92,7 @@ func (c *checker) exceeds(s *stay, open []*stay, bound int) bool {
 		return used > bound
 	}
 	for above := s.parent; above != nil; above = above.parent { // the runs from before a limit may exceed that limit, and lend their places too
-		if above.lends && c.p.OpenRuns[above.actor.Type] == c.p.OpenRuns[s.actor.Type] {
+		if c.p.OpenRuns[above.actor.Type] == c.p.OpenRuns[s.actor.Type] {
 			return hasLent(above, open)
 		}
 	}
@@ -125,7 +110,7 @@ func usedPlaces(open []*stay) (n int) {
 }
 
 func hasLent(t *turn, open []*stay) bool {
-	return t.lends && slices.ContainsFunc(open, func(s *stay) bool { return s.isBelow(t) })
+	return slices.ContainsFunc(open, func(s *stay) bool { return s.isBelow(t) })
 }
 
 func keysOfStays(stays []*stay) string {

@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // This file records the outside effects of runs that take turns, and does not read the places of the engine. A run is open at least from its
@@ -42,7 +41,6 @@ type turn struct {
 	join   engine.ID // of a child; a renewal changes it
 
 	ran, acted, returned bool
-	lends                bool // it has run in an edition that lends places
 	isAlone              bool // it answers no parent, as a child that has answered that it is parked
 
 	mustBegin   bool // its start is acknowledged, and has no deadline
@@ -128,7 +126,6 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *component) {
 		if g := r.Delegation; g != nil && g.Join != t.join {
 			t.join, t.stay = g.Join, nil
 		}
-		t.lends = t.lends || host.edition().Has(edition.LentPlaces)
 		t.ran, t.returned, t.isAlone = true, s == signReturn, r.Delegation == nil
 	}
 	if s == signAction && t.stay == nil {

@@ -42,7 +42,7 @@ func runTurns(t *testing.T, n int, random func(uint64) *program.Program) *tally 
 	t.Logf("programs by their cases: %v", met)
 	c.require(t, "a redo", c.redos)
 	for _, thing := range []string{
-		"a run that takes a place again", "an event for a waiting run", "a cancel of a waiting run", "a purge of an open run", "a deadlock",
+		"a run that takes a place again", "an event for a waiting run", "a cancel of a waiting run", "a purge of an open run",
 		"a skipped firing", "a firing that is skipped behind a waiting one", "firings that pile up", "a lent place",
 		"a trigger", "a backfill of a skipped firing", "a firing after a pause", "an expired firing",
 		"a firing that waits behind a backfill", "a report of skipped firings", "a backfill of a canceled firing",

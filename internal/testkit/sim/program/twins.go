@@ -34,7 +34,7 @@ var invisible = []Trouble{Restart, Crash, Restore}
 // the second run. Its error names the differences of the outcomes, the banks and the lists.
 func RunTwins(t *testing.T, troubled *Program) *Result {
 	// Without versions a restart counts as a release, which tries a patient run again and so ends its Stumble.
-	if troubled.isPatient() && slices.ContainsFunc(troubled.Scripts, func(s Script) bool { return s.End == Stumble }) {
+	if slices.ContainsFunc(troubled.Scripts, func(s Script) bool { return s.End == Stumble }) {
 		troubled = troubled.clone()
 		troubled.Versions = ByBuild
 	}

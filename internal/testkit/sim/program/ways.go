@@ -18,8 +18,6 @@ type sight struct {
 	failed   bool
 	sealed   bool // an effect or a wait has followed it, so nothing renews it
 	ofWait   bool // only a resume asks the expired questions of a run anew
-	waited   bool // a wait of a run has ended with it or after it
-	batch    bool // its code has since asked for a retry without a later refusal
 	cleaning bool // it is of an act that cleans up
 	hasUndo  bool // the renewal of a delegate repeats its step
 	cut      bool // a failure has since cut its invocation off
@@ -41,13 +39,12 @@ func (w *world) passes(r *run, name, text string, failed bool) {
 	old := v.way[place]
 	switch {
 	case old == nil || old.text == text:
-	case w.exempt(retryOfABatch, v.id, old.batch):
 	case w.exempt(resumedAlone, v.id, v.parked && old.failed && strings.Contains(old.text, "error "+string(engine.ErrCanceled))):
 	case w.exempt(cutOffForgets, v.id, old.cut && !old.sure):
 	default:
 		w.failLocked("a run: %s gets %s at %s, where an earlier attempt has got %s", r.text(), text, r.counted(name), old.text)
 	}
-	if old == nil || old.text != text || old.batch {
+	if old == nil || old.text != text {
 		v.way[place] = &sight{text: text, failed: failed, hasUndo: r.undoing, cleaning: r.cleaning, cut: time.Now().Before(w.recoversAt)}
 		v.way[place].added = editedName.MatchString(name) && v.hasSeveralBuilds()
 	}
@@ -70,19 +67,6 @@ func (v *invocation) renews(resumed bool) {
 	maps.DeleteFunc(v.way, func(_ string, s *sight) bool { return s.renewable() && (resumed || !s.ofWait) })
 }
 
-// renews is called when an attempt asks for another one. world.mu is held.
-func (r *run) renews() {
-	run := r.try.Run()
-	branches := slices.ContainsFunc(r.script.Acts, func(a Act) bool { return a.Beside }) // their effects may follow any refusal
-	later := slices.ContainsFunc(r.sights, func(s *sight) bool { return s.renewable() && !s.ofWait })
-	if (branches || !later) && (run == nil || !run.Checked()) {
-		for _, s := range r.invocation.way {
-			s.batch = s.failed && !s.waited
-		}
-	}
-	r.invocation.renews(false)
-}
-
 // sleepBegins notes the earliest time at which a sleep may end.
 func (w *world) sleepBegins(r *run, name string, d time.Duration) {
 	w.mu.Lock()
@@ -92,7 +76,7 @@ func (w *world) sleepBegins(r *run, name string, d time.Duration) {
 	}
 }
 
-// waitEnded checks that a sleep ends early only for an operator or as a late step of a canceled run, and that no offer answers two questions.
+// waitEnded checks that a sleep ends early only for an operator, and that no offer answers two questions.
 func (w *world) waitEnded(r *run, answers []engine.Answered) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
@@ -100,14 +84,9 @@ func (w *world) waitEnded(r *run, answers []engine.Answered) {
 		return
 	}
 	r.sights[len(r.sights)-1].ofWait = !slices.ContainsFunc(answers, func(a engine.Answered) bool { return a.Failure != nil && !strings.HasPrefix(a.Name, "q") })
-	for _, s := range r.sights {
-		s.waited = true
-	}
 	for _, a := range answers {
 		if v, place := r.invocation, r.placeOf(a.Name); time.Until(w.sleeps[place]) > 0 {
-			if r.skipsLateSteps() {
-				w.res.SkippedSleeps++
-			} else if v.woken++; v.woken > v.hurried {
+			if v.woken++; v.woken > v.hurried {
 				w.failLocked("a run: the sleep %s of %s ends %v early", a.Name, r.text(), time.Until(w.sleeps[place]))
 			}
 			w.sleeps[place] = time.Now()
@@ -140,11 +119,11 @@ func (c *checker) checkRuns() {
 	}
 }
 
-// isBorrowed reports whether a checked run has received the outcome of another debt. Such an attempt begins again or is parked
+// isBorrowed reports whether a run has received the outcome of another debt. Such an attempt begins again or is parked
 // before it has an effect, so its way does not count.
 func (w *world) isBorrowed(r *run, key, debt string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	c, run := w.bank.charges[key], r.try.Run()
-	return run != nil && run.Checked() && c != nil && c.debt != "" && c.debt != debt
+	c := w.bank.charges[key]
+	return r.try.Run() != nil && c != nil && c.debt != "" && c.debt != debt
 }

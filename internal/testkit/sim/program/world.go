@@ -71,8 +71,6 @@ type Result struct {
 	EarlyMoves       int // counts the attempts that have begun elsewhere while their last component still drained
 	RepeatedByDrains int // counts the actions that a drain has repeated
 
-	SkippedSleeps int // counts the sleeps that canceled runs have skipped as late steps
-
 	Restores int // counts the backups that were restored into new servers, or after a loss
 	NewKeys  int // counts the actions that have run again after the end of Keep
 	SameKeys int // counts the actions that have run again after a loss

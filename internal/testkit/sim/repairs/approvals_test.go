@@ -29,10 +29,8 @@ func TestApprovals(t *testing.T) {
 
 func TestPlainDesks(t *testing.T) {
 	t.Parallel()
-	for edition := 1; edition <= 3; edition++ {
-		for _, c := range deskChanges {
-			t.Run(fmt.Sprint(edition, " ", c), func(t *testing.T) { followAll(t, desk{Edition: edition, Change: c, Rounds: 3}, 1) })
-		}
+	for _, c := range deskChanges {
+		t.Run(string(c), func(t *testing.T) { followAll(t, desk{Change: c, Rounds: 3}, 1) })
 	}
 }
 
@@ -243,31 +241,21 @@ func (c *claim) shows(text string) bool {
 	return c.HasCodec || strings.Contains(text, fmt.Sprint(laterSum))
 }
 
-// isUnguarded reports whether the edition lets the step run late without an operator, so that only a subject protects the answer (editions.md).
-func (c *claim) isUnguarded() bool {
-	isOtherStep := c.Change == reprices || c.Change == delegatesSum
-	return len(c.given) == 0 && (c.Edition == 1 || c.Edition == 2 && isOtherStep)
-}
-
 func (c *claim) judge() {
 	var paid []int
 	for _, sum := range c.books.paid {
 		paid = append(paid, sum)
-	}
-	neededStops := 0
-	if c.Greets || c.Edition == 3 || c.Edition == 2 && c.Confirms && c.Change == screensSeller {
-		neededStops = 1
 	}
 	switch in := c.info(); {
 	case in.Status != engine.StatusDone:
 		c.harm = fmt.Sprintf("the run is %s: %s", in.Status, in.Why)
 	case len(paid) != 1:
 		c.harm = fmt.Sprintf("the payments are %v", paid)
-	case !c.approved[paid[0]] && !c.isUnguarded():
+	case !c.approved[paid[0]]:
 		c.harm = fmt.Sprintf("%d is paid without an approval, after %q", paid[0], c.given)
 	case slices.ContainsFunc(c.given[:max(len(c.given), 1)-1], func(x command) bool { return x == askAgain }):
 		c.harm = fmt.Sprintf("the run has stopped again after it has asked again: %q", c.given)
-	case c.Change.keepsSum() && len(c.given) > neededStops:
+	case c.Change.keepsSum() && len(c.given) > 1:
 		c.harm = fmt.Sprintf("the sum is the same, and the run has needed %q", c.given)
 	}
 }

@@ -37,14 +37,13 @@ func (c change) keepsSum() bool { return c == screensSeller || c == addsMail }
 
 // desk is a program.
 type desk struct {
-	Edition      int
 	Change       change
 	Rounds       int  // bounds the loop
 	NumbersNames bool // "model 1", "model 2"
 	HasSubject   bool // the question shows the sum
 	Confirms     bool // a mail and a further wait lie between the approval and the payment
 	Naps         bool // a timer wakes the run while the question is open
-	Greets       bool // the second release also rewords a mail, so that each edition needs an acceptance
+	Greets       bool // the second release also rewords a mail
 	HasCodec     bool
 }
 
@@ -52,7 +51,7 @@ func randomDesk(seed uint64) desk {
 	r := rand.New(rand.NewPCG(seed, 3))
 	coin := func(n int) bool { return r.IntN(n) == 0 }
 	return desk{
-		Edition: 1 + int(seed%3), Change: deskChanges[seed/3%uint64(len(deskChanges))], Rounds: 2 + r.IntN(2),
+		Change: deskChanges[seed%uint64(len(deskChanges))], Rounds: 2 + r.IntN(2),
 		NumbersNames: coin(3), HasSubject: coin(4), Confirms: coin(3), Naps: coin(3), Greets: coin(3), HasCodec: coin(5),
 	}
 }
@@ -77,8 +76,7 @@ type deskRelease struct {
 }
 
 func (d deskRelease) register(app *pawl.App) {
-	pawl.Edition(app, d.Edition)
-	pawl.RegisterWorkflow(app, support, d.serve, pawl.Checked())
+	pawl.RegisterWorkflow(app, support, d.serve)
 	pawl.RegisterWorkflow(app, pricing, func(context.Context, pawl.None) (int, error) { return laterSum, nil })
 }
 

@@ -1,6 +1,6 @@
 // Package repairs checks that a stop is a pause, and that a repair does what its plan says.
 //
-// A random program of edition 2 or 3, written with the public Go API, declares half of its steps. It meets outages that park its runs and callees,
+// A random program, written with the public Go API, declares half of its steps. It meets outages that park its runs and callees,
 // refusals, bugs, changed inputs and crashes. Some programs continue after an error, in a loop or with a second card.
 // An operator removes each cause, reads the plan, and does what Pawl advises. The life is then repeated for each other command that an error
 // has offered (offers_test.go). The partner judges:
@@ -9,7 +9,7 @@
 //   - No offered command is refused, each ends the stop for which it was offered, and the order comes to its end.
 //   - No effect stands twice, no work is done without its server and firewall, and nothing is left behind.
 //
-// TestApprovals has programs of all editions in which an agent's loop leads to an approval and a payment (desk_test.go). After a careless
+// TestApprovals has programs in which an agent's loop leads to an approval and a payment (desk_test.go). After a careless
 // release it follows each sequence of offered commands to the end of the run. The sum that is paid must have been approved, and a release
 // that keeps the sum must not cost a further stop.
 //

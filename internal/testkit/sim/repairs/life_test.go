@@ -40,7 +40,6 @@ type life struct {
 
 // setting determines a life.
 type setting struct {
-	edition int
 	seed    uint64
 	program block
 	words   *phrasing // nil for ownWords
@@ -49,12 +48,12 @@ type setting struct {
 
 func (s setting) String() string {
 	text, _ := json.Marshal(s.program)
-	return fmt.Sprintf("edition %d, detours %q: %s", s.edition, s.detours, text)
+	return fmt.Sprintf("detours %q: %s", s.detours, text)
 }
 
-func live(t *testing.T, edition int, seed uint64, program block, repair func(*life)) {
+func live(t *testing.T, seed uint64, program block, repair func(*life)) {
 	t.Helper()
-	setting{edition: edition, seed: seed, program: program}.live(t, repair)
+	setting{seed: seed, program: program}.live(t, repair)
 }
 
 // live starts an order, and calls repair when it has stopped.
@@ -62,7 +61,7 @@ func (s setting) live(t *testing.T, repair func(*life)) *life {
 	t.Helper()
 	words := cmp.Or(s.words, ownWords)
 	l := &life{program: s.program, detours: s.detours, random: rand.New(rand.NewPCG(s.seed, 2))}
-	l.shop = shop{partner: newPartner(words), words: words, edition: s.edition, isPatient: s.edition > 2 || s.seed%4 == 3}
+	l.shop = shop{partner: newPartner(words), words: words}
 	if s.seed%5 == 2 {
 		l.codec = new(sim.Nonces)
 	}

@@ -1,7 +1,6 @@
 package repairs
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -176,10 +175,7 @@ func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, a
 				return
 			}
 		}
-		if asked = plan.Undecided(); asked == nil && l.edition == 2 {
-			asked = slices.DeleteFunc(retriedCards(plan), func(name string) bool { return slices.Contains(choices.Keep, name) })
-		}
-		if len(asked) == 0 {
+		if asked = plan.Undecided(); len(asked) == 0 {
 			l.announce(plan)
 			l.must(l.operator().Redo(ctx, id, from, plan.Digest))
 			return
@@ -191,19 +187,6 @@ func (l *life) redoWith(id engine.ID, from string, choices engine.RedoChoices, a
 // keepsARefusal reports whether a plan, or that of a child, says that a step keeps its error.
 func keepsARefusal(plan engine.RedoPlan) bool {
 	return plan.KeptRefusal != "" || slices.ContainsFunc(plan.Children, keepsARefusal)
-}
-
-// retriedCards returns the declined cards that a plan tries again. Edition 2 does not ask about them, so the operator has to notice them.
-func retriedCards(plan *engine.RedoPlan) (names []string) {
-	for _, s := range plan.Steps {
-		if name, n, _ := strings.Cut(s.Name, "#"); verb(kindOf(name)) == cardA && s.Fate == engine.RedoAgain {
-			names = append(names, name+"#"+cmp.Or(n, "1"))
-		}
-	}
-	for i := range plan.Children {
-		names = append(names, retriedCards(&plan.Children[i])...)
-	}
-	return names
 }
 
 // wouldHappenTwice reports whether a redo insists on repeating a step that has happened (rare-cases.md): a delegate that has succeeded after the

@@ -20,7 +20,7 @@ func settingOf(seed uint64) setting {
 	if seed%5 < 3 {
 		generate = programWithHandlers
 	}
-	return setting{edition: []int{2, 3, 3}[seed%3], seed: seed, program: generate(seed)}
+	return setting{seed: seed, program: generate(seed)}
 }
 
 func forSeeds(t *testing.T, check func(*testing.T, setting)) {
@@ -60,9 +60,7 @@ func TestRareSeeds(t *testing.T) {
 		7389: "a resume does not renew the action in doubt of another branch",
 		9560: "the panic of a branch cancels the action of another branch",
 	} {
-		for edition := 2; edition <= 3; edition++ {
-			t.Run(fault, func(t *testing.T) { live(t, edition, seed, randomProgram(seed), (*life).repairOrCancel) })
-		}
+		t.Run(fault, func(t *testing.T) { live(t, seed, randomProgram(seed), (*life).repairOrCancel) })
 	}
 }
 
@@ -93,17 +91,15 @@ func TestRareOffers(t *testing.T) {
 // The first round of a loop gets past a second bug only after the run has repeated the clean-up of that round in its place.
 func TestANewStepBeforeARepeatedCleanUp(t *testing.T) {
 	t.Parallel()
-	for edition := 2; edition <= 3; edition++ {
-		for _, style := range []style{sharesNames, lacksInput} {
-			round := func(id int, inner ...step) block {
-				return block{{ID: id, Verb: server, Declares: 12, Style: style, Blocks: []block{inner}}}
-			}
-			program := block{{ID: 1, Verb: loop, Blocks: []block{
-				round(2, step{ID: 3, Verb: veto}, step{ID: 4, Verb: migrate, Style: sharesNames}, step{ID: 5, Verb: mistake}),
-				round(6, step{ID: 7, Verb: migrate, Style: sharesNames, Trouble: declined}, step{ID: 8, Verb: sleep}),
-			}}}
-			t.Run(fmt.Sprint(edition, style), func(t *testing.T) { live(t, edition, 2157, program, (*life).repairAll) })
+	for _, style := range []style{sharesNames, lacksInput} {
+		round := func(id int, inner ...step) block {
+			return block{{ID: id, Verb: server, Declares: 12, Style: style, Blocks: []block{inner}}}
 		}
+		program := block{{ID: 1, Verb: loop, Blocks: []block{
+			round(2, step{ID: 3, Verb: veto}, step{ID: 4, Verb: migrate, Style: sharesNames}, step{ID: 5, Verb: mistake}),
+			round(6, step{ID: 7, Verb: migrate, Style: sharesNames, Trouble: declined}, step{ID: 8, Verb: sleep}),
+		}}}
+		t.Run(fmt.Sprint(style), func(t *testing.T) { live(t, 2157, program, (*life).repairAll) })
 	}
 }
 

@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
 )
 
 const allDeclared = 15
@@ -44,8 +43,8 @@ func TestAdvice(t *testing.T) {
 		"a link lacks Once":            {"choose", block{charge, around(call, 8, "", around(call, 9, withoutOnce, ship))}},
 		"a step follows its error":     {"choose", block{charge, around(call, 8, logs, paying, ship)}},
 		"the order gives up":           {"redo", block{charge, around(call, 8, givesUp, paying, ship)}},
-		"a batch meets a bug":          {"resume", block{counted, typo}},
-		"a batch meets another mail":   {"resume deploy", block{{ID: 8, Verb: mail, Trouble: reworded}, counted, typo}},
+		"a batch meets a bug":          {"", block{counted, typo}}, // the corrected release continues the run
+		"a batch meets another mail":   {"deploy", block{{ID: 8, Verb: mail, Trouble: reworded}, counted, typo}},
 		"a firewall is declared":       {"resume", block{around(server, 8, "", typo)}},
 		"a firewall is undeclared":     {"resume choose", block{{ID: 8, Verb: server, Declares: 1, Blocks: []block{{typo}}}}},
 		"a firewall is a child":        {"resume choose", block{around(server, 8, childGuards, typo)}},
@@ -57,7 +56,7 @@ func TestAdvice(t *testing.T) {
 		"a declared child comes first": {"resume", block{around(server, 8, "", around(child, 9, "", step{ID: 10, Verb: mail, Declares: 1}), typo)}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			live(t, 2, 1, c.program, func(l *life) {
+			live(t, 1, c.program, func(l *life) {
 				l.repairAll()
 				l.expect(strings.Join(l.acts, " ") == c.acts, "the acts are %q, want %q", l.acts, c.acts)
 				l.expect(l.partner.keys["transfer6"] <= 1, "a rejected transfer is sent again")
@@ -97,7 +96,7 @@ func TestOneActEndsARunAndItsCallee(t *testing.T) {
 	} {
 		for _, link := range []step{callee, around(call, 8, "", callee), around(delegate, 8, "", callee)} {
 			t.Run(name+" below "+link.name(), func(t *testing.T) {
-				live(t, 2, 1, block{charge, around(server, 7, "", link)}, func(l *life) {
+				live(t, 1, block{charge, around(server, 7, "", link)}, func(l *life) {
 					l.mend()
 					l.Crash()
 					l.planResume(l.id)
@@ -114,7 +113,7 @@ func TestOneActEndsARunAndItsCallee(t *testing.T) {
 
 func TestCodeThatCatchesParkedGoesOn(t *testing.T) {
 	t.Parallel()
-	live(t, 2, 1, block{around(call, 8, catches, ship), charge}, func(l *life) {
+	live(t, 1, block{around(call, 8, catches, ship), charge}, func(l *life) {
 		l.mend()
 		l.must(l.operator().Resume(context.Background(), l.callee()))
 		l.wait()
@@ -124,7 +123,7 @@ func TestCodeThatCatchesParkedGoesOn(t *testing.T) {
 
 func TestAnAnsweredCalleeIsNotRepeated(t *testing.T) {
 	t.Parallel()
-	live(t, 2, 1, block{around(call, 8, "", ship), charge}, func(l *life) {
+	live(t, 1, block{around(call, 8, "", ship), charge}, func(l *life) {
 		l.partner.standing["by hand"] = ship.name()
 		l.must(l.Admin().Answer(l.Context(), l.callee().String(), struct{}{}, nil))
 		l.repairAll()
@@ -141,7 +140,7 @@ func TestACallThatWentOnAlone(t *testing.T) {
 		callee := around(call, 9, givesUp, steps...)
 		for _, link := range []step{callee, around(child, 8, "", callee), around(delegate, 8, "", callee)} {
 			t.Run(name+" below "+link.name(), func(t *testing.T) {
-				live(t, 2, 1, block{charge, link}, func(l *life) {
+				live(t, 1, block{charge, link}, func(l *life) {
 					l.mend()
 					l.must(l.operator().Resume(context.Background(), l.callee()))
 					if l.wait(); len(steps) < 4 {
@@ -158,7 +157,7 @@ func TestACallThatWentOnAlone(t *testing.T) {
 
 func TestARedoRepeatsAChildThatHasCleanedUp(t *testing.T) {
 	t.Parallel()
-	live(t, 2, 1, block{around(server, 8, childDeletes, typo)}, func(l *life) {
+	live(t, 1, block{around(server, 8, childDeletes, typo)}, func(l *life) {
 		l.repairOne()
 		keeps := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: []string{"delete8"}}})
 		l.expect(l.operator().Redo(keeps, l.id, "", "") != nil, "a choice leaves the next server behind")
@@ -171,7 +170,7 @@ func TestARedoRepeatsAChildThatHasCleanedUp(t *testing.T) {
 func TestPastRoundsAreAskedAbout(t *testing.T) {
 	t.Parallel()
 	past := func(id int) step { return step{ID: id, Verb: "create", Style: sharesNames, Declares: 1} }
-	live(t, 2, 1, block{past(6), past(7), around(server, 8, sharesNames, typo)}, func(l *life) {
+	live(t, 1, block{past(6), past(7), around(server, 8, sharesNames, typo)}, func(l *life) {
 		l.repairOne()
 		l.expect(l.info(l.id).Status == engine.StatusParked, "the run has not asked")
 		ctx := engine.WithRedoOptions(context.Background(), engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: l.info(l.id).LastError.Undeclared()}})
@@ -179,20 +178,5 @@ func TestPastRoundsAreAskedAbout(t *testing.T) {
 		l.wait()
 		keys := l.partner.keys
 		l.expect(keys["create6"] == 1 && keys["create7"] == 1 && keys["work8"] == 1, "the partner has got %v", keys)
-	})
-}
-
-// The flag is released, so a program that is not patient may still send a key with a second input.
-func TestASecondInputLeavesATrace(t *testing.T) {
-	t.Parallel()
-	live(t, 2, 1, block{{ID: 1, Verb: mail, Trouble: lost, Style: changes}}, func(l *life) {
-		l.repairOne()
-		l.expect(report.AdviseOn(new(l.info(l.id))).Act == report.Settle, "the advice is not to settle")
-		clear(l.partner.inputs)
-		clear(l.partner.keys)
-		l.must(l.operator().ResumeAccepting(context.Background(), l.id, engine.AcceptRecorded))
-		l.wait()
-		steps, err := order.Steps(l.Context(), "ann")
-		l.expect(len(steps) == 1 && strings.Contains(steps[0].Settled, "in other words") && len(l.Pending()) == 1, "the steps are %+v: %v", steps, err)
 	})
 }

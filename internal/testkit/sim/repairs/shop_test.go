@@ -22,9 +22,7 @@ type shop struct {
 	words        *phrasing
 	mended       map[string]bool // nil in the first release
 	firstWords   map[string]bool // the mails whose new words are rolled back
-	edition      int
-	isPatient    bool
-	declaresOnce bool // the calls of methods are declared
+	declaresOnce bool            // the calls of methods are declared
 	declaresAll  bool
 }
 
@@ -39,8 +37,7 @@ type task struct {
 }
 
 func (s *shop) register(app *pawl.App) {
-	pawl.Edition(app, s.edition)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: s.isPatient, Attempts: 2})
+	pawl.DefaultPolicy(app, pawl.Backoff{Attempts: 2})
 	pawl.RegisterWorkflow(app, order, s.invoke)
 	pawl.RegisterFunc(app, func(string) *clerk { return &clerk{shop: s} })
 	pawl.RegisterUndo(app, refund, func(_ context.Context, r request, key string, _ *pawl.None) error {

@@ -51,11 +51,9 @@ func (e *wrapped) Unwrap() []error { return e.causes }
 // TestOneWord checks that no advice and no plan depends on a message of the application.
 func TestOneWord(t *testing.T) {
 	t.Parallel()
-	for edition := 2; edition <= 3; edition++ {
-		t.Run(fmt.Sprint("a veto after a fall-back in edition ", edition), func(t *testing.T) {
-			compareWordings(t, setting{edition: edition, seed: 1, program: block{{ID: 1, Verb: fallBack, Declares: 1}, {ID: 2, Verb: veto}}})
-		})
-	}
+	t.Run("a veto after a fall-back", func(t *testing.T) {
+		compareWordings(t, setting{seed: 1, program: block{{ID: 1, Verb: fallBack, Declares: 1}, {ID: 2, Verb: veto}}})
+	})
 	forSeeds(t, compareWordings)
 }
 

@@ -22,16 +22,14 @@ type days struct {
 	declarations
 	trouble     time.Duration
 	hasOperator bool
-	// losesPatience lets the trouble end with a roll-back to a release that states no life for its keys.
-	losesPatience bool
 }
 
 // end is what the world sees after those days.
 type end struct {
-	Result       string
-	Ledger, Open []string
-	PartlyDone   []string // the reports of clerks that give up after a payment, as they also do on a calm day
-	States       [clerks]string
+	Result     string
+	Ledger     []string
+	PartlyDone []string // the reports of clerks that give up after a payment, as they also do on a calm day
+	States     [clerks]string
 }
 
 // life is one run of a program.
@@ -45,6 +43,7 @@ type life struct {
 	crashes     atomic.Int32 // that the provider has asked for
 	settlements int
 	end         end
+	open        []string // the invocations that are left at the end
 	timeline    string
 }
 
@@ -116,11 +115,7 @@ func (l *life) passTrouble() {
 		}
 		l.operate()
 	}
-	if l.Advance(time.Until(l.provider.troubleEnds)); l.losesPatience {
-		l.host.Kill()
-		l.policy.Patient = false
-		l.host = host(l.World, "0", (&shop{l.declarations, l.provider, false}).register)
-	}
+	l.Advance(time.Until(l.provider.troubleEnds))
 }
 
 func (l *life) release(way int, overlap time.Duration) {
@@ -145,7 +140,7 @@ func (l *life) observe() {
 		l.Advance(6 * time.Hour)
 	}
 	for _, x := range l.Pending() {
-		l.end.Open = append(l.end.Open, fmt.Sprintf("%s/%s is %s: %s", x.Type, x.Actor, x.Status, x.Why))
+		l.open = append(l.open, fmt.Sprintf("%s/%s is %s: %s", x.Type, x.Actor, x.Status, x.Why))
 	}
 	for x := range l.Admin().Invocations(l.Context(), pawl.Query{Status: pawl.StatusParked}) {
 		if strings.HasPrefix(x.Why, "partly_done") {

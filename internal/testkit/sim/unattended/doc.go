@@ -8,7 +8,6 @@
 //	TestUnattended  crashes, lost answers, late requests, outages and bugs for up to 20 hours, a corrected release, and no operator
 //	TestSettled     the same for up to 5 days. The provider forgets its keys after a day, and stores some errors under their keys. An
 //	                operator resumes blindly, and settles by the ledger, often after a mistyped settlement
-//	TestRolledBack  TestSettled in edition 2, where the last release is not patient
 //	TestControls    each of the first two finds a fault if the program lacks one of its declarations
 //	TestOutage      the tries, the record, the delay and the notices of many runs in an outage of an hour
 //

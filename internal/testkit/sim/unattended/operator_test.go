@@ -65,10 +65,7 @@ func (l *life) mistype(id engine.ID, s engine.Settlement) {
 	s.Outcome = &engine.Outcome{Failure: &engine.Failure{Code: "delcined", Message: "by the ledger"}}
 	if hasResult := s.Step != string(refund); hasResult && l.random.IntN(2) == 0 {
 		s.Outcome = &engine.Outcome{Value: []byte("null")}
-	} else if l.edition < 3 { // it accepts any code
-		return
 	}
-	s.Examine = true
 	_ = operatorOf(l.host).Settle(context.Background(), id, s)
 	l.Advance(lateBy)
 }

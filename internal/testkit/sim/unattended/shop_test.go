@@ -24,12 +24,11 @@ func init() {
 
 // declarations has what a program tells Pawl.
 type declarations struct {
-	edition     int
 	policy      pawl.Backoff
 	holdsForKey bool
 }
 
-var asTaught = declarations{3, pawl.Backoff{Timeout: 10 * time.Second}, true}
+var asTaught = declarations{pawl.Backoff{Timeout: 10 * time.Second}, true}
 
 // shop is a release of the application, which interprets programs.
 type shop struct {
@@ -46,7 +45,6 @@ type task struct {
 }
 
 func (s *shop) register(app *pawl.App) {
-	pawl.Edition(app, s.edition)
 	pawl.DefaultPolicy(app, s.policy)
 	pawl.RegisterWorkflow(app, order, func(ctx context.Context, t task) (string, error) {
 		return s.perform(ctx, t, func(next task) (string, error) { return pawl.TailSelf(ctx, order.Run, next) })

@@ -18,7 +18,7 @@ var (
 )
 
 // withFewTries makes days of virtual time cheap.
-var withFewTries = declarations{3, pawl.Backoff{Timeout: asTaught.policy.Timeout, First: time.Second, Max: 5 * time.Hour}, true}
+var withFewTries = declarations{pawl.Backoff{Timeout: asTaught.policy.Timeout, First: time.Second, Max: 5 * time.Hour}, true}
 
 var (
 	unattended = days{declarations: asTaught, trouble: 20 * time.Hour}
@@ -31,17 +31,18 @@ var errPaidTwice, errStopped, errOtherEnd = errors.New("something is paid twice"
 func (d days) judge(t *testing.T, seed uint64) (*life, error) {
 	calm, l := days{declarations: d.declarations}.live(t, seed), d.live(t, seed)
 	var fault error
-	switch {
-	case len(slices.Compact(slices.Clone(l.end.Ledger))) < len(l.end.Ledger):
+	if len(slices.Compact(slices.Clone(l.end.Ledger))) < len(l.end.Ledger) {
 		fault = errPaidTwice
-	case l.end.Open != nil:
-		fault = errStopped
-	case !reflect.DeepEqual(calm.end, l.end):
+	} else if !reflect.DeepEqual(calm.end, l.end) {
 		fault = errOtherEnd
-	default:
+	}
+	if calm.open != nil || l.open != nil {
+		fault = errors.Join(fault, errStopped)
+	}
+	if fault == nil {
 		return l, nil
 	}
-	return l, fmt.Errorf("seed %d: %w\n calm: %+v\n twin: %+v\n%s", seed, fault, calm.end, l.end, l.timeline)
+	return l, fmt.Errorf("seed %d: %w\n calm: %+v\n twin: %+v\n open: %q\n%s", seed, fault, calm.end, l.end, slices.Concat(calm.open, l.open), l.timeline)
 }
 
 func (d days) test(t *testing.T) {
@@ -62,15 +63,6 @@ func (d days) test(t *testing.T) {
 func TestUnattended(t *testing.T) { unattended.test(t) }
 func TestSettled(t *testing.T)    { settled.test(t) }
 
-func TestRolledBack(t *testing.T) {
-	d := settled
-	d.edition, d.policy.Patient, d.losesPatience = 2, true, true
-	d.test(t)
-	if _, err := d.judge(t, 20); err != nil {
-		t.Error("a resume after the roll-back sends a forgotten key:", err)
-	}
-}
-
 func TestRareSeeds(t *testing.T) {
 	for seed, fault := range map[uint64]string{
 		125: "a restart loses the error of a resumed call",
@@ -85,19 +77,23 @@ func TestRareSeeds(t *testing.T) {
 	}
 }
 
-func TestControls(t *testing.T) {
-	impatient, plainRefusals, eternalKeys := unattended, unattended, settled
-	impatient.edition = 2
-	plainRefusals.holdsForKey = false
-	plainRefusals.edition, plainRefusals.policy.Patient = 2, true // edition 3 also leaves a report, which counts as a stop
-	eternalKeys.policy.KeyLife = 1000 * keyMemory
-	for want, d := range map[error]days{errStopped: impatient, errOtherEnd: plainRefusals, errPaidTwice: eternalKeys} {
-		var err error
-		for seed := uint64(1); seed <= 200 && !errors.Is(err, want); seed++ {
-			_, err = d.judge(t, seed)
-		}
-		if !errors.Is(err, want) {
-			t.Errorf("with %+v no program shows that %v", d, want)
+// shows fails the test unless one of the first programs has a fault.
+func (d days) shows(t *testing.T, want error) {
+	t.Helper()
+	for seed := uint64(1); seed <= 200; seed++ {
+		if _, err := d.judge(t, seed); errors.Is(err, want) {
+			return
 		}
 	}
+	t.Errorf("with %+v no program shows that %v", d, want)
+}
+
+func TestControls(t *testing.T) {
+	fewTries, plainRefusals, eternalKeys := unattended, unattended, settled
+	fewTries.policy.Attempts = 10
+	fewTries.shows(t, errStopped)
+	plainRefusals.holdsForKey = false
+	plainRefusals.shows(t, errOtherEnd)
+	eternalKeys.policy.KeyLife = 1000 * keyMemory
+	eternalKeys.shows(t, errPaidTwice)
 }

@@ -7,7 +7,7 @@
 //	TestSlow     no post stands twice, each charge is refunded unless its run has used it, no request is sent twice, and no action ends in doubt
 //	TestKilled   with kills, drains, roll-backs and an operator who resumes, redoes and settles, the first two still hold
 //	TestSilent   with lost replies and very late requests too, a charge may stand, but only with a report
-//	TestControls without edition 3, AtMostOnce or NotDone, a program fails these checks
+//	TestControls without AtMostOnce or NotDone, a program fails these checks
 //
 // In all three worlds, no child that has lost a wait for any works beside its parent, and an interrupted RepeatStep leaves no report.
 //

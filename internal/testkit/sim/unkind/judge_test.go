@@ -112,21 +112,21 @@ func TestSlow(t *testing.T)   { slow.test(t) }
 func TestKilled(t *testing.T) { killed.test(t) }
 func TestSilent(t *testing.T) { silent.test(t) }
 
-func TestControls(t *testing.T) {
-	older, oneAttempt, plainErrors := slow, killed, slow
-	older.edition = 2
-	oneAttempt.atMostOnce = pawl.Backoff{Attempts: 1}
-	plainErrors.notDone = pawl.Retry
-	for want, w := range map[error]world{
-		errUnknown: older, errSentTwice: older, errOverlap: older, errNeedlessReport: older,
-		errPostedTwice: oneAttempt, errNeedlessDoubt: plainErrors,
-	} {
-		var err error
-		for seed := uint64(1); seed <= 200 && !errors.Is(err, want); seed++ {
-			err = w.live(t, seed, map[string]int{})
-		}
-		if !errors.Is(err, want) {
-			t.Errorf("no program shows that %v", want)
+// shows fails the test unless one of the first programs has a fault.
+func (w world) shows(t *testing.T, want error) {
+	t.Helper()
+	for seed := uint64(1); seed <= 200; seed++ {
+		if errors.Is(w.live(t, seed, map[string]int{}), want) {
+			return
 		}
 	}
+	t.Errorf("no program shows that %v", want)
+}
+
+func TestControls(t *testing.T) {
+	oneAttempt, plainErrors := killed, slow
+	oneAttempt.atMostOnce = pawl.Backoff{Attempts: 1}
+	oneAttempt.shows(t, errPostedTwice)
+	plainErrors.notDone = pawl.Retry
+	plainErrors.shows(t, errNeedlessDoubt)
 }

@@ -136,7 +136,7 @@ func (l *life) settle(in *engine.Info) {
 	l.Advance(lateBy)
 	doubt := in.Doubts[len(in.Doubts)-1]
 	s := engine.Settlement{Step: doubt.Step, Seen: doubt.Seen}
-	mistyped := engine.Settlement{Step: doubt.Step, Seen: doubt.Seen, Outcome: &engine.Outcome{Value: []byte("null")}, Examine: true}
+	mistyped := engine.Settlement{Step: doubt.Step, Seen: doubt.Seen, Outcome: &engine.Outcome{Value: []byte("null")}}
 	if hasResult := in.Request.Undo == nil; hasResult && l.random.IntN(2) == 0 && l.operator().Settle(context.Background(), in.Request.ID, mistyped) == nil {
 		l.did("mistyped settlement", doubt.Step)
 		if l.Advance(lateBy); l.random.IntN(2) == 0 { // any other act may come before the correction

@@ -22,12 +22,11 @@ func init() { pawl.RegisterError("declined", errDeclined) }
 
 // declarations has what a program tells Pawl.
 type declarations struct {
-	edition    int
 	atMostOnce pawl.ActOption
 	notDone    func(error) error
 }
 
-var asTaught = declarations{3, pawl.AtMostOnce, pawl.NotDone}
+var asTaught = declarations{pawl.AtMostOnce, pawl.NotDone}
 
 // shop is a release of the application, which interprets programs.
 type shop struct {
@@ -45,8 +44,7 @@ type task struct {
 var twice = pawl.Backoff{Attempts: 2}
 
 func (s shop) register(app *pawl.App) {
-	pawl.Edition(app, s.edition)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: timeout})
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: timeout})
 	pawl.RegisterWorkflow(app, order, func(ctx context.Context, t task) (string, error) {
 		next, err := s.perform(ctx, t)
 		if next != nil {

@@ -9,7 +9,6 @@
 //	             no tell is parked by an Activate; and a wallet is not activated before its last instance is deactivated
 //	TestKilled   the same with kills and drains, except that a payment whose try was cut off may have a needless report
 //	TestEngines  TestKilled on real servers, with workers that close
-//	TestControls edition 2 fails these checks, since it makes no reports
 //
 // Run more programs with make sim-wallets, and one with -from SEED -programs 1.
 package wallets

@@ -53,7 +53,7 @@ func liveAt(t *testing.T, url string) {
 	for seed := *from; seed < *from+uint64(max(*programs/10, programsOnServers)); seed++ {
 		var host *app
 		l := &life{
-			TB: t, outside: newOutside(20 * time.Millisecond), program: randomProgram(seed), conditions: conditions{edition: 3, kills: true},
+			TB: t, outside: newOutside(20 * time.Millisecond), program: randomProgram(seed), conditions: conditions{kills: true},
 			random: rand.New(rand.NewPCG(seed, 2)), ctx: client.Context(t.Context()), admin: client.Admin(),
 			launch: func(open opener) worker {
 				host = &app{T: t, url: url, open: open}

@@ -19,10 +19,9 @@ var (
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
 )
 
-// conditions says what a program declares, and what it meets.
+// conditions says what a program meets.
 type conditions struct {
-	edition int
-	kills   bool
+	kills bool
 }
 
 var (
@@ -143,17 +142,5 @@ func (c conditions) test(t *testing.T) {
 	t.Logf("the payments of %d programs: %v", *programs, tally)
 }
 
-func TestCalm(t *testing.T)   { conditions{edition: 3}.test(t) }
-func TestKilled(t *testing.T) { conditions{edition: 3, kills: true}.test(t) }
-
-func TestControls(t *testing.T) {
-	for _, want := range []error{errPaidInSilence, errLostInSilence, errWrongOutcome, errParkedByOutage} {
-		var err error
-		for seed := uint64(1); seed <= 200 && !errors.Is(err, want); seed++ {
-			err = conditions{edition: 2}.simulate(t, seed, map[string]int{})
-		}
-		if !errors.Is(err, want) {
-			t.Errorf("no program shows that %v", want)
-		}
-	}
-}
+func TestCalm(t *testing.T)   { conditions{}.test(t) }
+func TestKilled(t *testing.T) { conditions{kills: true}.test(t) }

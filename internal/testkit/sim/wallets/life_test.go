@@ -61,7 +61,7 @@ func (l *life) live() {
 		l.must(err)
 	}
 	old.Drain()
-	host := l.deploy("new", func(app *pawl.App) { (&process{outside: l.outside, edition: l.edition}).register(app) })
+	host := l.deploy("new", func(app *pawl.App) { (&process{outside: l.outside}).register(app) })
 	l.with(func() { l.downTill = time.Now().Add(time.Duration(l.Outage) * l.tick) })
 
 	var clients sync.WaitGroup

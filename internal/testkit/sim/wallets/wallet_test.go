@@ -25,8 +25,7 @@ func init() { pawl.RegisterError("declined", errDeclined) }
 // process is one start of the application.
 type process struct {
 	*outside
-	edition int
-	active  sync.Map // has the ids of the wallets between their Activate and the end of their Deactivate
+	active sync.Map // has the ids of the wallets between their Activate and the end of their Deactivate
 }
 
 // oldWallet is the wallet of the first release.
@@ -49,7 +48,6 @@ func (w *oldWallet) Open(ctx context.Context, _ pawl.None) (pawl.None, error) {
 }
 
 func (p *process) register(app *pawl.App) {
-	pawl.Edition(app, p.edition)
 	pawl.RegisterFunc(app, func(id string) *wallet { return &wallet{process: p, id: id} }, pawl.ReadOnly((*wallet).Peek))
 	pawl.Register[shop](app)
 	pawl.RegisterUndo(app, refund, func(_ context.Context, _, key string, _ *pawl.None) error {
