@@ -18,8 +18,7 @@
 // before it commits. A retry finds the row, and returns the result without running your statements. If the earlier
 // attempt is still open, PostgreSQL makes the retry wait for it, because both insert the same primary key.
 //
-// An attempt finds the row in one of four states. The column result tells them apart, so that all releases can share a
-// table:
+// An attempt finds the row in one of four states. The column result tells them apart:
 //
 //	new        'open', inserted by this transaction   your code runs
 //	committed  JSON                                   the attempt returns that result
@@ -56,6 +55,6 @@ const Schema = `CREATE TABLE IF NOT EXISTS pawl_transactions (
 // wrote it, so that `pawl database prune` deletes only that application's rows. It also adds a trigger that notes all
 // other deletions, for [Revert].
 //
-// Run it after [Schema]. It is safe to run again, and while any release is running transactions.
+// Run it after [Schema]. It is safe to run again, and while your application is running transactions.
 const Owners = `ALTER TABLE pawl_transactions ADD COLUMN IF NOT EXISTS owner text NOT NULL DEFAULT COALESCE(current_setting('pawl.owner', true), '');
 ` + notePruned

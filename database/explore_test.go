@@ -39,7 +39,7 @@ func (s *shop[Tx]) checkout(ctx context.Context, name string) (int, error) {
 	}
 	paid, err := pawl.Ask[bool](ctx, "paid", nil).Wait(ctx)
 	if err == nil && !paid {
-		err = errors.New("declined")
+		err = pawl.Final(errors.New("declined"))
 	}
 	return n, err
 }

@@ -154,10 +154,8 @@ func TestFaults(t *testing.T) {
 		})
 		run("the table is missing", func(s site) {
 			s.exec("ALTER TABLE pawl_transactions RENAME TO hidden")
-			_, err := s.outcome(s.begin("a", "write", Job{SQL: insert("x", "true")}))
-			if err == nil || !strings.Contains(err.Error(), "pawl database create") {
-				s.Errorf("got %v", err)
-			}
+			s.begin("a", "write", Job{SQL: insert("x", "true"), Attempts: 1})
+			s.parked("pawl database create")
 		})
 	})
 }
@@ -225,16 +223,12 @@ var faults = []testCase{
 		s.expect("SELECT count(*) FROM pawl_transactions", "0")
 	}},
 	{"a violated constraint is not tried again", func(s site) {
-		if s.fails(Job{SQL: insert("forbidden", "true")}, "violates check constraint").OutcomeUnknown {
-			s.Error("it is in doubt")
-		}
+		s.isRejected(Job{SQL: insert("forbidden", "true")}, "violates check constraint")
 		s.expect("SELECT last_value FROM runs", "1")
 		s.expect(takenBack, "")
 	}},
 	{"a commit that is refused is not tried again", func(s site) {
-		if s.fails(Job{SQL: insert("tenant", "true")}, "").OutcomeUnknown { // its deferred trigger fails
-			s.Error("it is in doubt")
-		}
+		s.isRejected(Job{SQL: insert("tenant", "true")}, "") // its deferred trigger fails
 		s.expect("SELECT last_value FROM runs", "1")
 		s.expect(rows, "")
 	}},

@@ -3,9 +3,11 @@
 package database_test
 
 import (
+	"cmp"
 	"fmt"
 	"os"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
@@ -96,25 +98,52 @@ var outcomes = []testCase{
 	}},
 }
 
-// classOf raises an SQLSTATE in the first run of a transaction with one try, and in that of a plain action.
+// classOf raises an SQLSTATE in the first run of a transaction, and in that of a plain action. Each has one attempt.
 func (s site) classOf(state string) string {
-	ending := func(method string, attempts int) string {
-		s.reset()
-		job := Job{SQL: insert("x", fmt.Sprintf("CASE run WHEN 1 THEN fail('%s') ELSE true END", state)), Attempts: attempts}
-		_, err := s.outcome(s.begin("a", method, job))
-		switch s.settle(); {
-		case err == nil:
-			return "done"
-		case strings.Contains(err.Error(), "give up"):
-			return "given up"
-		}
-		return "failed"
+	endings := s.endingOf("write", state) + ", " + s.endingOf("plain", state)
+	classes := map[string]string{"done, given up": "conflict", "given up, given up": "outage", "given up, parked": "overload", "parked, parked": "final"}
+	return cmp.Or(classes[endings], endings)
+}
+
+func (s site) endingOf(method, state string) string {
+	s.reset()
+	job := Job{SQL: insert("x", fmt.Sprintf("CASE run WHEN 1 THEN fail('%s') ELSE true END", state)), Attempts: 1}
+	id := s.begin("a", method, job)
+	if s.stops(id).Status == engine.StatusParked {
+		s.skip(id)
+		return "parked"
 	}
-	endings := ending("write", 1) + ", " + ending("plain", 0)
-	if class, ok := map[string]string{"done, done": "conflict", "given up, done": "outage", "given up, failed": "overload", "failed, failed": "final"}[endings]; ok {
-		return class
+	_, err := s.outcome(id)
+	switch s.settle(); {
+	case err == nil:
+		return "done"
+	case strings.Contains(err.Error(), "give up"):
+		return "given up"
 	}
-	return endings
+	return "failed"
+}
+
+// stops waits until an invocation has ended or is parked.
+func (s site) stops(id string) (in v1.Invocation) {
+	s.Helper()
+	s.eventually("the invocation stops", func() bool {
+		var err error
+		in, err = s.app.Invocation(s.Context(), id)
+		s.must(err)
+		return slices.Contains([]engine.Status{engine.StatusDone, engine.StatusFailed, engine.StatusParked}, in.Status)
+	})
+	return in
+}
+
+// isRejected requires that the database's error, which the code does not catch, parks a job without a doubt. It then skips that job.
+func (s site) isRejected(job Job, text string) {
+	s.Helper()
+	in := s.stops(s.begin("a", "write", job))
+	if in.Status != engine.StatusParked || !strings.Contains(in.LastError, text) || len(in.Doubts) > 0 {
+		s.Fatalf("the job is %s with %q and the doubts %v, want it parked with %q", in.Status, in.LastError, in.Doubts, text)
+	}
+	s.skipKeepingKeys(in.ID)
+	s.settle()
 }
 
 // parked waits for a parked invocation, whose error must have a text, and returns its id.

@@ -158,8 +158,10 @@ func (s site) pawl(args ...string) string {
 }
 
 // serve starts a server that relays the outbox.
-func (s site) serve() *rig.Process {
-	p := rig.Start(s.owner, "server", nil, rig.Pawl(s), "serve", "--data", s.data, "--listen=", "--durability=process", "--resume-timeout=50ms",
+func (s site) serve() *rig.Process { return s.serveWith(rig.Pawl(s)) }
+
+func (s site) serveWith(pawl string) *rig.Process {
+	p := rig.Start(s.owner, "server", nil, pawl, "serve", "--data", s.data, "--listen=", "--durability=process", "--resume-timeout=50ms",
 		"--heartbeat-timeout=1m", "--outbox", s.url)
 	p.Line("serving")
 	return p

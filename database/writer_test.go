@@ -69,7 +69,7 @@ func (w *Writer[Tx]) write(ctx context.Context, self string, job Job) (int, erro
 			err = w.end(ctx, tx)
 		}
 		if err == nil && strings.Contains(job.Ending, "refuse") {
-			err = errors.New("refused")
+			err = pawl.Final(errors.New("refused"))
 		}
 		return out, err
 	}, pawl.Undo(pawl.Actor[*actor](self), (*actor).TakeBack, pawl.None{}), policy)
@@ -82,7 +82,7 @@ func (w *Writer[Tx]) write(ctx context.Context, self string, job Job) (int, erro
 	case got.Stamp != stamp:
 		return 0, fmt.Errorf("the result is %v", got)
 	case job.Ending == "fail":
-		return 0, errors.New("failed")
+		return 0, pawl.Final(errors.New("failed"))
 	case job.Ending == "hold":
 		<-ctx.Done()
 	}
@@ -137,7 +137,7 @@ func (a *actor) Plain(ctx context.Context, job Job) (int, error) {
 	return pawl.Act(ctx, "plain", func(ctx context.Context) (n int, err error) {
 		err = a.onPool(ctx, job.SQL).Scan(&n)
 		return n, err
-	})
+	}, pawl.Backoff{Attempts: job.Attempts})
 }
 
 func (a *actor) Forward(ctx context.Context, job Job) (int, error) {

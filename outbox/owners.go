@@ -9,7 +9,7 @@ import (
 )
 
 // Owners is the SQL that lets several applications share the outbox table, by giving each row an owner. Run it after
-// [Schema]. It is safe to run again, and while any release is sending or relaying.
+// [Schema]. It is safe to run again, and while your application is sending or relaying.
 //
 // The owner is the setting pawl.app of the sender's connection, or else the application that [Tell] knows. Each relay
 // registers its application in pawl_outbox_relays. It sends rows without an owner only if no other application is

@@ -79,7 +79,7 @@ public class Writer extends Actor {
       try (var connection = POOL.getConnection()) {
         return query(connection, job.sql);
       }
-    });
+    }, null, new Backoff().attempts(job.attempts));
   }
 
   public int forward(Job job) throws Refused {

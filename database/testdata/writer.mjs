@@ -47,8 +47,8 @@ class Writer extends Actor {
     if (this.id === 'twice') await db.revert(this, 'again', code)
   }
 
-  plain({ sql }) {
-    return act('plain', async () => (await query(source, sql)).rows[0].n)
+  plain({ sql, attempts }) {
+    return act('plain', async () => (await query(source, sql)).rows[0].n, backoff({ attempts }))
   }
 
   forward(job) {

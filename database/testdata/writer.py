@@ -141,7 +141,7 @@ class Plain(pawl.Actor, type="Writer"):
                 connection.execute(text(job.sql))
             return 0
 
-        return pawl.act("plain", code)
+        return pawl.act("plain", code, pawl.backoff(attempts=job.attempts))
 
     def take_back(self) -> None:
         def code(tx, written: Written):
@@ -198,7 +198,7 @@ class Async(pawl.Actor, type="Writer"):
                 await connection.execute(text(job.sql))
             return 0
 
-        return await pawl.act("plain", code)
+        return await pawl.act("plain", code, pawl.backoff(attempts=job.attempts))
 
     async def take_back(self) -> None:
         async def code(tx, written: Written):

@@ -225,7 +225,7 @@ public class Suite extends Actor {
         while (!cancelled()) Thread.onSpinWait();
         return "late";
       }, null, PATIENT, BANK, LLM.cost(30));
-    } catch (Failure e) {
+    } catch (RuntimeException e) {
       return e.getMessage() + (outcomeUnknown(e) ? ", in doubt" : "");
     }
   }
