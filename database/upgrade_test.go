@@ -34,7 +34,7 @@ func TestTransactionsOfAnOldReleaseContinue(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			s := newSite(t, postgres, "python psycopg plain")
 			server := s.serveWith(rig.Released(t, oldRelease))
-			program, lost := s.released().host(), s.proxy.lose(commitAnswer, commitsBefore, true)
+			program, lost := s.released().host(), s.proxy.lose(commitAnswer, int32(commitsBefore), true)
 			s.begin("a", "write", Job{SQL: insert("x", "true"), Ending: "fail"})
 			s.await(lost)
 			program.Kill()

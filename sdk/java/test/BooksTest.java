@@ -27,7 +27,7 @@ class BooksTest {
       var refund = ref(this).target(Order::refund);
       try {
         return act("first", String.class, key -> charge(how.equals("keyless") ? "" + CHARGES.size() : key, "first"), refund);
-      } catch (Failure e) {
+      } catch (RuntimeException e) {
         if (how.equals("careful") && outcomeUnknown(e)) throw e;
         return act("second", String.class, key -> charge(key, "second"), refund);
       }
@@ -62,7 +62,7 @@ class BooksTest {
       String paid = "";
       try {
         paid = ORDER.call(Order::pay, how);
-      } catch (Failure e) {
+      } catch (RuntimeException e) {
         assertTrue(outcomeUnknown(e));
         doubts++;
       }
@@ -89,8 +89,10 @@ class BooksTest {
 
   @Test
   void aMaximumBelowTheFirstWaitFails() {
-    var error = assertThrows(AssertionError.class, () -> Exploration.of(Order.class).explore(() -> assertThrows(Failure.class, () -> ORDER.call(Order::impatient))));
-    assertTrue(error.getMessage().contains("maximum of 1m0s is below"), error.getMessage());
+    Exploration.of(Order.class).failures(0).explore(() -> {
+      var error = assertThrows(PawlError.class, () -> ORDER.call(Order::impatient));
+      assertTrue(error.getMessage().contains("maximum of 1m0s is below"), error.getMessage());
+    });
   }
 
   @Test

@@ -112,7 +112,9 @@ class ClearStateTest {
     var book = ref(Guestbook.class, "kept");
     book.call(Guestbook::perform, "ann");
     assertEquals("read_only", assertThrows(PawlError.class, () -> book.call(Guestbook::peek, "clear")).code());
-    assertEquals("read_only", assertThrows(PawlError.class, () -> book.call(Guestbook::perform, "act")).code());
+    var inAction = assertThrows(PawlError.class, () -> book.call(Guestbook::perform, "act"));
+    assertEquals("parked", inAction.code());
+    assertTrue(inAction.getMessage().contains("clearState is used inside the action"), inAction.getMessage());
     var refusal = assertThrows(PawlError.class, () -> ref(Sweeper.class, "s").start(Sweeper::run).result());
     assertTrue(refusal.getMessage().contains("a workflow has no state"), refusal.getMessage());
     assertEquals("ann [ann] [ann]", book.call(Guestbook::perform, ""));

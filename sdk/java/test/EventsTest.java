@@ -122,10 +122,11 @@ class EventsTest {
       var plan = ref(Plan.class, "a");
       assertEquals("basic", plan.call(Plan::run, "basic"));
       assertFalse(plan.start(Plan::run, "pro").began());
-      for (String name : List.of("pro", "again")) {
-        var started = plan.target(Plan::run, name).startNewRun("c1");
+      for (int i = 0; i < 2; i++) {
+        var started = plan.target(Plan::run, "pro").startNewRun("c1");
         assertEquals("true pro", started.began() + " " + started.result());
       }
+      assertEquals("key_reused", codeOf(() -> plan.target(Plan::run, "again").startNewRun("c1")));
       assertEquals("bad_method bad_method", ref(Upgrader.class, "u").call(Upgrader::upgrade));
       advance(ofMinutes(1));
       assertEquals("max", plan.call(Plan::run, "late"));

@@ -51,6 +51,7 @@ class PatienceTest {
 
   @Test
   void aDefaultPolicyCoversThePackagesBelow() {
-    Exploration.of(Export.class).failures(0).explore(() -> assertEquals(2, ref(Export.class, "1").call(Export::run)));
+    Exploration.of(Export.class).failures(0).explore(() -> assertThrows(RuntimeException.class, () -> ref(Export.class, "1").call(Export::run)));
+    assertEquals(2, Export.TRIES.get());
   }
 }

@@ -76,7 +76,7 @@ class ProgressTest {
   void anUndoReadsTheProgressOfItsActionAndHasItsOwn() {
     Exploration.of(Render.class, Stop.class).failures(0).explore(() -> {
       SEEN.clear();
-      assertThrows(Failure.class, () -> ref(Render.class, "a").call(Render::run));
+      assertTrue(outcomeUnknown(assertThrows(RuntimeException.class, () -> ref(Render.class, "a").call(Render::run))));
       Exploration.advance(Duration.ofMinutes(1));
       assertEquals(List.of("3 false", "0 false"), SEEN);
     });

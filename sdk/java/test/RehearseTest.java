@@ -36,7 +36,7 @@ class RehearseTest {
     public void run(int item) {
       if (item == 2) actOn("audit", (what, key) -> EFFECTS.incrementAndGet(), item);
       actOn("charge", (cents, key) -> EFFECTS.incrementAndGet(), Math.min(100 * item, 250));
-      receive("go", Boolean.class);
+      ask("go", Boolean.class, item, Duration.ofDays(1)).await();
     }
   }
 
@@ -50,7 +50,7 @@ class RehearseTest {
       int count = actOn("count", Integer.class, (what, key) -> EFFECTS.incrementAndGet(), item);
       int price = ref(Prices.class, "us").call(Prices::of, item);
       actOn("charge", (cents, key) -> EFFECTS.addAndGet(count + price), Math.min(100 * item, 250));
-      receive("go", Boolean.class);
+      ask("go", Boolean.class, item, Duration.ofDays(1)).await();
     }
   }
 
@@ -95,14 +95,16 @@ class RehearseTest {
   @Test
   void checkCountsTheRunsByVerdict() {
     assertEquals(List.of(), check(List.of(Present.class)));
-    assertEquals("order: 2 continue; 1 would run the new step \"audit\"; 1 would park at \"charge\": the input differs",
+    assertEquals("order: 2 continue; 1 would park at \"charge\": the code has a new step before it, or in its place; "
+        + "1 would park at \"charge\": the input differs",
         rehearse(Actor.Factory.PLAIN, List.of(Changed.class), 0).summary());
-    assertLinesMatch(List.of(".*order/3: .* has a different input than the recorded one.*"), check(List.of(Changed.class), "order.audit"));
+    assertLinesMatch(List.of(".*order/2: .*audit.*", ".*order/3: .* has a different input than the recorded one.*"), check(List.of(Changed.class)));
+    assertEquals(List.of(), check(List.of(Changed.class), "order.charge"));
     assertEquals(1, rehearse(Actor.Factory.PLAIN, List.of(Present.class), 3).omitted());
   }
 
   @Test
-  void newStepsWithNumbersAsResultsHideNoLaterDifference() {
+  void newStepsWithNumbersAsResultsParkTheRuns() {
     assertLinesMatch(List.of(".*would park at \"charge\".*"), check(List.of(Prices.class, Counting.class), "order.count", "order.Prices.of"));
   }
 
@@ -110,7 +112,7 @@ class RehearseTest {
   void aWorkflowWithServicesIsRehearsedOnlyWithAFactory() {
     assertLinesMatch(List.of("the check cannot build the workflow order, which has 4 open runs.*"), check(List.of(Injected.class)));
     assertEquals(List.of(), check(List.of(Injected.class), "order"));
-    assertLinesMatch(List.of(".*4 would continue with a difference at \"charge\".*"), check(type -> new Injected(() -> {}), List.of(Injected.class)));
+    assertLinesMatch(List.of(".*4 would park at \"charge\".*"), check(type -> new Injected(() -> {}), List.of(Injected.class)));
   }
 
   @Test

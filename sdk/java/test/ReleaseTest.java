@@ -36,11 +36,9 @@ class ReleaseTest {
     }
   }
 
-  static class Plain extends Workflow {
+  static class Flow extends Workflow {
     public String run(Booking booking) throws Exception { return String.valueOf(code.run()); }
   }
-
-  static class Careful extends Plain {}
 
   /** Returns code with a step for each word. A number is added to the tally, and has an undo. */
   static Code<Object, ?> scripted(String script) {
@@ -65,7 +63,7 @@ class ReleaseTest {
     close(Duration.ofMillis(1));
     code = release;
     connect(new Options().engine("local:" + data + "?durability=process"));
-    serve(Plain.class, Careful.class, WorkflowTest.Tally.class);
+    serve(Flow.class, WorkflowTest.Tally.class);
   }
 
   @AfterEach
@@ -75,8 +73,8 @@ class ReleaseTest {
     dateHasPassed = false;
   }
 
-  static Invocation<String, Exception> start(Ref<? extends Plain> flow, String date) {
-    return flow.start(Plain::run, new Booking(date));
+  static Invocation<String, Exception> start(Ref<Flow> flow, String date) {
+    return flow.start(Flow::run, new Booking(date));
   }
 
   static void awaitQuestion(Invocation<?, ?> run) {
@@ -95,17 +93,17 @@ class ReleaseTest {
 
   @ParameterizedTest
   @CsvSource(delimiter = '|', textBlock = """
-      100 wait     | 2 100 wait           | false |                   | 102 []
-      1 2 wait     | 2 1 wait 4           | true  |                   | 7 []
-      a wait b     | patch a wait patch b | true  |                   | 0 [a, b, patch]
-      1 wait 2     | 2 wait 1             | true  | has a different input | 3 []
-      a wait 2     | wait 2               | true  | no longer reaches | 2 [a]
-      1 cents wait | 1 amount wait        | false | .cents            | 1 []
-      1 wait       | 1 wait bug           | true  | a bug             | 1 []
+      100 wait     | 2 100 wait           | new step          | 100 []
+      1 2 wait     | 2 1 wait 4           |                   | 7 []
+      a wait b     | patch a wait patch b |                   | 0 [a, b, patch]
+      1 wait 2     | 2 wait 1             | has a different input | 3 []
+      a wait 2     | wait 2               | no longer reaches | 2 [a]
+      1 cents wait | 1 amount wait        | .cents            | 1 []
+      1 wait       | 1 wait bug           | a bug             | 1 []
       """)
-  void aRunIsRightOrParkedUnharmed(String first, String second, boolean checked, String parked, String books) throws Exception {
+  void aRunIsRightOrParkedUnharmed(String first, String second, String parked, String books) throws Exception {
     deploy(scripted(first));
-    var flow = checked ? ref(Careful.class, "a") : ref(Plain.class, "a");
+    var flow = ref(Flow.class, "a");
     var run = start(flow, "may");
     awaitQuestion(run);
     deploy(scripted(second));
@@ -121,7 +119,7 @@ class ReleaseTest {
   @Test
   void anOperatorAcceptsALostMemberForGood() throws Exception {
     deploy(scripted("cents wait wait"));
-    var flow = ref(Careful.class, "a");
+    var flow = ref(Flow.class, "a");
     var run = start(flow, "may");
     awaitQuestion(run);
     deploy(scripted("amount wait wait"));
@@ -137,23 +135,22 @@ class ReleaseTest {
 
   @Test
   void onlyACertainFailureIsARefusal() throws Exception {
-    List<RuntimeException> errors = List.of(new Failure("declined"), new IllegalStateException("a bug"), new Retry("503"));
+    List<RuntimeException> errors = List.of(new Failure("declined"), new NotDone("429"), new Retry("503"));
     deploy(() -> errors.stream().map(error -> isRefusal(assertThrows(RuntimeException.class, () -> {
       act("charge", key -> { throw error; }, null, new Backoff().attempts(1));
     }))).toList());
-    assertEquals("[true, false, false]", start(ref(Plain.class, "a"), "may").result());
-    assertEquals("[true, false, false]", start(ref(Careful.class, "a"), "may").result());
+    assertEquals("[true, false, false]", start(ref(Flow.class, "a"), "may").result());
   }
 
   @Test
   void anInputThatItsConstructorNoLongerAcceptsSendsNoUndo() throws Exception {
     deploy(scripted("1 wait"));
     var dates = List.of("strict", "lenient");
-    var runs = dates.stream().map(date -> start(ref(Plain.class, date), date)).toList();
+    var runs = dates.stream().map(date -> start(ref(Flow.class, date), date)).toList();
     runs.forEach(ReleaseTest::awaitQuestion);
     dateHasPassed = true;
     deploy(code);
-    dates.forEach(date -> ref(Plain.class, date).offer("go", true, "click"));
+    dates.forEach(date -> ref(Flow.class, date).offer("go", true, "click"));
     assertParked(runs.get(0), "in the future");
     assertEquals("done 2", runs.get(1).result() + " " + TALLY.call(WorkflowTest.Tally::add, 0));
   }
@@ -164,7 +161,7 @@ class ReleaseTest {
     deploy(() -> {
       while (true) act("insert", key -> inserted.incrementAndGet());
     });
-    assertParked(start(ref(Plain.class, "a"), "may"), "atched");
+    assertParked(start(ref(Flow.class, "a"), "may"), "atched");
     assertEquals(10_000, inserted.get());
   }
 
@@ -178,7 +175,7 @@ class ReleaseTest {
       });
       return tops;
     });
-    assertEquals("1", start(ref(Careful.class, "a"), "may").result());
+    assertEquals("1", start(ref(Flow.class, "a"), "may").result());
   }
 
   @Test
@@ -189,15 +186,16 @@ class ReleaseTest {
       new CountDownLatch(1).await();
       return true;
     }));
-    var run = start(ref(Plain.class, "a"), "may");
+    var run = start(ref(Flow.class, "a"), "may");
     charging.await();
     deploy(() -> {
+      var error = assertThrows(RuntimeException.class, () -> act("charge", key -> { throw new Failure("declined"); }));
       receive("go", Boolean.class, Duration.ofDays(1));
-      return outcomeUnknown(assertThrows(Failure.class, () -> act("charge", key -> { throw new Failure("declined"); })));
+      return outcomeUnknown(error);
     });
     awaitQuestion(run);
     deploy(code);
-    ref(Plain.class, "a").offer("go", true, "click");
+    ref(Flow.class, "a").offer("go", true, "click");
     assertEquals("true", run.result());
   }
 }

@@ -117,8 +117,8 @@ class ReleasesTest {
   }
 
   @Test
-  void aNewStepWhoseResultIsReadRuns() throws InterruptedException {
-    assertEquals("done [charge, screen]", lead(Screening.class));
+  void aNewStepBeforeARecordedOneParks() throws InterruptedException {
+    assertEquals("parked [charge]", lead(Screening.class));
   }
 
   @Test

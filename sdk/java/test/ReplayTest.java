@@ -166,10 +166,12 @@ class ReplayTest {
   }
 
   @Test
-  void anExceptionKeepsItsClassFieldsAndCause() {
+  void theExceptionOfTheLastAttemptKeepsItsClassFieldsAndCause() {
     var thrown = new CardException("declined", "req_1", "card_declined", null, "stolen_card", null, 402, new Overdrawn(new BigDecimal("1.50")));
     gives("1 paid []", () -> {
-      var e = assertThrows(CardException.class, () -> actOn("charge", (order, key) -> { throw thrown; }, "order"));
+      var once = new Backoff().attempts(1).on(CardException.class);
+      var spent = assertThrows(RuntimeException.class, () -> actOn("charge", (order, key) -> { throw thrown; }, "order", null, once));
+      var e = assertInstanceOf(CardException.class, spent.getCause());
       assertEquals(List.of(thrown.getMessage(), "stolen_card", 402, new BigDecimal("1.50"), "23514"),
           List.of(e.getMessage(), e.getDeclineCode(), e.getStatusCode(), ((Overdrawn) e.getCause()).by, ((SQLException) e.getCause().getCause()).getSQLState()));
       return nap(1);

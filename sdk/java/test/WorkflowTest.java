@@ -246,14 +246,14 @@ class WorkflowTest {
   void eachAttemptGetsTheSameErrorOfAnAction() {
     var seen = new CopyOnWriteArrayList<String>();
     play(0, () -> {
-      for (var error : List.of(new Declined(), new IllegalStateException("boom"))) {
-        var e = assertThrows(Failure.class, () -> act("charge", key -> { throw error; }));
+      for (var error : List.of(new Declined(), new Retry("busy"))) {
+        var e = assertThrows(RuntimeException.class, () -> act("charge", key -> { throw error; }, null, new Backoff().attempts(1)));
         seen.add(e.getClass().getSimpleName() + " " + outcomeUnknown(e));
       }
       sleep("nap", ofDays(1));
       return null;
     }, WorkflowTest::result);
-    assertEquals(List.of("Declined false", "Failure true", "Declined false", "Failure true"), seen);
+    assertEquals(List.of("Declined false", "InDoubt true", "Declined false", "InDoubt true"), seen);
   }
 
   @Test

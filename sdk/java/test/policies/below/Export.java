@@ -1,16 +1,14 @@
 package policies.below;
 
+import java.util.concurrent.atomic.AtomicInteger;
+
 /** It has the default policy of the package above. */
 public class Export extends pawl.Workflow {
-  public int run() {
-    int[] tries = {0};
-    try {
-      pawl.Pawl.act("copy", key -> {
-        if (++tries[0] < 5) throw new pawl.Retry("busy");
-      });
-    } catch (RuntimeException spent) {
-      // The count tells the policy.
-    }
-    return tries[0];
+  public static final AtomicInteger TRIES = new AtomicInteger();
+
+  public void run() {
+    pawl.Pawl.act("copy", key -> {
+      if (TRIES.incrementAndGet() < 5) throw new pawl.Retry("busy");
+    });
   }
 }
