@@ -40,7 +40,7 @@ func TestATransactionFindsItsRecordByItsInput(t *testing.T) {
 		program.Wait()
 		s.start(engine, "STATUSES=accepted paid")
 		s.pawl("offer", "statuses/a", "go", "true", "--engine", s.data, "--app", "main")
-		s.until("count(*) = 2 FROM entries")
-		s.expect(rows, "1 paid, 2 accepted")
+		s.parked(`"status" has a different input`)
+		s.expect(rows, "1 paid")
 	})
 }

@@ -23,7 +23,7 @@ func TestSpringChecksWithItsBeansAndSettings(t *testing.T) {
 	p.write("application.properties", "pawl.engine=orders\nserver.address=127.0.0.1\nserver.port=0\n")
 	for i, c := range []struct{ flags, want string }{
 		{"--pawl.check", "orders does not exist.*replayed 0 runs.*exit 0"},
-		{"", "WARN.*pay twice.*exit 0"},
+		{"", "exit 0"},
 		{"--pawl.check=true", "replayed 1 run\nOrder: 1 continues.*exit 0"},
 		{"--pawl.check --step=bill", `of the runs of Order.*"bill".*exit 1`},
 		{"--pawl.check --step=bill --pawl.check-ignore=Order.bill,Order.charge", "replayed 1 run.*exit 0"},

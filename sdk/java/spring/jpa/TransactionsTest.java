@@ -42,14 +42,13 @@ class TransactionsTest {
   static Database db;
   static JdbcTemplate jdbc;
   static volatile Block<?> code;
+  @TempDir static Path data;
 
   final String id = UUID.randomUUID().toString();
 
-  static class Plain extends Workflow {
+  static class Flow extends Workflow {
     public void run() throws Exception { code.run(); }
   }
-
-  static class Careful extends Plain {}
 
   static class Clerk extends Actor {
     @PersistenceContext EntityManager entities;
@@ -86,7 +85,7 @@ class TransactionsTest {
   }
 
   @BeforeAll
-  static void start(@TempDir Path data) {
+  static void start() {
     context = SpringApplication.run(Orders.class, "--spring.main.web-application-type=none", "--pawl.engine=" + data);
     db = context.getBean(Database.class);
     jdbc = context.getBean(JdbcTemplate.class);
@@ -102,9 +101,9 @@ class TransactionsTest {
     context.getBean(Wrapper.class).run(code);
   }
 
-  void run(Class<? extends Plain> type, Block<?> function) throws Exception {
+  void run(Block<?> function) throws Exception {
     code = function;
-    ref(type, id).start(Plain::run).result();
+    ref(Flow.class, id).start(Flow::run).result();
   }
 
   /** Inserts a row with a repository, and a row with JdbcTemplate. */
@@ -119,7 +118,7 @@ class TransactionsTest {
 
   @Test
   void aRefusalRollsBackJpaAndJdbcTemplate() throws Exception {
-    run(Careful.class, () -> {
+    run(() -> {
       assertThrows(Declined.class, () -> new Database(jdbc.getDataSource()).transact("insert", tx -> {
         insert();
         throw new Declined("ann");
@@ -132,7 +131,7 @@ class TransactionsTest {
   @Test
   void jdbcTemplateJoinsOnASourceWithoutAManager() throws Exception {
     DataSource other = new DelegatingDataSource(jdbc.getDataSource());
-    run(Careful.class, () -> assertThrows(Declined.class, () -> new Database(other).transact("insert", tx -> {
+    run(() -> assertThrows(Declined.class, () -> new Database(other).transact("insert", tx -> {
       new JdbcTemplate(other).update("INSERT INTO payment VALUES (?, 1)", id);
       throw new Declined("ann");
     })));
@@ -141,7 +140,7 @@ class TransactionsTest {
 
   @Test
   void aCommitThatDoesNotHappenIsAnError() throws Exception {
-    run(Careful.class, () -> {
+    run(() -> {
       assertThrows(UnexpectedRollbackException.class, () -> db.transact("swallow", tx -> {
         insert();
         assertThrows(Declined.class, () -> context.getBean(Accounts.class).charge("bob", id, 1));
@@ -161,7 +160,7 @@ class TransactionsTest {
           public void beforeCommit(boolean readOnly) { throw new IllegalStateException("a listener objects"); }
         }));
     var runs = new AtomicInteger();
-    run(Careful.class, () -> {
+    run(() -> {
       for (int i = 0; i < mistakes.size(); i++) {
         Runnable mistake = mistakes.get(i);
         var refusal = assertThrows(RuntimeException.class, () -> db.transact("spoil", tx -> {
@@ -178,10 +177,10 @@ class TransactionsTest {
   @Test
   void anExplorationCommitsInEachRunAndRelaysTheOutbox() {
     code = () -> db.transact("insert", tx -> insert());
-    var report = Exploration.of(Careful.class).failures(1).outbox(System.getenv("SPRING_DATASOURCE_URL")).explore(() -> {
+    var report = Exploration.of(Flow.class).failures(1).outbox(System.getenv("SPRING_DATASOURCE_URL")).explore(() -> {
       jdbc.update("DELETE FROM payment WHERE purchase = ?", id);
       jdbc.update("DELETE FROM purchase WHERE id = ?", id);
-      transactional(() -> Outbox.tell(db, ref(Careful.class, id).target(Plain::run)));
+      transactional(() -> Outbox.tell(db, ref(Flow.class, id).target(Flow::run)));
       Exploration.advance(Duration.ZERO);
       assertEquals(2, rows());
     });
@@ -191,7 +190,7 @@ class TransactionsTest {
   @Test
   void aConflictLostConnectionsAndAFailedCallbackCommitOnce() throws Exception {
     var runs = new AtomicInteger();
-    run(Careful.class, () -> db.isolation(Connection.TRANSACTION_SERIALIZABLE).transact("insert", tx -> {
+    run(() -> db.isolation(Connection.TRANSACTION_SERIALIZABLE).transact("insert", tx -> {
       int run = runs.incrementAndGet();
       assertEquals("serializable", jdbc.queryForObject("SHOW transaction_isolation", String.class));
       insert();
@@ -220,15 +219,27 @@ class TransactionsTest {
   }
 
   @Test
-  void aCheckedRunParksBeforeAnActionInATransaction() {
-    assertSays("remove @Transactional", assertThrows(PawlError.class, () -> run(Careful.class, () -> transactional(() -> act("insert", key -> fail())))));
-    assertEquals("parked", ref(Careful.class, id).attach(Plain::run).status().status());
+  void aRunParksBeforeAnActionInATransaction() {
+    assertSays("remove @Transactional", assertThrows(PawlError.class, () -> run(() -> transactional(() -> act("insert", key -> fail())))));
+    assertEquals("parked", ref(Flow.class, id).attach(Flow::run).status().status());
+  }
+
+  /** Starts a run whose first step is inside a transaction, and lets it continue as an operator would. */
+  Invocation<Void, Exception> startAndAccept(Block<?> function) throws Exception {
+    code = function;
+    var run = ref(Flow.class, id).start(Flow::run);
+    assertSays("remove @Transactional", assertThrows(PawlError.class, run::result));
+    var resume = new ProcessBuilder("java", "-cp", System.getProperty("java.class.path"), "pawl.Main",
+        "invocations", "resume", run.id(), "--accept", "recorded", "--engine", data.toString()).redirectErrorStream(true).start();
+    String output = new String(resume.getInputStream().readAllBytes());
+    assertEquals(0, resume.waitFor(), output);
+    return run;
   }
 
   @Test
-  void anUncheckedRunParksWhenAWaitHasRolledItsActionBack() throws Exception {
-    var rolledBack = new CountDownLatch(1);
-    code = () -> {
+  void anAcceptedRunParksWhenAWaitHasRolledItsActionBack() throws Exception {
+    var rolledBack = new CountDownLatch(2); // the first attempt ends as it is parked
+    var run = startAndAccept(() -> {
       try {
         transactional(() -> {
           act("insert", key -> insert());
@@ -237,26 +248,25 @@ class TransactionsTest {
       } finally {
         rolledBack.countDown();
       }
-    };
-    var run = ref(Plain.class, id).start(Plain::run);
+    });
     rolledBack.await();
-    ref(Plain.class, id).offer("go", true, id);
+    ref(Flow.class, id).offer("go", true, id);
     assertSays("a wait has rolled back", assertThrows(PawlError.class, run::result));
   }
 
   @Test
-  void anUncheckedRunThatLosesNothingEnds() throws Exception {
-    run(Plain.class, () -> {
+  void anAcceptedRunThatLosesNothingEnds() throws Exception {
+    startAndAccept(() -> {
       transactional(() -> act("insert", key -> insert()));
       transactional(() -> Workflow.sleep("nap", Duration.ofMillis(200)));
-    });
+    }).result();
     assertEquals(2, rows());
   }
 
   @Test
   void aWaitInATransactionFailsAnExploration() {
     assertSays("the wait for \"nap\" is inside a transaction", assertThrows(AssertionError.class,
-        () -> Exploration.of(Plain.class).explore(() -> run(Plain.class, () -> transactional(() -> Workflow.sleep("nap", Duration.ofDays(1)))))));
+        () -> Exploration.of(Flow.class).explore(() -> run(() -> transactional(() -> Workflow.sleep("nap", Duration.ofDays(1)))))));
   }
 
   @Test
@@ -269,9 +279,8 @@ class TransactionsTest {
     }));
     transactional(() -> Outbox.tell(db, target));
     try (Connection autoCommit = jdbc.getDataSource().getConnection()) {
-      assertSays("auto-commit", assertThrows(AssertionError.class, () -> Exploration.of(Plain.class).explore(() -> Outbox.tell(autoCommit, target))));
-      Outbox.tell(autoCommit, target);
+      assertSays("auto-commit", assertThrows(PawlError.class, () -> Outbox.tell(autoCommit, target)));
     }
-    assertEquals(2, jdbc.queryForObject("SELECT count(*) FROM pawl_outbox", Integer.class));
+    assertEquals(1, jdbc.queryForObject("SELECT count(*) FROM pawl_outbox", Integer.class));
   }
 }
