@@ -74,7 +74,8 @@ var outcomes = []testCase{
 		s.expect(rows, "1 x, 2 y")
 	}},
 	{"an unheeded statement that fails is an error", func(s site) {
-		s.fails(Job{SQL: insert("x", "true"), Unheeded: insert("forbidden", "true")}, "")
+		s.begin("a", "write", Job{SQL: insert("x", "true"), Unheeded: insert("forbidden", "true"), Attempts: 1})
+		s.skip(s.parked(""))
 		s.expect(rows, "")
 		s.expect(runs, "2")
 	}},
