@@ -69,7 +69,6 @@ var arrows = map[string][]string{
 	"internal/errmark":          {"engine", "internal/wording"},
 	"internal/testengine":       {"engine"},
 	"internal/structcopy":       {},
-	"internal/edition":          {},
 	"spec/workflow":             {"engine", "internal/replay", "spec/..."}, // it explores the real code
 	"internal/dispatch":         {"internal/compressed", "internal/errcodec", "internal/errmark", "internal/fate", "internal/rehearsal", "internal/replay", "internal/rewind", "engine", "engine/actors", "engine/chain", "engine/trace", "internal/cron", "internal/sys/goroutine", "internal/testkit/mutant", "internal/dispatch/...", "internal/shell", "internal/wording", "internal/memory"},
 	"internal/testkit/house":    {},
@@ -94,7 +93,7 @@ var arrows = map[string][]string{
 	"spec/check":                {"engine/trace", "spec"},
 	"":                          {"engine", "engine/chain", "engine/local", "engine/remote", "engine/report", "internal/..."},
 	"cmd":                       {"", "engine/...", "internal/...", "mesh", "queue/...", "bench/...", "cmd/...", "sidecar/...", "database", "outbox", "service"},
-	"pawltest":                  {"", "engine/...", "internal/edition", "internal/errmark", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/outboxfeed", "internal/testengine", "internal/encryption", "internal/webhook", "internal/testkit/sim", "queue", "spec/check", "internal/shell", "internal/wording"}, // a test kit: it may look inside
+	"pawltest":                  {"", "engine/...", "internal/errmark", "internal/probe", "internal/replay", "internal/dispatch", "internal/exactjson", "internal/outboxfeed", "internal/testengine", "internal/encryption", "internal/webhook", "internal/testkit/sim", "queue", "spec/check", "internal/shell", "internal/wording"}, // a test kit: it may look inside
 	"test":                      {"", "engine", "engine/kafka", "engine/local", "engine/postgres", "examples/...", "outbox", "queue", "service", "test/...", "internal/testkit/...", "internal/sys/ports", "internal/sys/system", "internal/httpapi/web", "spec/check", "internal/memory"},
 	"examples":                  {"", "engine/local", "examples/...", "test/...", "internal/testkit/spawn", "internal/sys/ports", "internal/testkit/rig", "internal/sys/system", "internal/httpapi/web", "spec/check"},
 	"examples/billing":          {"examples/billing", "test/examples/billingrun", "internal/testkit/spawn", "queue/replica/config", "service"},
@@ -133,7 +132,7 @@ var arrows = map[string][]string{
 	"internal/testkit/tripwire": {},
 	"internal/testkit/platform": {},
 
-	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/edition", "internal/errmark", "internal/fate", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
+	"internal/lines/explore": {"engine", "engine/local/memdisk", "internal/dispatch", "internal/errmark", "internal/fate", "internal/lines", "internal/outboxfeed", "internal/topics", "queue", "internal/wording"},
 	"internal/outboxfeed":    {"engine", "internal/dispatch"},
 	"sdk":                    {"internal/lines", "internal/testkit/spawn"},
 
@@ -158,9 +157,6 @@ var confined = []struct {
 	{"golang.org/x/tools", []string{"internal/slips", "cmd/pawlvet"}, "only the analyzer reads Go code"},
 }
 
-// editionRules is a table without imports, which each package may read.
-const editionRules = "/internal/edition"
-
 func TestArrows(t *testing.T) {
 	for _, p := range tree(t) {
 		row, ok := rowOf(p.dir)
@@ -170,7 +166,7 @@ func TestArrows(t *testing.T) {
 		}
 		for imp, file := range p.imports {
 			rest, ours := strings.CutPrefix(imp, module)
-			if ours && rest != editionRules && !allowed(arrows[row], strings.TrimPrefix(rest, "/")) {
+			if ours && !allowed(arrows[row], strings.TrimPrefix(rest, "/")) {
 				t.Errorf("%s imports %s: not an arrow of %q", file, imp, row)
 			}
 		}
@@ -190,15 +186,6 @@ func TestDispatcherOfActorsLeavesWorkflowsAside(t *testing.T) {
 	if !slices.Equal(got, want) {
 		t.Errorf("these files of the dispatcher import replay or rehearsal:\n%v, want only\n%v", got, want)
 	}
-}
-
-func TestNoCodeComparesEditions(t *testing.T) {
-	comparison := regexp.MustCompile(`(>=|<|==|!=) (engine\.)?Edition[2-9]|Edition(\(\))? (>=|<|==|!=) [2-9]`)
-	sources(t, func(file string, text []byte) {
-		if found := comparison.Find(text); found != nil {
-			t.Errorf("%s has %q: ask for a rule of package internal/edition", file, found)
-		}
-	})
 }
 
 // Each further caller of rewind.Rewind is a further translation of the record, with blind spots of its own. docs/internals/books.md says why

@@ -35,8 +35,7 @@ func TestWords(t *testing.T) {
 	}
 }
 
-// exportedNames gives the exported functions, methods, types, values and fields of package pawl, except
-// the deprecated ones.
+// exportedNames gives the exported functions, methods, types, values and fields of package pawl.
 func exportedNames(t *testing.T) []string {
 	t.Helper()
 	files, err := filepath.Glob("../../../*.go")
@@ -45,7 +44,7 @@ func exportedNames(t *testing.T) []string {
 	}
 	var names []string
 	for _, name := range files {
-		if strings.HasSuffix(name, "_test.go") || filepath.Base(name) == "deprecated.go" {
+		if strings.HasSuffix(name, "_test.go") {
 			continue
 		}
 		file, err := parser.ParseFile(token.NewFileSet(), name, nil, parser.ParseComments|parser.SkipObjectResolution)
@@ -66,9 +65,6 @@ func exportedNames(t *testing.T) []string {
 				names = append(names, n.Name.Name)
 				return n.Name.IsExported()
 			case *ast.Field:
-				if strings.HasPrefix(n.Doc.Text(), "Deprecated:") {
-					return false
-				}
 				for _, id := range n.Names {
 					names = append(names, id.Name)
 				}
@@ -116,21 +112,6 @@ func TestPagesHaveTheUsualSpelling(t *testing.T) {
 	for _, page := range filesEndingIn(t, ".md") {
 		for _, word := range hyphenated.FindAllString(notProse.ReplaceAllString(prose(t, page), ""), -1) {
 			t.Errorf("%s says %q: write %s", page, word, strings.ReplaceAll(word, "-", ""))
-		}
-	}
-}
-
-var editionContrast = regexp.MustCompile(`(?i)\beditions?\s+[12]\b|\b(older|earlier)\s+editions?|\b(before|from|since|in)\s+edition\s+\d|\bedition\((app, )?[12]\b`)
-
-// The pages that teach Pawl describe the newest edition alone.
-func TestGuidesDescribeOneEdition(t *testing.T) {
-	teaches := regexp.MustCompile(`^docs/((guides|concepts|operate|tour|coming-from)/.*|operating|recipes|coming-from|go|(reference/)?(typescript|python|java)|reference/(sdks|agents|database|records))\.md$`)
-	for _, page := range filesEndingIn(t, ".md") {
-		if !teaches.MatchString(page) {
-			continue
-		}
-		for _, words := range editionContrast.FindAllString(read(t, page), -1) {
-			t.Errorf("%s says %q: the differences between editions belong in docs/reference/editions.md", page, words)
 		}
 	}
 }

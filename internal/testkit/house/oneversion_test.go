@@ -1,0 +1,28 @@
+package house
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+var (
+	wordOfOldPrograms = regexp.MustCompile(`(?i)edition|deprecated`)
+	writtenByHand     = regexp.MustCompile(`(\.(go|md|tmpl|txt|proto|m?[jt]s|py|java|kt|rb|ya?ml|sh)|Makefile)$`)
+	// mayNameOldPrograms matches the changelog, and the readers of old data with their page and tests.
+	mayNameOldPrograms = regexp.MustCompile(`^(` + strings.Join([]string{
+		`CHANGELOG\.md`, `docs/internals/old-data\.md`, `internal/testkit/house/oneversion_test\.go`,
+	}, "|") + `)$`)
+)
+
+// Pawl has one set of rules, and keeps no name only for old programs (decision 247).
+func TestNoCodeIsKeptForOldPrograms(t *testing.T) {
+	for _, file := range filesEndingIn(t, "") {
+		if !writtenByHand.MatchString(file) || mayNameOldPrograms.MatchString(file) {
+			continue
+		}
+		if word := wordOfOldPrograms.FindString(file + "\n" + read(t, file)); word != "" {
+			t.Errorf("%s says %q: delete what only old programs need, or list a reader of old data in this test", file, word)
+		}
+	}
+}
