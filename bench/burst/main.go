@@ -1,4 +1,4 @@
-// Command burst starts thousands of runs at once on a distant PostgreSQL, in turns with an earlier release of Pawl, which it builds
+// Command burst starts thousands of runs at once on a distant PostgreSQL, in turns with an earlier commit of Pawl, which it builds
 // from the history of the checkout. Each turn has a new process and new data. The arguments, if there are any, are builds of
 // bench/burst/sender to compare instead.
 //
@@ -42,7 +42,7 @@ type side struct {
 
 func main() {
 	var o options
-	flag.StringVar(&o.commit, "commit", "e06e65ad", "commit of the earlier release; the default is 0.6")
+	flag.StringVar(&o.commit, "commit", "e06e65ad", "commit to compare with")
 	flag.IntVar(&o.starts, "starts", 8000, "number of starts")
 	flag.IntVar(&o.actions, "actions", 1, "number of actions of a run")
 	flag.IntVar(&o.rounds, "rounds", 5, "number of rounds, in which the builds take turns; the result is the median")

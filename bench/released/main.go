@@ -1,4 +1,4 @@
-// Command released measures the embedded call without flushes in turns with an earlier release of Pawl,
+// Command released measures the embedded call without flushes in turns with an earlier commit of Pawl,
 // which it builds from the history of the checkout. It so shows what later features have cost a plain call.
 //
 //	go run ./bench/released --beside bin/pawl --commit 7d67aab
@@ -30,7 +30,7 @@ type options struct {
 func main() {
 	var o options
 	flag.StringVar(&o.beside, "beside", "", "path of the command pawl to compare")
-	flag.StringVar(&o.commit, "commit", "7d67aab", "commit of the earlier release")
+	flag.StringVar(&o.commit, "commit", "7d67aab", "commit to compare with")
 	flag.IntVar(&o.rounds, "rounds", 21, "number of rounds, in which both take turns; the result is the median")
 	flag.DurationVar(&o.duration, "duration", 400*time.Millisecond, "duration of a round of one side")
 	flag.BoolVar(&o.json, "json", false, "print JSON")

@@ -21,7 +21,7 @@ func (r *release) changes() error {
 }
 
 // sectionOf returns the changes of a version, or the unreleased changes if the changelog lacks that version.
-// The heading of v0.7.0 begins with 0.7.0 or 0.7, with or without brackets.
+// The heading of v1.7.0 begins with 1.7.0 or 1.7, with or without brackets.
 func sectionOf(changelog, version string) (string, error) {
 	number := strings.TrimPrefix(version, "v")
 	for _, wanted := range []string{number, strings.TrimSuffix(number, ".0"), "Unreleased"} {

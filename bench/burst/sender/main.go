@@ -1,5 +1,5 @@
 // Command sender is the application that bench/burst measures. It starts many orders at once, and prints its times as JSON.
-// It uses only names that the release 0.6 has.
+// It uses only names that earlier commits have too, since it is also built against those.
 package main
 
 import (
