@@ -45,7 +45,7 @@ func actionOf(ctx context.Context) *action {
 
 // once makes one try.
 func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
-	if a.noticed.Store(false); a.CountsLate(false) && a.backoff.Timeout+a.backoff.ProgressTimeout > 0 {
+	if a.noticed.Store(false); a.backoff.Timeout+a.backoff.ProgressTimeout > 0 {
 		f = a.watched(f)
 	}
 	f = a.withoutPanics(f)
@@ -75,7 +75,7 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	ctx, cancel := context.WithTimeoutCause(ctx, a.backoff.Timeout, late)
 	defer cancel()
 	v, err := around(ctx, a.app.hooks, op, f)
-	if errors.Is(context.Cause(ctx), late) && !a.CountsLate(a.noticed.Load()) {
+	if errors.Is(context.Cause(ctx), late) && a.noticed.Load() {
 		return nil, late
 	}
 	return v, err

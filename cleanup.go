@@ -1,7 +1,6 @@
 package pawl
 
 import (
-	"cmp"
 	"context"
 	"errors"
 
@@ -32,7 +31,7 @@ func CleanUp(ctx context.Context, f func(context.Context) error) error {
 	if err := canceledBranch(ctx, o.run()); err != nil && !o.run().CleansUpCanceledBranch() {
 		return err
 	}
-	if err := cmp.Or(o.try.Check(), o.try.NeedsReplay("CleanUp")); err != nil {
+	if err := o.try.Check(); err != nil {
 		return err
 	}
 	inner, stop := context.WithCancelCause(context.WithoutCancel(ctx))

@@ -110,7 +110,7 @@ func (a *action) watchProgress(f func(context.Context) (any, error)) func(contex
 		a.stall.Store(time.AfterFunc(a.backoff.ProgressTimeout, func() { cancel(stalled) }))
 		defer func() { a.stall.Swap(nil).Stop() }()
 		v, err := f(ctx)
-		if errors.Is(context.Cause(ctx), stalled) && !a.CountsLate(a.noticed.Load()) {
+		if errors.Is(context.Cause(ctx), stalled) && a.noticed.Load() {
 			return nil, stalled
 		}
 		return v, err

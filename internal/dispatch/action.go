@@ -122,10 +122,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	if a.doubt && a.Kept == nil && a.since.IsZero() {
 		a.notePlace()
 	}
-	if undo == nil && attempt.listsKeys() {
-		attempt.noteWithoutUndo(a)
-	}
-	if undo != nil && a.Kept != nil { // ParkOnPanic decides as in the attempt that ran the action, even if the undo is dropped by now
+	if undo != nil && a.Kept != nil { // a bug parks the invocation as in the attempt that ran the action, even if the undo is dropped by now
 		attempt.markUndos()
 	}
 	attempt.run.noteUndo(a.id, step, undo)
@@ -286,7 +283,7 @@ func (a *Action) commitBeforeTry(ctx context.Context, g engine.Progress) (err er
 	if err == nil && a.Finishes() { // its code would not notice the end of ctx
 		err = context.Cause(ctx)
 	}
-	if err = cmp.Or(err, attempt.Check(), a.abandon(), a.checkKeeper()); err != nil {
+	if err = cmp.Or(err, attempt.Check(), a.abandon()); err != nil {
 		a.withdraw()
 		return err
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/compressed"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/fate"
 )
@@ -30,7 +29,7 @@ func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
 }
 
 func (a *Action) policy() fate.Policy {
-	p := fate.Policy{Edition: a.attempt.Edition(), Language: a.Language, Backoff: a.Backoff}
+	p := fate.Policy{Language: a.Language, Backoff: a.Backoff}
 	p.Reads, p.Repeats, p.Transaction = a.Declared == ReadStep, a.Declared == RepeatStep, a.isTransaction
 	p.AtMostOnce, p.OfTool, p.HasUndo = a.AtMostOnce, a.OfTool, a.undo != nil
 	return p
@@ -128,7 +127,7 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 	if !f.Doubt {
 		return given
 	}
-	if a.ofAgent && a.attempt.Edition().Has(edition.KeptDoubt) {
+	if a.ofAgent {
 		given = given.Because(&engine.Failure{Message: keyInDoubt, Detail: fmt.Appendf(nil, "%q", a.Key())})
 	}
 	return given.Doubted()

@@ -1,7 +1,6 @@
 package dispatch
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -28,7 +27,7 @@ func permitOf(uses []Use, invocation engine.ID, labels engine.Labels) (first *en
 func (attempt *Attempt) CheckLimits(uses []Use) error {
 	p := permitOf(uses, attempt.req.ID, "")
 	if p != nil && (p.With != nil || p.Cost > 1 || p.Limit.RateEach > 0) {
-		return cmp.Or(p.Check(), attempt.c.Needs("an action with several limits, a cost, or a rate for each share"))
+		return p.Check()
 	}
 	return p.Check()
 }

@@ -98,7 +98,7 @@ func (attempt *Attempt) unrecorded(sends bool) (due []engine.Result, lazy int) {
 // lastResult returns the lazy result that the outcome of a run takes along, or nil. That result then needs no message and no record of its own.
 func (attempt *Attempt) lastResult(o *engine.Outcome) *engine.Progress {
 	g := attempt.progress.Load()
-	if attempt.run == nil || g == nil || o.Failure != nil || o.Tail != nil || attempt.c.lacksRequests(attempt.req.Actor) { // a keeper of 0.6 would ignore it
+	if attempt.run == nil || g == nil || o.Failure != nil || o.Tail != nil {
 		return nil
 	}
 	attempt.c.mu.Lock()

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/fate"
 )
@@ -18,21 +17,8 @@ import (
 func (attempt *Attempt) CheckAtMostOnce(d Declaration) error {
 	switch {
 	case attempt.read: // it cannot have any action
-	case !attempt.Edition().Has(edition.AtMostOnce):
-		return attempt.errorf(engine.ErrBadMethod, "an action that happens at most once needs edition 2 or later")
 	case d == ReadStep || d == RepeatStep:
 		return attempt.errorf(engine.ErrBadMethod, "an action that happens at most once cannot also be declared as a read, or as safe to repeat")
-	}
-	return nil
-}
-
-// checkKeeper returns an error if the engine has ignored the mark. It follows the commit, since the keeper may change until then.
-func (a *Action) checkKeeper() error {
-	if !a.AtMostOnce {
-		return nil
-	}
-	if s, ok := a.attempt.Session().(engine.AtMostOnceLacker); ok && s.LacksAtMostOnce() {
-		return a.attempt.errorf(engine.ErrBadMethod, "an action that happens at most once needs a newer release of Pawl at the server: upgrade it first")
 	}
 	return nil
 }

@@ -40,12 +40,11 @@ type Attempt struct {
 		err     error
 		done    chan struct{} // created on first use
 		after   map[*afterFunc]struct{}
-		gone    chan struct{}            // of CallerGone; created on first use
-		isGo    bool                     // the caller has gone
-		held    []*engine.Request        // tells, which leave with the outcome
-		last    map[*engine.Request]bool // those of them with Call.WithOutcome
-		cancels []engine.Stop            // they leave with the outcome too
-		rems    []engine.ReminderChange  // recorded with the outcome, or at Sync
+		gone    chan struct{}           // of CallerGone; created on first use
+		isGo    bool                    // the caller has gone
+		held    []*engine.Request       // tells, which leave with the outcome
+		cancels []engine.Stop           // they leave with the outcome too
+		rems    []engine.ReminderChange // recorded with the outcome, or at Sync
 
 		extras *extras // nil for none
 	}

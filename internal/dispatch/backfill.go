@@ -64,9 +64,6 @@ func (c *Component) Backfill(ctx context.Context, b Backfill) (Backfilled, error
 		return done, err
 	}
 	plan, err := c.pastFirings(ctx, r, times)
-	if lacksPlans := errors.Is(err, engine.ErrNoMethod); lacksPlans && !b.DryRun { // the engine is of release 0.9 or older
-		plan, err = make([]engine.PastFiring, len(times)), nil
-	}
 	if err != nil {
 		return done, fmt.Errorf("plan the backfill of %q: %w", b.Name, err)
 	}

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
@@ -52,7 +51,7 @@ func (c *Component) jittered(wait, part time.Duration) time.Duration {
 	return wait
 }
 
-// contradiction returns "" unless the maximum of a policy, which may be nil, is below its first wait. Edition 2 refuses such a policy.
+// contradiction returns "" unless the maximum of a policy, which may be nil, is below its first wait.
 func contradiction(b *Backoff) string {
 	if b == nil || b.Max <= 0 || b.Max >= b.First {
 		return ""
@@ -72,11 +71,11 @@ func (t *Type) checkWaits() error {
 
 // CheckWaits is that check for the policy of an action.
 func (attempt *Attempt) CheckWaits(b *Backoff) error {
-	if why := contradiction(b); why != "" && attempt.Edition().Has(edition.Policies) {
+	if why := contradiction(b); why != "" {
 		return attempt.errorf(engine.ErrBadMethod, "the retry policy of an action contradicts itself: %s", why)
 	}
-	if b.KeyLife < 0 || (b.Patient || b.KeyLife > 0) && !attempt.Edition().Has(edition.Policies) && !attempt.read {
-		return attempt.errorf(engine.ErrBadMethod, "the option `patient` and the key life of a retry policy need edition 2 or later, and the key life must be positive")
+	if b.KeyLife < 0 {
+		return attempt.errorf(engine.ErrBadMethod, "the key life of a retry policy must be positive")
 	}
 	return nil
 }

@@ -81,12 +81,8 @@ func (c *Config) validate() error {
 	for _, t := range c.Types {
 		setDefault(&t.IdleAfter, 5*time.Minute)
 		setDefault(&t.MaxAttempts, 16)
-		if !t.Opaque {
-			t.Edition, t.Patient = engine.Edition3, true
-			t.Checked, t.ParkOnPanic = true, true
-			if err := t.checkWaits(); err != nil {
-				return err
-			}
+		if err := t.checkWaits(); err != nil {
+			return err
 		}
 		if t.Methods[engine.WorkflowMethod] != nil {
 			t.ActionsOnly = true
@@ -109,9 +105,7 @@ type Type struct {
 	Name     string
 	Identity string // of the implementation; see engine.Type
 	Indexes  []engine.Index
-	Edition  engine.Edition     // of the code; edition 2 implies Checked and ParkOnPanic
 	Language fate.Language      // of the code, for the advice in messages; "" if it is unknown
-	Patient  bool               // the code has a patient default policy
 	Methods  map[string]*Method // by every name they are called by, former ones included
 	// Any runs the methods that are not in Methods, for a binding that learns only from the
 	// application which methods there are. Nil: they do not exist.
@@ -124,21 +118,16 @@ type Type struct {
 	MaxAttempts       int           // attempts lost by death before parking; default 16
 	Backoff           *Backoff      // of the methods without their own; nil for none
 	PassWhileRetrying bool          // a retry goes to the end of the flow
-	Strict            bool          // a method begins, and continues after a call, only on committed records
 	ActionsOnly       bool          // see engine.Type and early.go
 	Opaque            bool          // see engine.Type
 	Keep              time.Duration // see engine.Type
 	OpenRuns          *engine.Limit // see engine.Type, and LimitRuns
 	Linger            time.Duration // of a workflow; 0 for Config.Linger
-	Checked           bool          // see Run.Checked
 	Stateless         bool          // it has no cells, as a workflow, so a new instance reads none
 	Deactivates       bool          // its instances have a hook that Deactivate runs: see deactivate.go
-	ParkOnPanic       bool          // a panic or a mistake (isBug) parks an invocation that has undos, instead of sending them
 
 	// FormerSteps has the former names of a workflow's steps by their present ones. A name that ends in * stands for all that begin so.
 	FormerSteps map[string]string
-	// OtherPlaceholders is true if the binding knows OtherPlaceholder.
-	OtherPlaceholders bool
 	// SameValue compares two inputs of an application's own codec, which may write other bytes each time. It is nil without such a codec.
 	SameValue func(x, y []byte) bool
 	// Codec is nil unless the inputs of a workflow's steps need decoding before they are compared.
@@ -275,9 +264,6 @@ type Call struct {
 	// AtOnce sends a tell of a method now, whatever becomes of the attempt: a retry
 	// sends it again. Others leave with the outcome.
 	AtOnce bool
-	// Immediately is AtOnce, and takes the tells along that are held so far, except those
-	// with WithOutcome.
-	Immediately, WithOutcome bool
 	// NewRun lets the start of a workflow, which Key names, begin a new run if the last run has ended: see engine.OfferStart.
 	NewRun bool
 	// Tracked is engine.Request.Tracked.

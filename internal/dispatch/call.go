@@ -157,12 +157,9 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 		return attempt.run.tell(ctx, &call, &p.req, engine.Effects{Requests: []*engine.Request{&p.req}})
 	}
 	_ = attempt.once(p, &call) // only a nested call can be refused
-	if call.AtOnce || call.Immediately {
+	if call.AtOnce {
 		if err := attempt.repeat(); err != nil {
 			return engine.ID{}, err
-		}
-		if call.Immediately {
-			return p.id, attempt.sendWithHeld(&p.req)
 		}
 		e := effectsOfCall(&p.req, &call)
 		defer e.free()
@@ -172,12 +169,6 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()
 	attempt.mu.held = append(attempt.mu.held, &p.req)
-	if call.WithOutcome {
-		if attempt.mu.last == nil {
-			attempt.mu.last = map[*engine.Request]bool{}
-		}
-		attempt.mu.last[&p.req] = true
-	}
 	return p.id, nil
 }
 
@@ -242,9 +233,7 @@ func (attempt *Attempt) Reminders(ctx context.Context, a engine.Actor) ([]engine
 
 // Sync records the writes and reminders so far, and returns when that, and all the
 // method has seen, is committed.
-func (attempt *Attempt) Sync(ctx context.Context) error { return attempt.sync(ctx, false) }
-
-func (attempt *Attempt) sync(ctx context.Context, withTells bool) error {
+func (attempt *Attempt) Sync(ctx context.Context) error {
 	if err := attempt.writable("sync"); err != nil {
 		return err
 	}
@@ -252,13 +241,9 @@ func (attempt *Attempt) sync(ctx context.Context, withTells bool) error {
 	if err != nil {
 		return err
 	}
-	var tells []*engine.Request
-	if withTells {
-		tells = attempt.takeHeld()
-	}
 	attempt.mu.Lock()
 	rems := attempt.mu.rems
-	some := len(writes)+len(rems)+len(tells) > 0
+	some := len(writes)+len(rems) > 0
 	attempt.mu.rems = nil
 	attempt.mu.Unlock()
 	if !some {
@@ -270,9 +255,8 @@ func (attempt *Attempt) sync(ctx context.Context, withTells bool) error {
 	if err := attempt.repeat(); err != nil {
 		return err
 	}
-	at, err := attempt.record(&engine.Effects{Writes: writes, Reminders: rems, Requests: tells})
+	at, err := attempt.record(&engine.Effects{Writes: writes, Reminders: rems})
 	if err != nil {
-		attempt.holdAgain(tells)
 		attempt.mu.Lock()
 		attempt.mu.rems = append(rems, attempt.mu.rems...)
 		attempt.mu.Unlock()

@@ -99,7 +99,7 @@ func (attempt *Attempt) afterCancel(end ending) Result {
 		wrapped := *f
 		wrapped.Kind, wrapped.Code = engine.FailurePawl, string(engine.ErrCanceled)
 		return Result{Failure: &wrapped}
-	case attempt.run.hasPassedOver(end) && (f == nil || !isCanceled(f) && (!attempt.run.Checked() || !isBug(f))): // the outcome may come from an empty result
+	case attempt.run.hasPassedOver(end) && (f == nil || !isCanceled(f) && !isBug(f)): // the outcome may come from an empty result
 		return Result{Failure: canceledBy(m, attempt.req)}
 	}
 	return res

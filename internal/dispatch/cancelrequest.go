@@ -5,7 +5,6 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"slices"
 	"time"
 
@@ -16,14 +15,6 @@ import (
 // This file has the side that asks for a cancel, a deadline or a deferred method. cancel.go has the
 // side that is cancelled.
 
-// Needs returns an error if the engine is too old for an ability, such as "a deadline".
-func (c *Component) Needs(ability string) error {
-	if s, ok := c.session.(engine.Outdated); ok && s.Outdated() {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("%s needs a newer release of Pawl at the server: upgrade it first", ability)}
-	}
-	return nil
-}
-
 const defaultReason = "canceled by the application"
 
 // cancels returns the cancels of some invocations.
@@ -32,7 +23,7 @@ func (c *Component) cancels(ids []engine.ID, reason string) ([]engine.Stop, erro
 	for i, id := range ids {
 		cancels[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, defaultReason)}
 	}
-	return cancels, cmp.Or(c.Needs("a cancellation"), engine.CheckSize("the reason for the cancellation", len(reason), engine.ReasonLimit))
+	return cancels, engine.CheckSize("the reason for the cancellation", len(reason), engine.ReasonLimit)
 }
 
 // Holders returns the invocations that a cancel of an actor is for: see engine.Operator.
@@ -44,7 +35,7 @@ func (c *Component) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, e
 	if err := n.open(); err != nil {
 		return nil, err
 	}
-	if err := cmp.Or(checkActor(a), n.Needs("a cancellation")); err != nil {
+	if err := checkActor(a); err != nil {
 		return nil, err
 	}
 	return n.session.Operator().Holders(ctx, a)
@@ -147,7 +138,7 @@ func (attempt *Attempt) hasCalled(id engine.ID) bool {
 // Defer records a method of the attempt's actor that runs at every end of the invocation. A second
 // Defer of the method changes nothing.
 func (attempt *Attempt) Defer(ctx context.Context, method string) error {
-	if err := cmp.Or(attempt.writable("defer"), attempt.c.Needs("a deferred method")); err != nil {
+	if err := attempt.writable("defer"); err != nil {
 		return err
 	}
 	if attempt.run != nil {

@@ -280,7 +280,7 @@ func (c *Component) admitCall(ctx context.Context, call *Call) error {
 	case call.NewRun:
 		err = errNoStart
 	case call.Method == engine.WorkflowMethod: // the id of the run is its key
-		call.Key, call.Once, err = "", "", c.needsWorkflows()
+		call.Key, call.Once = "", ""
 	case call.Key != "":
 		call.keyID, err = c.keyID(ctx, call.To, call.Key)
 	}
@@ -296,7 +296,7 @@ func (c *Component) check(call *Call) error {
 		return checkLabels(call.labels)
 	}
 	if call.Within > 0 {
-		return cmp.Or(checkActor(call.To), c.Needs("a deadline"))
+		return checkActor(call.To)
 	}
 	return checkActor(call.To)
 }

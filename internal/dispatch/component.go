@@ -140,7 +140,6 @@ func (c *Component) Join(ctx context.Context, eng engine.Engine) error {
 	}
 	c.declared.noteJoin()
 	close(c.joined)
-	c.adviseEditionAtStart()
 	c.wg.Go(c.watch)
 	c.wg.Go(c.sweeper)
 	return nil
@@ -155,7 +154,7 @@ func (c *Component) describe() []engine.Type {
 }
 
 func (t *Type) describe() engine.Type {
-	d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Opaque: t.Opaque, Keep: t.Keep, KnowsAtMostOnce: true, Edition: t.Edition, Patient: t.Patient, OpenRuns: t.OpenRuns}
+	d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Opaque: t.Opaque, Keep: t.Keep, OpenRuns: t.OpenRuns}
 	for name, m := range t.Methods {
 		described := engine.Method{Name: name, ReadOnly: m.ReadOnly}
 		if name != m.Name {

@@ -36,7 +36,8 @@
 //   - Drains, and moving actors to other workers: drain.go, drainmove.go, move.go, giveback.go.
 //   - Reconnecting after a restart of the engine: listing.go, rejoin.go.
 //   - Keeping a tree of invocations in its shard: groups.go.
-//   - Traces, and support for old programs: trace.go, deprecated.go, olddefaults.go.
+//   - Traces: trace.go.
+//   - The id of a request with an idempotency key: keyid.go.
 //
 // Actions and undos:
 //   - Running an action, and how it ends: action.go, actionend.go, actionerror.go, refusals.go, openactions.go, finishing.go.

@@ -1,8 +1,6 @@
 package dispatch
 
 import (
-	"cmp"
-	"errors"
 	"slices"
 	"time"
 
@@ -59,7 +57,7 @@ func (q *Question) hasten(within time.Duration) error {
 func (q *Question) Close() error {
 	attempt, c := q.attempt, q.attempt.c
 	r, err := attempt.RunFor("stop waiting for an event", "let the wait end with the method")
-	if err = cmp.Or(err, c.needsRuns("closing a wait for an event")); err != nil || q.sleep {
+	if err != nil || q.sleep {
 		return err
 	}
 	if q.IsDelegate() {
@@ -83,12 +81,4 @@ func (q *Question) Close() error {
 		return nil
 	}
 	return attempt.note(engine.Progress{Close: q.ID()})
-}
-
-// needsRuns returns an error if the engine is of format 42 or older.
-func (c *Component) needsRuns(ability string) error {
-	if c.polls() {
-		return nil
-	}
-	return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New(ability + " needs a newer release of Pawl at the server: upgrade it first")}
 }

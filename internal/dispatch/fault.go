@@ -77,7 +77,7 @@ func (attempt *Attempt) fault(f *engine.Failure) *engine.Failure {
 	case f == nil:
 	case attempt.parksUnconfirmed(f):
 		return attempt.awaitingSettlement(f)
-	case f.Is(engine.ErrBadState), attempt.e.actor.typ.ParkOnPanic && attempt.e.d.Undos && isBug(f), attempt.run.parksFor(f):
+	case f.Is(engine.ErrBadState), attempt.e.d.Undos && isBug(f), attempt.run.parksFor(f):
 		return f
 	case attempt.run.passesParked(f):
 		return stoppedWithCallee(f)
@@ -131,7 +131,7 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	if attempt.confirm() != nil {
 		return c.undone(attempt)
 	}
-	switch f = errmark.BeforeCancel.Strip(f); { // an engine of format 46 leaves the mark on the error of a callee
+	switch f = errmark.BeforeCancel.Strip(f); { // a stored error of a callee may have the mark
 	case attempt.run == nil:
 	case attempt.run.stoppedBeforeCancel(): // if the engine has a cancel by now, the run gets another attempt
 		f = errmark.BeforeCancel.Put(f)
@@ -147,7 +147,7 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 	f = attempt.run.markBug(attempt.run.markDifference(attempt.markAging(attempt.markUnreadableUndo(f))))
 	f = attempt.run.explain(f)
 	// The engine may hand the run to another release, or park a canceled run.
-	if c.trace != nil && attempt.run != nil && (f.AwaitsRelease() || attempt.run.replay.Strict && attempt.e.canceled() != nil) {
+	if c.trace != nil && attempt.run != nil && (f.AwaitsRelease() || attempt.e.canceled() != nil) {
 		attempt.traceKind(trace.Rest)
 		attempt.traceKind(trace.Gone)
 	}

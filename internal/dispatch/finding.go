@@ -5,7 +5,6 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -48,9 +47,6 @@ func (a *Action) Finding() *engine.Outcome {
 	}
 	return &a.finding.Outcome
 }
-
-// IsStrict reports whether a finding needs a declared code and exactly the members of its type.
-func (a *Action) IsStrict() bool { return a.attempt.Edition().Has(edition.StrictSettlements) }
 
 // Accept records the finding, to which the binding may have added the facts of its language, and closes the action. It sets Kept,
 // and names the step in the refusal in o.

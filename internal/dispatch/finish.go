@@ -142,8 +142,6 @@ func (c *Component) record(attempt *Attempt, v verdict) *entry {
 	}
 	if v.Failure == nil {
 		attempt.run.withdrawJoins()
-	} else {
-		attempt.warnOfUndoneBug(v.Failure)
 	}
 	attempt.eff.Began, attempt.eff.NoEffect = attempt.began, attempt.hasNoEffect(v.Outcome)
 	if attempt.n > 1 {

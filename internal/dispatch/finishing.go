@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/fate"
 )
@@ -18,9 +17,6 @@ import (
 
 // Finishes reports whether the binding must let the tries of the action run until their time-out.
 func (a *Action) Finishes() bool { return fate.Finishes(a.policy()) }
-
-// CountsLate is fate.CountsLate.
-func (a *Action) CountsLate(noticed bool) bool { return fate.CountsLate(a.policy(), noticed) }
 
 // TryContext returns the context for the tries of an action whose code runs in this process.
 func (a *Action) TryContext(ctx context.Context) (context.Context, context.CancelCauseFunc) {
@@ -90,17 +86,10 @@ func (a *Action) watchHost() func(got bool) {
 	}
 }
 
-// runHas follows the edition of the run, since older code replays the ends that newer code has recorded.
-func (attempt *Attempt) runHas(rule edition.Rule) bool {
-	return max(attempt.e.d.Edition, attempt.Edition()).Has(rule)
-}
-
-func (attempt *Attempt) undoesUnwanted() bool { return attempt.runHas(edition.TriesFinish) }
-
 // Withhold follows End with a value. It returns the error that the code gets in its place, if a cancel or the end of ctx has come during a try
 // that finishes. Code with a deadline of its own has had to wait anyway, and gets the value. So does code whose action has no undo.
 func (a *Action) Withhold(ctx context.Context) error {
-	if !a.Finishes() || a.undo == nil || !a.attempt.undoesUnwanted() {
+	if !a.Finishes() || a.undo == nil {
 		return nil
 	}
 	if err := a.withholdIfCanceled(); err != nil || !errors.Is(ctx.Err(), context.Canceled) || cmp.Or(a.attempt.Check(), a.attempt.Returned()) != nil {
@@ -113,7 +102,7 @@ func (a *Action) Withhold(ctx context.Context) error {
 
 // withholdIfCanceled returns ErrCanceled in place of a recorded value if a cancel holds.
 func (a *Action) withholdIfCanceled() error {
-	if a.outcome == nil || a.outcome.Failure != nil || !a.cancelHolds() || !a.attempt.undoesUnwanted() {
+	if a.outcome == nil || a.outcome.Failure != nil || !a.cancelHolds() {
 		return nil
 	}
 	a.outcome = nil
@@ -131,7 +120,7 @@ func (attempt *Attempt) unusedValues() (all, unwanted []engine.ID) {
 	defer attempt.c.mu.Unlock()
 	for a, why := range g.unused {
 		m := attempt.e.history.find(a.id)
-		if m == nil || m.Result == nil || m.Failed && !m.hasError(errmark.Unconfirmed) || a.Declared == ReadStep || !a.AtMostOnce && !attempt.undoesUnwanted() {
+		if m == nil || m.Result == nil || m.Failed && !m.hasError(errmark.Unconfirmed) || a.Declared == ReadStep {
 			continue
 		}
 		if all = append(all, a.id); why == Unwanted && !m.Failed {

@@ -19,13 +19,8 @@ type Join struct {
 func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
 	c := attempt.c
 	call.labels = attempt.labels(ctx)
-	if err := cmp.Or(attempt.writable("delegate"), c.check(&call), c.Needs("a child"), attempt.checkDelegate(name, &call)); err != nil {
+	if err := cmp.Or(attempt.writable("delegate"), c.check(&call), attempt.checkDelegate(name, &call)); err != nil {
 		return nil, err
-	}
-	if call.Method == engine.WorkflowMethod {
-		if err := c.needsWorkflows(); err != nil {
-			return nil, err
-		}
 	}
 	p := &Wait{c: c}
 	c.request(p, &call, engine.KindTell)
@@ -66,10 +61,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 	if len(x.delegates) >= engine.DelegateLimit {
 		return nil, attempt.errorf(engine.ErrTooLarge, "the step has %d children, which is the limit: start the next page in the method that gets these results", len(x.delegates))
 	}
-	if attempt.mu.last == nil {
-		attempt.mu.last = map[*engine.Request]bool{}
-	}
-	x.delegates, attempt.mu.held, attempt.mu.last[r] = append(x.delegates, r), append(attempt.mu.held, r), true
+	x.delegates, attempt.mu.held = append(x.delegates, r), append(attempt.mu.held, r)
 	return q, nil
 }
 
@@ -81,7 +73,7 @@ func (attempt *Attempt) checkDelegate(name string, call *Call) error {
 		return attempt.errorf(engine.ErrBadMethod, "the child %q starts exactly once by itself: leave out the option Key", name)
 	case call.Once != "":
 		return attempt.errorf(engine.ErrBadMethod, "the child %q starts exactly once by itself: leave out the option Once", name)
-	case call.AtOnce || call.Immediately:
+	case call.AtOnce:
 		return attempt.errorf(engine.ErrBadMethod, "the child %q starts only when the method ends: leave out the option Immediately", name)
 	}
 	for above := attempt.req.Caller; above != nil; above = above.Caller {
@@ -101,9 +93,6 @@ func (q *Question) Name() string { return q.ask.Name }
 
 // after returns the engine's form of a join, and links its delegates to it.
 func (attempt *Attempt) after(j *Join) (*engine.After, error) {
-	if err := attempt.c.Needs("a wait for many"); err != nil {
-		return nil, err
-	}
 	if len(j.Parts) == 0 && !j.All {
 		return nil, attempt.errorf(engine.ErrTailMisuse, "the method waits for the first of an empty list, which would never end")
 	}

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/fate"
 )
 
@@ -173,7 +172,7 @@ func (a *Action) renewKey(ctx context.Context, cause *engine.Failure) error {
 
 // ClosesKey reports whether a transaction that is refused in the present try has to close its key, since an earlier try may still commit.
 func (a *Action) ClosesKey() bool {
-	return a.isTransaction && a.doubt && a.attempt.Edition().Has(edition.KeptDoubt)
+	return a.isTransaction && a.doubt
 }
 
 type closingKey struct{}

@@ -26,10 +26,7 @@ type Offer struct {
 func (c *Component) effectsOfOffer(ctx context.Context, o *Offer, labels engine.Labels) (engine.Effects, error) {
 	e := engine.Effects{Offers: []engine.Offer{o.Offer}}
 	// stored text: a workflow can catch this error and pass its text to a step, and each replay builds the text again
-	err := cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit), c.Needs("an event"))
-	if err == nil && o.UnlessEnded {
-		err = c.needsRuns("an event that an ended run rejects")
-	}
+	err := cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit))
 	if err = cmp.Or(err, c.checkEvent(o)); o.StartsNext {
 		e.Offers[0].NextRun = &engine.NextRun{Input: o.Input, Labels: labels, Release: c.cfg.Version}
 	}

@@ -103,25 +103,7 @@ func (attempt *Attempt) releasedPlace(action string) string {
 	return engine.ActionID(engine.ID{Hi: attempt.req.ID.Hi}, attempt.req.Step, action).String()
 }
 
-// listsKeys reports whether the attempt has to list its keys in doubt, as during an upgrade whose keeper is still of format 40.
-func (attempt *Attempt) listsKeys() bool {
-	s, remote := attempt.c.session.(engine.KeyForgetter)
-	return attempt.req.Once && remote && s.ForgetsKeys()
-}
-
-// noteWithoutUndo remembers an action for withReleasedKeys.
-func (attempt *Attempt) noteWithoutUndo(a *Action) {
-	attempt.c.mu.Lock()
-	defer attempt.c.mu.Unlock()
-	g := attempt.progress.Load()
-	if g.withoutUndo == nil {
-		g.withoutUndo = map[engine.ID]string{}
-	}
-	g.withoutUndo[a.id] = a.name
-}
-
-// withReleasedKeys passes the list on to the next repetition, with the failure f. For an engine of format 40 it adds the
-// actions of this attempt that are in doubt and have no undo.
+// withReleasedKeys passes the list on to the next repetition, with the failure f.
 func (attempt *Attempt) withReleasedKeys(f *engine.Failure) *engine.Failure {
 	if f == nil || !attempt.req.Once {
 		return f
@@ -129,14 +111,6 @@ func (attempt *Attempt) withReleasedKeys(f *engine.Failure) *engine.Failure {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	keys := attempt.releasedKeys()
-	if g := attempt.progress.Load(); g != nil {
-		for id, name := range g.withoutUndo {
-			_, open := g.open[id]
-			if m := attempt.e.history.find(id); open || m != nil && m.Doubt {
-				keys[attempt.releasedPlace(name)] = id
-			}
-		}
-	}
 	if len(keys) == 0 {
 		return f
 	}

@@ -118,10 +118,10 @@ func (attempt *Attempt) awaitActions() {
 	}
 }
 
-// actionsInDoubt returns the actions that a run of edition 2, which may be nil, leaves in doubt if its step succeeds. The engine reports them.
+// actionsInDoubt returns the actions that a run, which may be nil, leaves in doubt if its step succeeds. The engine reports them.
 // Code that continues behind an unconfirmed action knows all that a report would say.
 func (r *Run) actionsInDoubt() (ids []engine.ID) {
-	if r == nil || !r.replay.Strict || r.attempt.e.canceled() != nil {
+	if r == nil || r.attempt.e.canceled() != nil {
 		return nil
 	}
 	r.c.mu.Lock()

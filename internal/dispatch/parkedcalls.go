@@ -6,7 +6,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// A run of edition 2 that passes on the error parked is parked too, and the engine lets it continue together with the callee. The methods between
+// A run that passes on the error parked is parked too, and the engine lets it continue together with the callee. The methods between
 // them fail. The SDKs pass on only the code and the message of an error, so the error of such a method gets the ids of its parked callees here.
 
 // noteParkedCall is called with each answer to a nested call. Component.mu is held.
@@ -43,7 +43,7 @@ func (attempt *Attempt) namingParkedCalls(f *engine.Failure) *engine.Failure {
 
 // passesParked reports whether a run, which may be nil, stops with its callee.
 func (r *Run) passesParked(f *engine.Failure) bool {
-	return r != nil && r.replay.Strict && f.PassesParked()
+	return r != nil && f.PassesParked()
 }
 
 // stoppedWithCallee returns the reason to park such a run. As that reason, ErrParked itself stands for attempts that have died.

@@ -18,9 +18,7 @@ type progress struct {
 	asked map[engine.ID]string // the questions that are recorded, with their names
 	size  int                  // of the results
 	// sawErrors has the questions whose errors Question.Wait has returned in this attempt.
-	sawErrors []engine.ID
-	// withoutUndo has the names of the actions without an undo, by their keys. It is filled only if listsKeys.
-	withoutUndo map[engine.ID]string
+	sawErrors   []engine.ID
 	parkedCalls []*Wait // see parkedcalls.go
 	// unsure holds the results that were sent lazily, and may not be recorded.
 	unsure        []engine.Result

@@ -8,9 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
-	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // Question is a question that an attempt has asked: the rule ask. The step waits for the answer
@@ -34,7 +32,7 @@ func (attempt *Attempt) Ask(ctx context.Context, name string, subject, example [
 // causes the answer.
 func (attempt *Attempt) AskForWait(ctx context.Context, name string, subject, example []byte, within time.Duration) (*Question, error) {
 	alone := attempt.run != nil && !attempt.run.branched.Load()
-	return attempt.ask(ctx, name, subject, example, within, engine.Batch{}, alone && attempt.c.poster != nil && attempt.c.polls())
+	return attempt.ask(ctx, name, subject, example, within, engine.Batch{}, alone && attempt.c.poster != nil)
 }
 
 func (attempt *Attempt) ask(ctx context.Context, name string, subject, example []byte, within time.Duration, batch engine.Batch, recordLater bool) (*Question, error) {
@@ -158,10 +156,8 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 func (attempt *Attempt) unrenewed() (ids []engine.ID) {
 	if attempt.run != nil {
 		ids = append(attempt.run.finalRefusals(), attempt.run.unheardJoins()...)
-	} else if attempt.Edition().Has(edition.DeclaredRefusals) {
-		ids = attempt.finalRefusals(rewind.Retry)
 	} else {
-		ids = attempt.finalRefusals(rewind.RetryOfBatch)
+		ids = attempt.finalRefusals()
 	}
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()

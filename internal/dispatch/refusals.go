@@ -56,9 +56,8 @@ func (attempt *Attempt) entries() []rewind.Entry {
 	return entries
 }
 
-// finalRefusals returns the failed entries that a retry does not renew. With rewind.RetryOfBatch, a method without a
-// later refusal has none: a batch that asks for a retry because of its first item would never end.
-func (attempt *Attempt) finalRefusals(reason rewind.Reason) (final []engine.ID) {
+// finalRefusals returns the failed entries that a retry does not renew.
+func (attempt *Attempt) finalRefusals() (final []engine.ID) {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	entries, ids := attempt.entries(), make([]engine.ID, len(attempt.way))
@@ -68,7 +67,7 @@ func (attempt *Attempt) finalRefusals(reason rewind.Reason) (final []engine.ID) 
 			ids[i] = m.ID
 		}
 	}
-	for i, s := range rewind.Rewind(entries, rewind.Cause{Reason: reason}).Steps {
+	for i, s := range rewind.Rewind(entries, rewind.Cause{Reason: rewind.Retry}).Steps {
 		if entries[i].Failed && s.Fate == rewind.Stay && !mutant.Is(mutant.FinalRefusalRenewed) {
 			final = append(final, ids[i])
 		}

@@ -32,8 +32,6 @@ type Rejoiner interface {
 //     ids. A request of which it is not known whether it was recorded is looked
 //     up, and sent again only if it was not.
 type life struct {
-	advisesEdition sync.Once // see adviseEdition
-
 	wg     sync.WaitGroup // runners, sweepers and watches
 	newest atomic.Pointer[Component]
 	over   chan struct{}   // closed when the last incarnation has ended

@@ -75,31 +75,13 @@ func (c *Component) checkReminder(ch *engine.ReminderChange) error {
 	if ch.Remove {
 		return nil
 	}
-	if err := cmp.Or(c.checkOverlap(&ch.Reminder), c.checkFiringDeadline(&ch.Reminder)); err != nil {
+	if err := cmp.Or(ch.CheckOverlap(), checkFiringDeadline(&ch.Reminder)); err != nil {
 		return err
 	}
 	if ch.Repeats() && ch.Due.Year() < earliestYear {
 		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the reminder %q begins in the year %d: use a time from %d on", ch.Name, ch.Due.Year(), earliestYear)}
 	}
-	if ch.ByMonths() {
-		if err := c.Needs("a schedule by months"); err != nil {
-			return err
-		}
-	}
 	return c.check(&Call{To: ch.Actor, Method: ch.Method, Payload: ch.Payload, labels: ch.Labels})
-}
-
-// checkOverlap rejects an Overlap that the reminder cannot follow, or that a server would ignore. A method's change of a reminder
-// passes the shard of that method too, so all shards count.
-func (c *Component) checkOverlap(r *engine.Reminder) error {
-	lacks := func(s engine.Session) bool {
-		remote, ok := s.(engine.PlacesLacker)
-		return ok && remote.LacksPlaces()
-	}
-	if r.Overlap != engine.OverlapAllow && (lacks(c.session) || slices.ContainsFunc(c.shards, lacks)) {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the option overlap of the reminder %q needs a newer release of Pawl at the server: upgrade it first", r.Name)}
-	}
-	return r.CheckOverlap()
 }
 
 // tryRemind changes a reminder in this incarnation. Sent says that the change may be

@@ -7,7 +7,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -74,7 +73,7 @@ func (attempt *Attempt) earlierCall(p *Wait) (_ standingCall, found bool) {
 
 // noteStandingCalls records the note of a call made once whose code has ended with an error or a tail call.
 func (attempt *Attempt) noteStandingCalls(res *Result) {
-	if res.Failure == nil && res.Tail == nil || !attempt.req.Once || !attempt.req.Nested() || !attempt.c.polls() {
+	if res.Failure == nil && res.Tail == nil || !attempt.req.Once || !attempt.req.Nested() {
 		return
 	}
 	if attempt.listStandingCalls(res.Failure != nil) {
@@ -122,7 +121,7 @@ func (attempt *Attempt) listStandingCalls(failed bool) (changed bool) {
 
 // meetEarlierCall is called before a repetition first sends a call made once. If an earlier repetition has made that call, it either
 // records the earlier result, with which the engine then answers, or lets the call happen again. If nothing says that this is right,
-// edition 2 ends the attempt with an error, and edition 1 reports the call.
+// it ends the attempt with an error.
 func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 	attempt.c.mu.Lock()
 	earlier, found := attempt.earlierCall(p)
@@ -146,17 +145,13 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: p.id, Name: call.Method, Note: engine.NoteRead, Outcome: engine.Outcome{Value: earlier.Value}}}})
 		return nil
 	}
-	what := fmt.Sprintf("the call %q of %s succeeded", call.Once, nameOf(call.To, call.Method))
-	switch {
-	case s.Unknown && attempt.Edition().Has(edition.RepairsAsk):
-		attempt.listStandingCalls(true)
-		return attempt.parkAtCall(engine.Fail(engine.CodeUndeclared, fmt.Sprintf("%s, and would happen again because its failed caller is retried: %s. "+
-			"Declare the call with %s, or with %s only if it may happen twice. Then deploy, and resume", what, why, attempt.spelling().KeepStep, attempt.spelling().RepeatStep)))
-	case s.Unknown: // all repetitions share one report
-		_ = attempt.reportEffect(engine.ID{Hi: p.id.Hi}, fmt.Sprintf("%s, and happens again because its failed caller is retried: %s. "+
-			"Undo the first effect by hand if you do not want it, and then dismiss this entry with `pawl invocations skip ID`", what, why))
+	if !s.Unknown {
+		return nil
 	}
-	return nil
+	attempt.listStandingCalls(true)
+	return attempt.parkAtCall(engine.Fail(engine.CodeUndeclared, fmt.Sprintf("the call %q of %s succeeded, and would happen again because its failed caller is retried: %s. "+
+		"Declare the call with %s, or with %s only if it may happen twice. Then deploy, and resume",
+		call.Once, nameOf(call.To, call.Method), why, attempt.spelling().KeepStep, attempt.spelling().RepeatStep)))
 }
 
 // towardsLastLink returns nil unless the attempt must skip its step: see engine.LastLink. The keys of actions depend on the number of

@@ -8,24 +8,10 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
 // This file has the offers that get a reply, and the checks of all offers that only a workflow can get.
-
-// lacksLives reports whether the engine is of format 43 or older.
-func (c *Component) lacksLives() bool {
-	s, ok := c.session.(engine.LivesLacker)
-	return ok && s.LacksLives()
-}
-
-func (c *Component) needsLives(ability string) error {
-	if c.lacksLives() {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New(ability + " needs a newer release of Pawl at the server: upgrade it first")}
-	}
-	return nil
-}
 
 func (o *Offer) misused(text string) error {
 	return &engine.Error{Code: engine.ErrBadMethod, Actor: o.Actor.String(), Err: errors.New(text)}
@@ -44,16 +30,12 @@ func checkOptions(o *Offer) error {
 	return nil
 }
 
-// checkEvent returns an error if an offer has options that do not fit, or a kind that its actor or the engine lacks.
+// checkEvent returns an error if an offer has options that do not fit, or a kind that its actor lacks.
 func (c *Component) checkEvent(o *Offer) error {
 	switch err := checkOptions(o); {
 	case err != nil:
 		return err
-	case o.Kind == engine.OfferStart:
-		return c.needsNewRuns(o.Actor)
-	case o.StartsNext:
-		return c.needsLives("an event that starts the next run")
-	case o.Kind == engine.OfferEvent:
+	case o.Kind == engine.OfferStart, o.Kind == engine.OfferEvent, o.StartsNext:
 		return nil
 	}
 	for _, t := range c.session.Members().Hosting(o.Actor.Type) {
@@ -61,7 +43,7 @@ func (c *Component) checkEvent(o *Offer) error {
 			return o.misused(o.Actor.Type + " is no workflow, and only a workflow can reply to an event, or be awaited by a cancellation")
 		}
 	}
-	return c.needsLives("a request, a reply or a cancellation that waits")
+	return nil
 }
 
 // Request makes an offer from outside of methods, and waits for its reply: see engine.OfferRequest.
@@ -189,21 +171,17 @@ func (q *Question) Reply(value []byte) error {
 	case again:
 		return attempt.errorf(engine.ErrBadMethod, "the workflow already replied to this event %q", q.Name())
 	}
-	declared := Undeclared
-	if attempt.Edition().Has(edition.RepairsAsk) { // the sender has the first reply, so that one stays for as long as its event does
-		declared = KeepStep
-	}
-	return r.sendOnce(replay.Offer, replay.ReplyPrefix+q.step.Unique, inputOf(&Call{Payload: value}), declared, e)
+	// The sender has the first reply, so that one stays for as long as its event does.
+	return r.sendOnce(replay.Offer, replay.ReplyPrefix+q.step.Unique, inputOf(&Call{Payload: value}), KeepStep, e)
 }
 
 // A validator of the application may reject an event that has the shape of its question. The sender of a request gets that reason as soon as the run
 // continues without the event. A run that is parked for the error sends nothing, since a corrected release may still take the event.
 
-// Reject says that the code has received ErrBadPayload in place of the event of a question. It does nothing for a batch, and in edition 1, whose
-// code may reply much later.
+// Reject says that the code has received ErrBadPayload in place of the event of a question. It does nothing for a batch.
 func (q *Question) Reject(reason string) {
 	r, c := q.attempt.run, q.attempt.c
-	if r == nil || q.sleep || q.IsDelegate() || q.TakesBatch() || !q.attempt.Edition().Has(edition.AnsweredRequests) || c.lacksRequests(q.attempt.req.Actor) {
+	if r == nil || q.sleep || q.IsDelegate() || q.TakesBatch() {
 		return
 	}
 	c.mu.Lock()

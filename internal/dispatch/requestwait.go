@@ -42,19 +42,6 @@ type exchange struct {
 	isSent, isParked bool
 }
 
-// lacksRequests reports whether the engine of an actor is of format 44 or older.
-func (c *Component) lacksRequests(a engine.Actor) bool {
-	s, ok := c.sessionOf(a).(engine.RequestsLacker)
-	return ok && s.LacksRequests()
-}
-
-func (attempt *Attempt) needsRequests(ability string, of engine.Actor) error {
-	if attempt.c.lacksRequests(attempt.req.Actor) || attempt.c.lacksRequests(of) {
-		return attempt.errorf(engine.ErrBadMethod, "%s needs a newer release of Pawl at the server: upgrade it first", ability)
-	}
-	return nil
-}
-
 func requestNoteID(action engine.ID, n int) engine.ID {
 	return engine.Derive("request", action.String(), strconv.Itoa(n))
 }
@@ -66,7 +53,7 @@ func (attempt *Attempt) notedRequests(action engine.ID) (list []*exchange) {
 		if m == nil {
 			break
 		}
-		if q := engine.SentRequestIn(m.Result); q != nil { // an engine of format 44 gives a method no value
+		if q := engine.SentRequestIn(m.Result); q != nil { // a stored note of a method may lack its value
 			list = append(list, &exchange{SentRequest: *q, attempt: attempt, note: m.ID})
 		}
 	}
@@ -86,7 +73,7 @@ func (a *Action) noteRequest(ctx context.Context, o Offer) (*exchange, error) {
 			return x, nil
 		}
 	}
-	if len(noted) == mostRequestNotes || c.lacksRequests(attempt.req.Actor) {
+	if len(noted) == mostRequestNotes {
 		return x, nil
 	}
 	x.note = requestNoteID(a.id, len(noted))
@@ -114,11 +101,6 @@ func (x *exchange) isWithdrawn() bool { return x.offer.Kind == engine.OfferWithd
 func (x *exchange) send() (*Wait, error) {
 	if err := x.attempt.Check(); err != nil {
 		return nil, err
-	}
-	if x.isWithdrawn() {
-		if err := x.attempt.needsRequests("withdrawing a request", x.To); err != nil {
-			return nil, err
-		}
 	}
 	return x.attempt.c.trySendRequest(WithLabels(x.attempt, x.labels), &x.offer)
 }

@@ -20,9 +20,7 @@ func (c *Component) again(attempt *Attempt, r *Retry) *entry {
 	}
 	after := attempt.wait(r)
 	s := engine.Setback{Next: time.Now().Add(after), KeepsRefusals: r.Unasked, NamedWait: r.NamedWait, CleansUp: r.Unasked && e.canceled() != nil}
-	if s.Unseen = attempt.unrenewed(); !r.Unasked {
-		attempt.warnOfRenewedRefusal(s.Unseen)
-	}
+	s.Unseen = attempt.unrenewed()
 	c.mu.Lock()
 	c.backoff(e, after) // before an operator can end it
 	c.mu.Unlock()

@@ -205,9 +205,6 @@ func (attempt *Attempt) invoke() (end ending) {
 		}
 		attempt.exited()
 	}()
-	if err := attempt.awaitCommitted(); err != nil {
-		return ending{Result: Result{Retry: unasked(err)}}
-	}
 	if attempt.inst == nil {
 		if r, ok := attempt.activate(); !ok {
 			return ending{Result: r, how: broke}

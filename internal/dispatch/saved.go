@@ -25,7 +25,7 @@ func (a *Action) Saved() []byte {
 // Save records the progress of the try with a turn. It waits for the commit only if commit is true. It is safe for concurrent use.
 func (a *Action) Save(ctx context.Context, turn int, value []byte, commit bool) error {
 	attempt, c := a.attempt, a.attempt.c
-	err := cmp.Or(attempt.Check(), attempt.NeedsLives("the progress of an action"), engine.CheckSize("the progress of the action "+a.name, len(value), engine.SavedLimit))
+	err := cmp.Or(attempt.Check(), engine.CheckSize("the progress of the action "+a.name, len(value), engine.SavedLimit))
 	if err == nil && len(value) == 0 {
 		err = attempt.errorf(engine.ErrBadPayload, "the progress of the action %q is empty: save a value", a.name)
 	}

@@ -98,20 +98,11 @@ func (c *Component) fire(ctx context.Context, call Call) (Started, error) {
 	return run, err
 }
 
-// checkFiringDeadline rejects a Within that is out of range, or that the server of any shard would ignore.
-func (c *Component) checkFiringDeadline(r *engine.Reminder) error {
-	isOfFormat46 := func(s engine.Session) bool {
-		remote, ok := s.(engine.AtMostOnceLacker)
-		return ok && remote.LacksAtMostOnce()
+// checkFiringDeadline rejects a Within that is out of range.
+func checkFiringDeadline(r *engine.Reminder) error {
+	if r.Within < 0 || r.Within > longestWait {
+		return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf(
+			"the option within of the reminder %q is %v: use a positive duration of at most %v", r.Name, r.Within, longestWait)}
 	}
-	var why string
-	switch {
-	case r.Within < 0 || r.Within > longestWait:
-		why = fmt.Sprintf("is %v: use a positive duration of at most %v", r.Within, longestWait)
-	case r.Within > 0 && (isOfFormat46(c.session) || slices.ContainsFunc(c.shards, isOfFormat46)):
-		why = "needs a newer release of Pawl at the server: upgrade it first"
-	default:
-		return nil
-	}
-	return &engine.Error{Code: engine.ErrBadMethod, Err: fmt.Errorf("the option within of the reminder %q %s", r.Name, why)}
+	return nil
 }

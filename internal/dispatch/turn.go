@@ -70,9 +70,6 @@ func (p *Wait) leaveToOthers() {
 
 // took returns a settled outcome.
 func (attempt *Attempt) took(p *Wait) (*engine.Outcome, error) {
-	if err := attempt.awaitCommitted(); err != nil {
-		return nil, p.unknown(err)
-	}
 	if attempt.c.trace != nil {
 		attempt.traceReturn(p)
 	}

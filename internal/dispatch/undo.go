@@ -9,14 +9,6 @@ import (
 	"github.com/pawl-go/pawl/engine"
 )
 
-// NeedsLives returns an error if the engine is of format 43 or older, and so would ignore something.
-func (attempt *Attempt) NeedsLives(what string) error {
-	if attempt.c.lacksLives() {
-		return attempt.errorf(engine.ErrBadMethod, "%s needs a newer release of Pawl at the server: upgrade it first", what)
-	}
-	return nil
-}
-
 // markUndos notes that the code has come to a step with an undo.
 func (attempt *Attempt) markUndos() {
 	attempt.c.mu.Lock()
@@ -31,21 +23,17 @@ func (attempt *Attempt) undo(ctx context.Context, of engine.ID, call Call, input
 		call.To.ID, call.Payload = attempt.undoFunctionID(call.To.Type, of), input
 	}
 	if call.Finally || call.Method == engine.UndoMethod {
-		if err := attempt.NeedsLives("a Finally or an undo function"); err != nil {
-			return nil, err
-		}
 		attempt.undosNeedResults.Store(true)
 	}
 	if err := cmp.Or(attempt.c.check(&call), attempt.overruled()); err != nil {
 		return nil, err
 	}
 	attempt.markUndos()
-	attempt.c.adviseEdition(attempt.e.actor.typ.Type)
 	return &engine.Request{
 		Frame: engine.Frame{ID: UndoID(of), Actor: attempt.run.undoTarget(&call)},
 		Step:  1, Method: call.Method, Payload: call.Payload, Labels: call.labels, Release: attempt.c.cfg.Version,
 		Undo: &engine.Undo{
-			Of: of, Finally: call.Finally, Ordered: attempt.run != nil && attempt.run.Checked(), OfTransaction: isTransaction(ctx), Since: attempt.req.Created,
+			Of: of, Finally: call.Finally, Ordered: attempt.run != nil, OfTransaction: isTransaction(ctx), Since: attempt.req.Created,
 		},
 	}, nil
 }

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -23,11 +22,9 @@ import (
 type Run struct {
 	sawBug atomic.Bool // the last step that has failed has passed on a bug
 
-	attempt *Attempt
-	c       *Component
-	replay  *replay.Run
-	// inherited is the newest result of a run of format 42, which has no trail; else nil.
-	inherited *made
+	attempt   *Attempt
+	c         *Component
+	replay    *replay.Run
 	recording chan struct{}  // has an element for each record that is under way
 	draws     map[string]int // counts the random values by their names
 	undoable  []undoable     // see openUndos
@@ -60,6 +57,7 @@ type Run struct {
 	holdsRequest bool // see TakeHeld
 	missedCancel bool // a cancel has arrived after the code had stopped
 
+	inheritance
 	adoptions
 	waivers
 	handovers
@@ -114,9 +112,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	r.loadLabels()
 	r.loadWaivers()
 	if r.hasRecord = !r.replay.Fresh(); !r.hasRecord && !r.replay.HasAwaitedUndos() {
-		if r.inherited = e.history.newestResult(); r.inherited == nil && attempt.Edition().Has(edition.ExactReplay) {
-			r.replay.MakeExact()
-		}
+		r.inherit()
 	} else if c.rehearsal == nil {
 		r.awaitProofs()
 	}
@@ -154,22 +150,19 @@ func (r *Run) loadTrail() (*replay.Run, error) {
 		}
 		return nil
 	})
-	loaded.Strict = r.Edition().Has(edition.ProvenReplay)
-	loaded.Checked, loaded.Version = loaded.Strict || r.attempt.e.actor.typ.Checked, r.c.cfg.Version
-	loaded.NewerReleases = r.attempt.e.d.NewerReleases
+	loaded.Version, loaded.NewerReleases = r.c.cfg.Version, r.attempt.e.d.NewerReleases
 	return loaded, err
 }
-
-// Edition returns that of the run, which decides on its replay. It is at least that of the code.
-func (r *Run) Edition() engine.Edition { return max(r.attempt.e.d.Edition, r.attempt.Edition()) }
 
 // cutPage lets the attempt's next record have the trail so far. The run may be nil. Component.mu is held.
 func (r *Run) cutPage() {
 	if r == nil {
 		return
 	}
-	if page, ok := r.replay.CutPage(); ok {
-		r.keepLater(&page)
+	if !r.owesResults() {
+		if page, ok := r.replay.CutPage(); ok {
+			r.keepLater(&page)
+		}
 	}
 	r.noteLabels()
 }
@@ -221,7 +214,7 @@ func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Ste
 		r.unproven, r.keptDoubt, err = true, &rehearsal.KeptDoubt{Step: rehearsal.Step{Kind: kind, Name: step.CommonName()}}, replay.ErrAgain
 	case errors.Is(err, replay.ErrOwnerUnjudged):
 		r.lacksOwners, err = r.c.rehearsal == nil, replay.ErrAgain
-	case errors.Is(err, replay.ErrUnproven):
+	case errors.Is(err, replay.ErrUnproven), err == nil && r.c.rehearsal == nil && r.mayRepeatInherited(s):
 		r.unproven, r.unprovenStep, err = true, name, replay.ErrAgain
 	case err == nil:
 		r.replay.BeginsAt(s, time.Now)
@@ -263,9 +256,8 @@ func (r *Run) compareSubject(s *replay.Step, value []byte) error {
 	if err != nil {
 		r.halt(err)
 	}
-	report := r.replay.TakeReport()
 	r.c.mu.Unlock()
-	return cmp.Or(r.attempt.Check(), r.report(report))
+	return r.attempt.Check()
 }
 
 // inputOf returns the input of a request, with that of its undo.
@@ -307,13 +299,11 @@ func (r *Run) Decoded(q *Question, lost []string, partial bool) {
 	}
 	writer := r.writerOfInput()
 	r.c.mu.Lock()
-	r.replay.Writer, r.replay.MayRemoveFields = writer, r.attempt.e.actor.typ.Codec != nil && !r.attempt.Edition().Has(edition.WholeInAnyCodec)
+	defer r.c.mu.Unlock()
+	r.replay.Writer = writer
 	if err := r.replay.Decoded(s, lost, partial); err != nil {
 		r.halt(err)
 	}
-	report := r.replay.TakeReport()
-	r.c.mu.Unlock()
-	_ = r.report(report) // if it is refused, so is the next step
 }
 
 // Park ends the attempt, and parks the run with its results and undos.
@@ -325,9 +315,6 @@ func (r *Run) Park(why error) {
 	}
 	r.halt(why)
 }
-
-// Checked reports whether the workflow is parked at each difference from its record, and at each bug.
-func (r *Run) Checked() bool { return r.replay.Checked }
 
 // conclude parks a run, which may be nil, if its code has ended on another way than the recorded one.
 func (r *Run) conclude(end ending) {
@@ -353,12 +340,9 @@ func (r *Run) conclude(end ending) {
 	} else if err := r.replay.Finish(); err != nil {
 		r.noteDifference(err)
 		g.fault = cmp.Or(g.fault, replay.Parking(err))
-	} else if g.fault == nil && !r.replay.AtFrontier() {
-		r.warnOfPassedWait(r.replay.PassedWait())
 	}
-	report := r.replay.TakeReport()
 	r.c.mu.Unlock()
-	_ = cmp.Or(r.recordLabels(), r.report(report), r.recordAdoptions()) // if one is refused, so is the outcome
+	_ = cmp.Or(r.recordLabels(), r.recordAdoptions()) // if one is refused, so is the outcome
 }
 
 // skippedWait returns the open wait before which the code has failed while another branch has replayed to its end, or nil. Component.mu is held.
@@ -376,22 +360,19 @@ func (r *Run) parksFor(f *engine.Failure) bool {
 		return false
 	}
 	isNoAnswer := errmark.Plain.IsOn(f) || f.Code == "" && errmark.Abandoned.IsOn(f)
-	return r.tooMany || r.Checked() && isBug(f) || isNoAnswer && r.attempt.Edition().Has(edition.DeclaredAnswers) || r.replay.Last() != nil && isMistake(f)
+	return r.tooMany || isBug(f) || isNoAnswer
 }
 
-// report tells operators of a conflict, which may be nil, with which the run continues.
+// report tells operators of an accepted doubt about a namesake, which may be nil.
 func (r *Run) report(conflict *replay.Conflict) error {
 	if conflict == nil {
 		return nil
 	}
 	req := r.attempt.req
-	if conflict.Reason == replay.LosesMember { // its program may be right, so this is no LogMistake
-		return r.reportDoubt("member", conflict.Difference()+". The run continued without the field. Check its effects, and then dismiss this entry with `pawl invocations skip ID`. "+conflict.Advice(r.attempt.spelling()), "")
-	}
 	r.c.log.Warn("a step of a workflow has a different input than the recorded one", "actor", req.Actor, "invocation", req.ID,
 		"report", r.idOf("report", conflict.Step.Unique), LogMistake, r.c.withValuesInTests(conflict.Difference(), conflict.Values()))
 	return r.reportDoubt(conflict.Step.Unique, conflict.Difference()+". The run continued with the recorded result. Check its effects, and then dismiss this entry with `pawl invocations skip ID`. "+
-		conflict.Advice(r.attempt.spelling()), conflict.Values())
+		replay.NamesakeAdvice(r.attempt.spelling()), conflict.Values())
 }
 
 // reportDoubt records a report of the run, unless the run has an open report about that subject. Values is as for
@@ -413,10 +394,7 @@ func (r *Run) reportDoubt(subject, message, values string) error {
 // finalRefusals returns the refusals that a retry does not renew. The attempt's trail is recorded.
 func (r *Run) finalRefusals() []engine.ID {
 	whole, _ := r.loadTrail() // this release has read or written each page
-	r.c.mu.Lock()
-	waited := r.replay.RefusalsBeforeWait()
-	r.c.mu.Unlock()
-	return whole.KeptAtRetry(waited...)
+	return whole.KeptAtRetry()
 }
 
 // checkTail returns an error unless a tail call continues the run.
@@ -426,9 +404,6 @@ func (r *Run) checkTail(t *Tail) error {
 	}
 	return r.attempt.errorf(engine.ErrTailMisuse, "a workflow can only make a tail call to itself: wait in its code, and return the result of a call")
 }
-
-// inherits reports whether a run of format 42 has not come to its newest result. Component.mu is held.
-func (r *Run) inherits() bool { return r.inherited != nil && r.inherited.unreached }
 
 // Now returns the recorded clock, and whether an earlier attempt has run the code that runs now.
 func (r *Run) Now() (now time.Time, replaying bool) {

@@ -30,10 +30,8 @@ type agentLanes struct {
 // Continues is true if the run has no prompt of its own, and continues where an earlier run has paused.
 func (r *Run) BeginAgentRun(adapter, agent, prompt, shown string, continues bool) (AgentLane, error) {
 	r.c.mu.Lock()
-	lane, err := r.findLane(adapter, replay.AgentInput(agent, prompt, shown), continues)
-	report := r.replay.TakeReport()
-	r.c.mu.Unlock()
-	return lane, cmp.Or(err, r.report(report))
+	defer r.c.mu.Unlock()
+	return r.findLane(adapter, replay.AgentInput(agent, prompt, shown), continues)
 }
 
 // findLane is called with Component.mu held, as are the functions below.
@@ -68,7 +66,7 @@ func (r *Run) findLane(adapter string, in replay.Input, continues bool) (lane Ag
 
 func (r *Run) loadLanes(adapter string) (*agentLanes, map[string]json.RawMessage) {
 	actions := r.replay.UnlistedAgentActions(adapter)
-	lanes := &agentLanes{unlisted: actions != nil || r.inherited != nil, used: map[int]bool{}, lowest: 1}
+	lanes := &agentLanes{unlisted: actions != nil || r.lacksTrail, used: map[int]bool{}, lowest: 1}
 	for _, s := range r.replay.RecordedAgentRuns(adapter) {
 		lanes.used[r.recordedLane(s)] = true
 	}

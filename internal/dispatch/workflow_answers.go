@@ -13,7 +13,7 @@ import (
 // This file keeps the answer to a question from being used for something else than the run has asked about.
 
 // checkAnswer parks a run, which may be nil, if a late step has given the code a new result since a question was asked. After an
-// acceptance the stop comes only before the answer is used, since a run that does nothing further with it was right in release 0.9.
+// acceptance the stop comes only before the answer is used, since a run that does nothing further with it is right.
 func (r *Run) checkAnswer(question *replay.Step) error {
 	if r == nil || !r.hasRecord {
 		return nil
@@ -79,7 +79,7 @@ func (r *Run) storedResult(s *replay.Step) *engine.Outcome {
 func (r *Run) replaceQuestion(s *replay.Step) (err error) {
 	r.c.mu.Lock()
 	id := r.newestTry(s.FirstID(r.c.session.Origin(), r.attempt.req))
-	isOpen := r.storedResult(s) == nil && r.c.rehearsal == nil && r.c.polls()
+	isOpen := r.storedResult(s) == nil && r.c.rehearsal == nil
 	r.c.mu.Unlock()
 	if isOpen {
 		err = r.answerOrClose(id)

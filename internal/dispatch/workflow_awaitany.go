@@ -4,11 +4,10 @@ import (
 	"context"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// any waits for the first part, withdraws the joins that are still open, and waits for their answers. With edition.LosersEnd those
+// any waits for the first part, withdraws the joins that are still open, and waits for their answers. Those
 // come when the delegates have ended. The winner is chosen last: a delegate that has succeeded before its withdrawal wins, since nothing else
 // would use its effect, and the answer of a join that has waited for its losers has the time of its winner.
 func (w *Awaiting) any(ctx context.Context) (int, error) {
@@ -20,7 +19,7 @@ func (w *Awaiting) any(ctx context.Context) (int, error) {
 	attempt, losers := w.run.attempt, w.openDelegates()
 	for _, q := range losers {
 		if err == nil && !q.cancelHolds() {
-			err = attempt.note(engine.Progress{Withdraw: q.join, AwaitsLosers: attempt.runHas(edition.LosersEnd)})
+			err = attempt.note(engine.Progress{Withdraw: q.join, AwaitsLosers: true})
 		}
 	}
 	for i := 0; i < len(losers) && err == nil; i++ {

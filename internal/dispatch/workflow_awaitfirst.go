@@ -159,7 +159,7 @@ func (w *Awaiting) waitFor(parts []*Question) *wait {
 				x.questions, x.joins[q.join] = append(x.questions, q.join), true
 			}
 		case !q.sleep:
-			if x.questions = append(x.questions, q.ID()); x.poll.IsZero() && r.sleeps.Load() && r.c.polls() {
+			if x.questions = append(x.questions, q.ID()); x.poll.IsZero() && r.sleeps.Load() {
 				x.poll = r.c.session.NewID()
 			}
 		case !q.cancelHolds():
@@ -170,16 +170,10 @@ func (w *Awaiting) waitFor(parts []*Question) *wait {
 			}
 		}
 	}
-	if len(x.joins) > 0 && x.sleeps != nil && x.poll.IsZero() && r.c.polls() { // a delegate may have ended during an earlier wait
+	if len(x.joins) > 0 && x.sleeps != nil && x.poll.IsZero() { // a delegate may have ended during an earlier wait
 		x.poll = r.c.session.NewID()
 	}
 	return x
-}
-
-// polls reports whether the engine answers engine.Progress.Poll.
-func (c *Component) polls() bool {
-	s, ok := c.session.(engine.ReplayLacker)
-	return !ok || !s.LacksReplay()
 }
 
 // block returns when a wait may be over.

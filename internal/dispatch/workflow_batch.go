@@ -12,7 +12,7 @@ import (
 // AskBatch is Ask for a question of a run whose answer is a batch. engine.DecodeAnswers returns its events.
 func (attempt *Attempt) AskBatch(ctx context.Context, name string, subject, example []byte, within time.Duration, batch engine.Batch) (*Question, error) {
 	_, err := attempt.RunFor("receive a batch", "collect the events in the actor's state")
-	if err = cmp.Or(err, batch.Check(), attempt.c.needsLives("a batch")); err != nil {
+	if err = cmp.Or(err, batch.Check()); err != nil {
 		return nil, err
 	}
 	batch.Quiet, batch.Longest = min(batch.Quiet, longestWait), min(batch.Longest, longestWait)

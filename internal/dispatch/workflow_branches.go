@@ -162,7 +162,6 @@ func (r *Run) noteForeign() {
 func (h *Handover) yield(foreign bool) {
 	switch r := h.run; {
 	case r.host != nil:
-		h.wait.Foreign = r.host.Unordered
 	case foreign || r.active == 0: // the code of an action has no turn either
 		h.wait.Foreign = true
 		r.foreignWaits++

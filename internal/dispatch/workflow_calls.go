@@ -65,7 +65,7 @@ func (r *Run) AwaitCall(p *Wait) Pending {
 	if r.callTurn == nil {
 		r.callTurn = make(chan struct{}, 1)
 	}
-	if r.host != nil && !r.host.Unordered { // the answer then comes while the callee runs
+	if r.host != nil { // the answer then comes while the callee runs
 		r.askIdle()
 	}
 	if h.wait.Stage() == replay.Held || h.wait.Recorded() != nil {
@@ -105,7 +105,7 @@ func (r *Run) awaitCall(ctx context.Context, p *Wait) (*engine.Outcome, error) {
 		select {
 		case r.callTurn <- struct{}{}:
 		case <-p.Settled():
-			return ofStep(p.id, p.resp.Outcome), r.attempt.awaitCommitted()
+			return ofStep(p.id, p.resp.Outcome), nil
 		case <-ctx.Done():
 			return nil, p.unknown(context.Cause(ctx))
 		}
@@ -136,7 +136,7 @@ func (r *Run) Observe(name string) (*Reading, error) {
 func (g *Reading) Recorded() bool { return g.note.Result != nil && !mutant.Is(mutant.ReadRepeated) }
 
 // ForgetParked is for a read of another invocation's outcome. If the record says that the invocation is parked, and the code has made no step since,
-// the run reads again. Otherwise no resume would get a run of edition 2 past that error.
+// the run reads again. Otherwise no resume would get the run past that error.
 func (g *Reading) ForgetParked() {
 	r := g.run
 	if o := g.note.Result; o == nil || !saysParked(o) {
@@ -144,7 +144,7 @@ func (g *Reading) ForgetParked() {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.c.rehearsal == nil && !r.c.lacksStartReplies(r.attempt.req.Actor) && r.replay.IsLastEnd(g.note.step) {
+	if r.c.rehearsal == nil && r.replay.IsLastEnd(g.note.step) {
 		g.note.Result = nil
 	}
 }

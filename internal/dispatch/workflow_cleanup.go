@@ -3,8 +3,6 @@ package dispatch
 import (
 	"context"
 	"slices"
-
-	"github.com/pawl-go/pawl/engine"
 )
 
 // The actions, calls, sleeps, questions and delegates that begin in a scope for clean-up are shielded: no cancel and no
@@ -25,14 +23,6 @@ func (r *Run) CleansUpCanceledBranch() bool {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	return r.replay.CleansUpCanceledBranch()
-}
-
-// NeedsReplay returns an error if the engine is of format 42 or older, and so would ignore something.
-func (attempt *Attempt) NeedsReplay(what string) error {
-	if attempt.c.polls() {
-		return nil
-	}
-	return attempt.errorf(engine.ErrBadMethod, "%s needs a newer release of Pawl at the server: upgrade it first", what)
 }
 
 // cancelHolds reports whether a cancel holds for the action.

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -37,7 +36,7 @@ func joinOf(note engine.ID) engine.ID { return replay.JoinID(note) }
 // delegateOnce begins the step of a delegate, and gives the request its id.
 func (r *Run) delegateOnce(q *Question, call *Call) (err error) {
 	req := q.delegate
-	q.quiet = (call.Declared == ReadStep || call.Declared == RepeatStep) && call.Undo == nil && r.attempt.runHas(edition.QuietRepeats)
+	q.quiet = (call.Declared == ReadStep || call.Declared == RepeatStep) && call.Undo == nil
 	if q.step, _, err = r.begin(replay.Delegate, q.Name(), inputOf(call)); err != nil {
 		return err
 	}
@@ -98,7 +97,7 @@ func (r *Run) departures() map[string][]*departure {
 // renewalOf returns nil unless a delegate has failed, and a retry or a resume has renewed its last join.
 func (r *Run) renewalOf(name string) *engine.Renewal {
 	all := r.departures()[name]
-	if len(all) == 0 || !r.c.polls() {
+	if len(all) == 0 {
 		return nil
 	}
 	last := all[len(all)-1].join

@@ -19,7 +19,7 @@ type departing struct {
 	group   *Awaiting       // the wait with whose other delegates it leaves, or nil
 	renewal *engine.Renewal // nil unless it has failed before
 	awaited bool
-	quiet   bool // its unused success needs no report (edition.QuietRepeats); set before the delegate is shared
+	quiet   bool // its unused success needs no report; set before the delegate is shared
 	held    bool // it leaves only for a wait that needs it
 
 	placeholder *engine.Outcome // nil unless it is new in a dry pass or passed over, so that it never leaves
@@ -47,7 +47,7 @@ func (r *Run) groupDelegates(w *Awaiting) {
 
 // closeGroups holds the new delegates back if the engine has no room for so many joins. Component.mu is held, as for owesDelegates.
 func (r *Run) closeGroups() {
-	if fresh := r.made[r.grouped:]; len(fresh) > engine.DelegateLimit || len(fresh) > 0 && !r.c.polls() {
+	if fresh := r.made[r.grouped:]; len(fresh) > engine.DelegateLimit {
 		for _, q := range fresh {
 			q.held = true
 		}

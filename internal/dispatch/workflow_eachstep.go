@@ -1,11 +1,8 @@
 package dispatch
 
-import (
-	"github.com/pawl-go/pawl/internal/edition"
-	"github.com/pawl-go/pawl/internal/replay"
-)
+import "github.com/pawl-go/pawl/internal/replay"
 
-// A test kit that sets Config.OnTestReplay has each run of edition 3 replayed after its steps, so code that is not deterministic differs
+// A test kit that sets Config.OnTestReplay has each run replayed after its steps, so code that is not deterministic differs
 // without a crash. The attempt rests for that. A step beside open steps is covered by the next replay, since a rest would cut those off.
 
 // mostTestReplays is the number of rests after which a run is only replayed before its end. The time grows with the square of this number.
@@ -39,7 +36,7 @@ func (r *Run) replayBeforeEnd(end ending) {
 // owesTestReplay reports whether the attempt has taken a step that no replay has seen, and may rest. Component.mu is held.
 func (r *Run) owesTestReplay() bool {
 	attempt, last := r.attempt, r.replay.Last()
-	return r.c.cfg.OnTestReplay != nil && attempt.Edition().Has(edition.ExactReplay) && last != nil && last.IsNew() && !r.replay.Unordered() &&
+	return r.c.cfg.OnTestReplay != nil && last != nil && last.IsNew() && !r.replay.Unordered() &&
 		!attempt.over.Load() && attempt.e.overruling.Load() == nil && attempt.e.canceled() == nil && attempt.quiet() && !r.owesDelegates()
 }
 

@@ -2,15 +2,8 @@ package dispatch
 
 import "github.com/pawl-go/pawl/internal/replay"
 
-// The dry pass of an exact run holds each early step for good (replay.HeldForGood). A goroutine of this process blocks in such a step,
+// A dry pass holds each early step for good (replay.HeldForGood). A goroutine of this process blocks in such a step,
 // and a host leaves the request of its code unanswered.
-
-// IsExact reports whether the run has begun, or made its tail call, under an edition with exact replays.
-func (r *Run) IsExact() bool {
-	r.c.mu.Lock()
-	defer r.c.mu.Unlock()
-	return r.replay.IsExact()
-}
 
 // hold opens a wait that never ends. For code in this process it returns with the end of the attempt.
 func (r *Run) hold() error {
@@ -45,13 +38,5 @@ func (r *Run) PassesHeld() {
 	defer r.c.mu.Unlock()
 	if c := r.replay.LackedRecord(); c != nil && !r.replay.Unordered() {
 		r.halt(c)
-	}
-}
-
-// warnOfPassedWait logs an open wait, which may be nil, without which a run that is not exact continues. Component.mu is held.
-func (r *Run) warnOfPassedWait(s *replay.Step) {
-	if req := r.attempt.req; s != nil && r.replay.Strict && !r.replay.IsExact() && r.attempt.e.canceled() == nil {
-		r.c.log.Warn("a run continues without the wait that it was in, because its code skips that wait or has renamed it. "+
-			"A run that started under edition 3 would be parked", "actor", req.Actor, "invocation", req.ID, "wait", s.String())
 	}
 }

@@ -2,7 +2,6 @@ package dispatch
 
 import (
 	"context"
-	"errors"
 	"slices"
 	"time"
 
@@ -85,7 +84,7 @@ func (r *Run) entryOf(s *replay.Step) rewind.Entry {
 	case e.CleanUp:
 	case s.Kind == replay.Delegate && e.Declared == rewind.Undeclared && !r.undecided[s.Unique]:
 		e.State = rewind.NoEffect
-	case s.Kind == replay.Call && r.replay.Strict:
+	case s.Kind == replay.Call:
 		if m := r.attempt.e.history.find(s.FirstID(0, r.attempt.req)); m == nil || m.Failed || m.When.IsZero() { // it keeps its keys
 			e.State = rewind.NoEffect
 		}
@@ -115,20 +114,12 @@ func (r *Run) goBack(kind replay.Kind, name string, in replay.Input) error {
 		return nil
 	}
 	r.c.mu.Lock()
-	err := r.check()
-	if err != nil {
-		r.c.mu.Unlock()
+	defer r.c.mu.Unlock()
+	if err := r.check(); err != nil {
 		return err
 	}
-	err = r.replay.GoBack(kind, r.recordedName(kind, name), in, r.attempt.e.canceled() != nil, r.c.rehearsal != nil)
-	doubt, _ := errors.AsType[*replay.CleanedUp](err)
-	reports := doubt != nil && !doubt.Parks
-	if err != nil && !reports {
+	if err := r.replay.GoBack(kind, r.recordedName(kind, name), in, r.attempt.e.canceled() != nil, r.c.rehearsal != nil); err != nil {
 		r.halt(err)
-	}
-	r.c.mu.Unlock()
-	if reports {
-		return r.attempt.reportEffect(r.idOf("cleaned up", doubt.CleanUp.Unique), doubt.Error())
 	}
 	return r.attempt.Check()
 }

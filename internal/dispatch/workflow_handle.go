@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // The runs with one id share the id of their invocation. The handle of a start has the token of its run (Started.Token), and so gets nothing of a later run.
@@ -14,8 +13,8 @@ import (
 // checkRunAfter is the time after which a wait asks whether its run still has the id. A shorter wait learns that from the outcome, without a round trip.
 const checkRunAfter = time.Second
 
-// CheckHandle is called before a client describes or cancels the run with a token. It returns ErrNotFound if a later run has the id. Clients have no
-// edition, so that of the hosts counts. The token 0 stands for any run.
+// CheckHandle is called before a client describes or cancels the run with a token. It returns ErrNotFound if a later run has the id.
+// The token 0 stands for any run.
 func (c *Component) CheckHandle(ctx context.Context, id engine.ID, token uint64) error {
 	if token == 0 {
 		return nil
@@ -34,12 +33,7 @@ func (c *Component) CheckHandle(ctx context.Context, id engine.ID, token uint64)
 	case err != nil:
 		return err
 	}
-	for _, t := range c.Session().Members().Hosting(in.Request.Actor.Type) {
-		if t.Edition.Has(edition.OwnRuns) {
-			return engine.CheckSameRun(id, token, in.Request.StartToken)
-		}
-	}
-	return nil
+	return engine.CheckSameRun(id, token, in.Request.StartToken)
 }
 
 // AwaitRun is Await for the run with a token.

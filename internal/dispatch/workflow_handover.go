@@ -33,8 +33,6 @@ type Host struct {
 	// AskIdle asks for a call of Run.Idle, once the code is idle and its steps so far have begun. It is called with locks
 	// held: it must not block, or call the component.
 	AskIdle func()
-	// Unordered is true if the answer may never come while an action runs, as in the SDKs of format 42.
-	Unordered bool
 	// HasDefaults is true if the host can call Run.Describe.
 	HasDefaults bool
 }
@@ -43,9 +41,7 @@ type Host struct {
 func (r *Run) SetHost(h *Host) {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.host = h; h.Unordered {
-		r.replay.SetUnordered()
-	}
+	r.host = h
 }
 
 // Idle answers Host.AskIdle. With timers the code may continue by itself. With threads it may not be idle at all.
@@ -132,7 +128,7 @@ func (r *Run) advance() {
 			w.Owner.(*Handover).goOn()
 		case r.c.rehearsal.Watch():
 		default:
-			if r.host != nil && !r.host.Unordered && r.replay.NeedsIdle() {
+			if r.host != nil && r.replay.NeedsIdle() {
 				r.askIdle()
 			}
 			r.watchIdleness()
@@ -409,7 +405,7 @@ func (r *Run) endOf(id engine.ID, o *engine.Outcome, stored bool) (end replay.En
 		defer r.c.mu.Unlock()
 		if m := r.attempt.e.history.find(id); m != nil {
 			end.Order = m.order
-			if r.inherited == nil { // a call may have ended after a sleep, while no attempt ran
+			if !r.lacksTrail { // a call may have ended after a sleep, while no attempt ran
 				end.Happened = m.When
 			}
 		}

@@ -44,9 +44,7 @@ func (r *Run) hintForDifference(to replay.Reader) (h errmark.Hint) {
 	} else if r.judged != nil {
 		h = r.judged(to)
 	}
-	if r.replay.Strict { // in edition 1 a renamed step may have run before the difference shows
-		h.Summary = wording.ErrorInHint + ". Nothing ran twice."
-	}
+	h.Summary = wording.ErrorInHint + ". Nothing ran twice."
 	return h
 }
 

@@ -24,14 +24,7 @@ func (c *Component) offerOfNewRun(call *Call) (Offer, error) {
 	case call.Key == "":
 		return o, o.misused("the start of a new run needs a key, so that Pawl can recognize a repeated start: use the id of the order or of the webhook's event")
 	}
-	return o, cmp.Or(c.check(call), c.needsNewRuns(call.To))
-}
-
-func (c *Component) needsNewRuns(at engine.Actor) error {
-	if s, ok := c.sessionOf(at).(engine.PlacesLacker); ok && s.LacksPlaces() {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("the start of a new run needs a newer release of Pawl at the server: upgrade it first")}
-	}
-	return nil
+	return o, c.check(call)
 }
 
 // sendNewRun is SendStart with Call.NewRun.
@@ -80,7 +73,7 @@ func answerIn(resp *engine.Response, run engine.Actor, input []byte) (engine.Sta
 // startNewRun is Attempt.Tell with Call.NewRun. The start of a method leaves with the outcome, and so behind the method's cancels.
 func (attempt *Attempt) startNewRun(ctx context.Context, call *Call) (engine.ID, error) {
 	o, err := attempt.c.offerOfNewRun(call)
-	if err = cmp.Or(err, o.Check(), attempt.c.needsNewRuns(attempt.req.Actor)); err != nil { // the attempt's shard records the offer first
+	if err = cmp.Or(err, o.Check()); err != nil {
 		return engine.ID{}, err
 	}
 	id := attempt.c.session.Origin().RunID(call.To)

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
@@ -28,6 +27,8 @@ type proofs struct {
 	earlySteps replay.EarlySteps
 	bypassed   *replay.Step // of a dry pass; see rehearsal.Judgement
 	admitsAll  bool         // see rehearsal.Judgement
+	// reachesInherited is true once a dry pass has come to all results of a run without a trail.
+	reachesInherited bool
 	// isSettled is true if the last judgement lets the code continue, and rolledBack is then that of the judgement.
 	isSettled  bool
 	rolledBack []string
@@ -42,7 +43,7 @@ func newProofs() *proofs {
 
 const (
 	// mostProofs bounds the rehearsals of a delivery. A run needs many only if the code reads the results of as many new steps with
-	// different names. Its further new steps are not proven, or the time would grow with the square of their number. In edition 2 its replay differs.
+	// different names. Its replay then differs, or the time would grow with the square of their number.
 	mostProofs = 32
 	// proofStallsAfter is the time for which rehearsed code may make no step.
 	proofStallsAfter = 30 * time.Second
@@ -109,28 +110,24 @@ func (r *Run) prove() {
 	e := r.attempt.e
 	r.attempt.noteProgress()
 	j, err := r.judge()
-	if j.Doubt != "" {
-		_ = r.reportDoubt("patch", j.Doubt, "") // if it is refused, so is the next attempt
-	}
-	r.warnOfSkippedEffect(&j)
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	e.proofs = cmp.Or(e.proofs, newProofs())
-	if e.proofs.count++; err != nil { // the engine is of format 42, or this attempt no longer counts
+	if e.proofs.count++; err != nil { // this attempt no longer counts
 		e.proofs.count = mostProofs
 	}
-	if e.proofs.count >= mostProofs && j.Failure == nil && r.replay.Strict && err == nil && e.canceled() == nil {
+	if e.proofs.count >= mostProofs && j.Failure == nil && err == nil && e.canceled() == nil {
 		j = tooManyProofs(r.unprovenStep)
 	}
-	e.proofs.admitsAll = j.AdmitsAll || e.proofs.count >= mostProofs && !r.replay.Strict
+	e.proofs.admitsAll = j.AdmitsAll
 	if r.keptDoubt == nil {
 		e.proofs.isSettled, e.proofs.rolledBack = err == nil && j.Failure == nil, j.RolledBack
 	} else if patch := r.keptDoubt.Patch; patch != "" && err == nil {
 		e.proofs.heldPatches[patch] = j.HoldsPatch
 	}
 	if j.Failure == nil {
+		e.proofs.reachesInherited = err == nil
 		e.proofs.earlySteps, e.proofs.bypassed = cmp.Or(j.EarlySteps, e.proofs.earlySteps), j.Bypassed
-		r.warnOfPassedWait(j.PassedWait)
 	}
 	for _, s := range j.Admitted {
 		e.proofs.admitted[s] = true
@@ -179,7 +176,9 @@ func (r *Run) rehearse(passes func(context.Context, *rehearsal.Rehearser, *engin
 		return err
 	}
 	saved.Attempts, saved.Rests = r.attempt.n-1, r.attempt.e.d.Rests
-	return passes(ctx, c.Rehearser(c.cfg.Types), saved)
+	x := c.Rehearser(c.cfg.Types)
+	x.Decides = true
+	return passes(ctx, x, saved)
 }
 
 // turns is replay.Run.Turns. It ends the attempt if the patch has not been judged. Component.mu is held.
@@ -197,7 +196,7 @@ func (r *Run) turns(patch string) bool {
 	return false
 }
 
-// tooManyProofs returns the judgement of edition 2 for a run that has used up mostProofs.
+// tooManyProofs returns the judgement for a run that has used up mostProofs.
 func tooManyProofs(step string) rehearsal.Judgement {
 	return rehearsal.Judgement{
 		Forecast: rehearsal.Forecast{Kind: rehearsal.Parks, Step: step},
@@ -243,21 +242,21 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 	if f = f.Shortened(briefFailure/2).DifferingAt(*r.differsAt, description); r.plan != nil {
 		f = f.Planned(r.plan)
 	}
-	if r.keptDoubt != nil && r.replay.IsExact() && !r.replay.LacksRecord() {
+	if r.keptDoubt != nil && !r.replay.LacksRecord() {
 		f = errmark.AtFrontier.Put(f)
 	}
 	return f
 }
 
-// markBug does the same for a patient run whose code has a bug. A clean-up may have released what the corrected code needs, and a
+// markBug does the same for a run whose code has a bug. A clean-up may have released what the corrected code needs, and a
 // caller continues after the error parked, so such runs are left to an operator.
 func (r *Run) markBug(f *engine.Failure) *engine.Failure {
-	if r == nil || !r.attempt.e.actor.typ.Patient || r.attempt.req.Nested() || f.AwaitsRelease() || f.RenewsNothing() {
+	if r == nil || r.attempt.req.Nested() || f.AwaitsRelease() || f.RenewsNothing() {
 		return f
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	isRenewed := r.attempt.Edition().Has(edition.DeclaredAnswers) && errmark.Undeclared.IsOn(f) && r.attempt.e.history.hasError(errmark.Undeclared)
+	isRenewed := errmark.Undeclared.IsOn(f) && r.attempt.e.history.hasError(errmark.Undeclared)
 	isOfCode := (isPanic(f) || isMistake(f) || r.attempt.returnsPlain) && !r.replaysBug()
 	if !isRenewed && !isOfCode || r.asksOperator || r.replay.HasEffectInCleanUp() || len(r.attempt.progress.Load().cleanUps) > 0 {
 		return f
@@ -278,7 +277,7 @@ func (r *Run) replaysBug() bool {
 
 // isInDoubt reports whether a step, which may be nil, is an action without a result that may have happened. Component.mu is held.
 func (r *Run) isInDoubt(s *replay.Step) bool {
-	if s == nil || s.Kind > replay.ActionWithInput || !r.replay.Strict {
+	if s == nil || s.Kind > replay.ActionWithInput {
 		return false
 	}
 	m := r.attempt.e.history.find(s.FirstID(0, r.attempt.req))

@@ -11,7 +11,7 @@ import (
 )
 
 // undoPatience is the time for which an attempt waits for the undos of steps that it will repeat. Then the run waits on disk, and
-// the engine wakes it at the end of the undo. An engine of format 43 does not, so the run also looks by itself, each time after twice
+// the engine wakes it at the end of the undo. The run also looks by itself, each time after twice
 // as long, up to undoDoublings times. A retry would count against the run's policy.
 const (
 	undoPatience  = 5 * time.Second

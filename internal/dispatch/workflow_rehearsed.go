@@ -20,13 +20,13 @@ import (
 func NewRehearser(of Config) *rehearsal.Rehearser {
 	cfg := Config{Name: "rehearsal", Logger: slog.New(slog.DiscardHandler), Depth: of.Depth, PayloadLimit: of.PayloadLimit, OutcomeLimit: of.OutcomeLimit, Owner: of.Owner}
 	cfg.Version, cfg.callees = of.Version, withTypes(of.Types, of.callees)
-	x := &rehearsal.Rehearser{Version: of.Version, Types: map[string]rehearsal.Type{}, IsBug: isBug}
+	x := &rehearsal.Rehearser{Version: of.Version, Languages: map[string]string{}, IsBug: isBug}
 	for _, t := range of.Types {
 		if t.Methods[engine.WorkflowMethod] != nil {
 			own := *t
 			own.Linger, own.Stateless = longestWait, true
 			cfg.Types, x.Workflows = append(cfg.Types, &own), append(x.Workflows, t.Name)
-			x.Types[t.Name] = rehearsal.Type{Edition: t.Edition, Language: string(t.Language), OtherPlaceholders: t.OtherPlaceholders}
+			x.Languages[t.Name] = string(t.Language)
 		}
 	}
 	_ = cfg.validate() // it has a name
@@ -77,6 +77,8 @@ func (x rehearsedRun) Reach(id engine.ID) *engine.Made { return x.r.attempt.e.hi
 func (x rehearsedRun) Note(m engine.Made)              { x.r.attempt.e.history.note(m) }
 func (x rehearsedRun) Halt()                           { x.r.halt(replay.ErrAgain) }
 func (x rehearsedRun) Advance()                        { x.r.advance() }
+
+func (x rehearsedRun) MayRepeatInherited(s *replay.Step) bool { return x.r.mayRepeatInherited(s) }
 
 func (x rehearsedRun) IsUnderWay() bool {
 	return x.r.attempt.e.inv.Load() != nil && x.r.c.find(x.Request()) != nil

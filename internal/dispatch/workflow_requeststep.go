@@ -26,7 +26,7 @@ func (r *Run) NewRequest(o Offer, undo *Call, within time.Duration) (*RequestSte
 		return nil, attempt.errorf(engine.ErrBadMethod, "the request of a workflow happens once by itself, and cannot have a key: leave that out")
 	}
 	o.Kind, o.Sender = engine.OfferRequest, attempt.req.ID
-	err := cmp.Or(attempt.needsRequests("a request as a step", o.Actor), o.Check(), checkOptions(&o), engine.CheckSize("the request", len(o.Value), r.c.cfg.PayloadLimit))
+	err := cmp.Or(o.Check(), checkOptions(&o), engine.CheckSize("the request", len(o.Value), r.c.cfg.PayloadLimit))
 	if err != nil {
 		return nil, err
 	}
@@ -146,7 +146,7 @@ func (s *RequestStep) leaveBehind(ctx context.Context) {
 // RefuseRequests is a step from which on the requests with a name get ErrNotFound, until the run asks a question with that name.
 func (attempt *Attempt) RefuseRequests(name string) error {
 	r, err := attempt.RunFor("refuse requests", "return an error from the method")
-	if err = cmp.Or(err, attempt.needsRequests("refusing requests", attempt.req.Actor), (&engine.Offer{Actor: attempt.req.Actor, Name: name}).Check()); err != nil {
+	if err = cmp.Or(err, (&engine.Offer{Actor: attempt.req.Actor, Name: name}).Check()); err != nil {
 		return err
 	}
 	r.noteGoroutine()

@@ -1,19 +1,11 @@
 package dispatch
 
 import (
-	"cmp"
 	"errors"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
 )
-
-func (c *Component) needsWorkflows() error {
-	if s, ok := c.session.(engine.WorkflowLacker); ok && s.LacksWorkflows() {
-		return &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("a workflow needs a newer release of Pawl at the server: upgrade it first")}
-	}
-	return nil
-}
 
 // idTaken is the error of a delegate whose workflow has a run with its id.
 func idTaken(r *engine.Request) error {
@@ -41,7 +33,7 @@ func (attempt *Attempt) startRun() Result {
 	case r.Delegation != nil:
 		err = idTaken(r)
 	case r.Kind != engine.KindTell:
-		err = attempt.errorf(engine.ErrBadMethod, "a workflow cannot be the target of a tail call, or of a call from an older release: start it, or delegate to it")
+		err = attempt.errorf(engine.ErrBadMethod, "a workflow cannot be the target of a tail call: start it, or delegate to it")
 	default:
 		err = attempt.holdStart()
 	}
@@ -58,7 +50,7 @@ func (attempt *Attempt) holdStart() error {
 		start.Starter = attempt.asStarter()
 	}
 	attempt.c.session.Origin().AsStart(start)
-	if err := cmp.Or(engine.CheckNames(start.Actor, start.Method), attempt.c.needsWorkflows()); err != nil {
+	if err := engine.CheckNames(start.Actor, start.Method); err != nil {
 		return err
 	}
 	attempt.mu.Lock()
@@ -75,15 +67,15 @@ func (c *Component) releaseOf(r *engine.Reminder) string {
 	return c.cfg.Version
 }
 
-// writerOfInput returns replay.Run.Writer. Only an exact run checks its first reading.
+// writerOfInput returns replay.Run.Writer.
 func (r *Run) writerOfInput() replay.InputWriter {
 	req, own := r.attempt.req, r.c.cfg.Version
 	hasVersions, hasWaited := req.Release != "" && own != "", req.Step == 1 && !req.NotBefore.IsZero()
 	switch {
-	case hasVersions && req.Release == own, !r.IsExact():
+	case hasVersions && req.Release == own:
 	case r.attempt.e.d.FromOther:
 		return replay.OtherRelease
-	case hasVersions && !r.c.lacksStartReplies(req.Actor): // an older engine does not say which releases host the workflow
+	case hasVersions:
 		return replay.UnknownRelease
 	case hasWaited: // the input of a schedule outlasts its code, also without versions
 		return replay.OtherRelease
@@ -98,10 +90,10 @@ func (r *Run) explainMisfit(f *engine.Failure) *engine.Failure {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.replay.Last() != nil || !r.replay.Fresh() || r.inherited != nil {
+	if r.replay.Last() != nil || !r.replay.Fresh() || r.lacksTrail {
 		return f
 	}
-	if r.replay.Strict && r.attempt.req.Delegation == nil && r.attempt.req.Undo == nil && !f.IsRejectedStart() {
+	if r.attempt.req.Delegation == nil && r.attempt.req.Undo == nil && !f.IsRejectedStart() {
 		return engine.RejectedStart(f)
 	}
 	explained := *f

@@ -77,7 +77,7 @@ func (c *Component) repeatStart(ctx context.Context, lost *Wait, call Call, inli
 	return p, at, err
 }
 
-// isRunOf reports whether a start has begun a run. An engine of format 45 drops the token.
+// isRunOf reports whether a start has begun a run. A stored run may lack the token.
 func isRunOf(start, run *engine.Request) bool {
 	return run.StartToken == start.StartToken || run.StartToken == 0 && run.Created.Equal(start.Created)
 }

@@ -8,25 +8,17 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // The start of a method or a run leaves without an answer. The engine keeps a start reply, for which a run may ask. See decision 222.
 
 // ErrNoAnswer is the error for a question about a start that its maker cannot ask.
 var ErrNoAnswer error = &engine.Error{Code: engine.ErrBadMethod, Err: errors.New(
-	// stored text: a workflow can catch this error, and may have passed its text to a step
-	"it is unknown whether a run has begun: a client learns that about its start from a server newer than 0.7, and a workflow in edition 3")}
-
-// lacksStartReplies reports whether the engine of an actor is of format 46 or older.
-func (c *Component) lacksStartReplies(a engine.Actor) bool {
-	s, ok := c.sessionOf(a).(engine.AtMostOnceLacker)
-	return ok && s.LacksAtMostOnce()
-}
+	"it is unknown whether a run has begun: only the client or the workflow that made the start can ask that")}
 
 // asStarter returns engine.Request.Starter for the starts of the attempt.
 func (attempt *Attempt) asStarter() *engine.Starter {
-	if !attempt.Edition().Has(edition.StartReplies) {
+	if attempt.isOpaque() {
 		return nil
 	}
 	req := attempt.req
@@ -57,7 +49,7 @@ func (attempt *Attempt) askForStartReply(start *engine.Request) {
 
 // Began begins the step with which a run asks whether a start, which may be nil, has begun a run. The value is true or false in JSON.
 func (s *Start) Began() (Pending, error) {
-	if s == nil || !s.by.Edition().Has(edition.StartReplies) {
+	if s == nil {
 		return Pending{}, ErrNoAnswer
 	}
 	step, err := s.by.Observe("began " + s.of.String())
@@ -72,9 +64,6 @@ func (s *Start) readStartReply(ctx context.Context) (*engine.Outcome, error) {
 	defer r.watchOtherRun()()
 	if err := r.c.commit(ctx, r.attempt.Session().Last()); err != nil { // the start has then arrived in its shard
 		return nil, err
-	}
-	if r.c.lacksStartReplies(s.of) {
-		return s.lookAtRun(ctx)
 	}
 	resp, err := s.awaitStartReply(ctx)
 	if err != nil {
@@ -112,7 +101,7 @@ func (s *Start) awaitStartReply(ctx context.Context) (*engine.Response, error) {
 	}
 }
 
-// lookAtRun answers for a start without a start reply, as after a start of edition 2 or with an engine of format 46. It parks the asking run unless the
+// lookAtRun answers for a start without a start reply, which stored starts may lack. It parks the asking run unless the
 // run with the id is that of the start, or older.
 func (s *Start) lookAtRun(ctx context.Context) (*engine.Outcome, error) {
 	in, err := s.by.c.session.Operator().Invocation(ctx, s.id)

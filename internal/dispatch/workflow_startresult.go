@@ -9,11 +9,10 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// The runs with one id share the id of their invocation, and the engine keeps only the newest result. So in edition 2 a run records the
+// The runs with one id share the id of their invocation, and the engine keeps only the newest result. So a run records the
 // time of each start that it sends. A run that was created after that time, and is not the first with its id, may have replaced the started run.
 
 // Start is a step with which a run has started or found another run.
@@ -32,7 +31,7 @@ type Start struct {
 
 // noteStart is called before a run sends or replays a tell. It gives a start the token of its step.
 func (r *Run) noteStart(n note, call *Call, req *engine.Request) {
-	if call.Method != engine.WorkflowMethod || !r.replay.Strict {
+	if call.Method != engine.WorkflowMethod {
 		return
 	}
 	r.c.mu.Lock()
@@ -53,7 +52,7 @@ func (r *Run) noteStart(n note, call *Call, req *engine.Request) {
 	r.starts[req.ID] = s
 }
 
-// LastStart returns the latest start of an invocation by a run, which may be nil. It returns nil in edition 1.
+// LastStart returns the latest start of an invocation by a run, which may be nil.
 func (r *Run) LastStart(id engine.ID) *Start {
 	if r == nil {
 		return nil
@@ -74,7 +73,7 @@ func (r *Run) OutcomeOf(ctx context.Context, id engine.ID, start *Start) (*engin
 			return nil, err
 		}
 		o, err := outcomeIn(p.responseUnlessReplaced(ctx, 0))
-		if err != nil || isOver || !saysParked(o) || !r.Edition().Has(edition.WaitsOutlastParks) {
+		if err != nil || isOver || !saysParked(o) {
 			return o, err
 		}
 		if isOver, err = r.awaitResume(ctx, id); err != nil {
@@ -95,7 +94,7 @@ func (r *Run) awaitResume(ctx context.Context, id engine.ID) (isOver bool, _ err
 			return true, nil
 		case err == nil && (in.Status != engine.StatusParked || !in.GivenUp):
 			return in.Status.Over() || in.Status == engine.StatusParked, nil
-		case err == nil && !r.c.lacksStartReplies(r.attempt.req.Actor): // an older engine would show the run as retrying
+		case err == nil:
 			shown = cmp.Or(shown, &engine.Stay{Awaits: []engine.ID{id}, Stalled: fmt.Sprintf("waits for %v, which is parked", in.Request.Actor)})
 			r.replaceStay(nil, shown)
 		}

@@ -39,7 +39,7 @@ const mostLag = time.Second
 // setStay tells the engine of a change in the background. Component.mu is held.
 func (attempt *Attempt) setStay(s *engine.Stay) {
 	g := attempt.progress.Load()
-	if g.stay == s || !attempt.c.polls() {
+	if g.stay == s {
 		return
 	}
 	if g.stay = s; !g.telling {
@@ -176,13 +176,10 @@ func (r *Run) stall() string {
 	return fmt.Sprintf("the run %s. It has not reached its first step. %s", what, remedy)
 }
 
-// endSleeps makes the open sleeps due that are among the waits of TryNow. The run may be nil. Component.mu is held, as for nextSleeps.
+// endSleeps makes the open sleeps due that are among the waits of TryNow. The run may be nil. Component.mu is held.
 func (r *Run) endSleeps(waits []engine.ID) {
 	if r == nil {
 		return
-	}
-	if len(waits) == 0 {
-		waits = r.nextSleeps()
 	}
 	now, ended := time.Now(), map[engine.ID]bool{}
 	for _, id := range waits {
@@ -195,27 +192,6 @@ func (r *Run) endSleeps(waits []engine.ID) {
 			w.end()
 		}
 	}
-}
-
-// nextSleeps returns the sleeps with which a waiting run would continue next. An engine of format 43 ends these, and does not name them.
-func (r *Run) nextSleeps() (sleeps []engine.ID) {
-	stay := r.attempt.progress.Load().stay
-	if stay == nil {
-		return nil
-	}
-	var first time.Time
-	for _, id := range stay.Awaits {
-		switch m := r.attempt.e.history.find(id); {
-		case m == nil || m.Next.IsZero():
-		case m.Note != engine.NoteSleep: // the run is retrying, and the operator means its tries
-			return nil
-		case first.IsZero() || m.Next.Before(first):
-			first, sleeps = m.Next, []engine.ID{id}
-		case m.Next.Equal(first):
-			sleeps = append(sleeps, id)
-		}
-	}
-	return sleeps
 }
 
 // suspendWaitingRun lets the run of a paused actor leave memory if it only waits. Component.mu is held.

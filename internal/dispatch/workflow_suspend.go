@@ -17,6 +17,7 @@ import (
 // idleness measures how long a run has only waited, and has the data for the record that suspends the run.
 type idleness struct {
 	idleSince time.Time
+	looks     int // counts the times since then that an unordered run has waited for replay.Patience
 	timer     *time.Timer
 	saving    sync.WaitGroup // see awaitSaving
 	// suspendedFor is engine.Progress.Awaits once the attempt has ended in order to be suspended.
@@ -61,7 +62,7 @@ func (r *Run) watchIdleness() {
 	case r.c.mu.waitingRuns > r.c.cfg.Sleepers && r.onlySleepsLong():
 		after = min(after, graceInCrowd)
 	}
-	if r.idleSince = time.Now(); r.timer == nil {
+	if r.idleSince, r.looks = time.Now(), 0; r.timer == nil {
 		r.timer = time.AfterFunc(after, r.leaveIfIdle)
 	} else {
 		r.timer.Reset(after)
@@ -98,8 +99,7 @@ func (r *Run) leaveIfIdle() {
 	case again > 0:
 		r.timer.Reset(again)
 	case r.replay.Expects() && time.Since(r.idleSince) >= replay.Patience:
-		r.replay.StopWaiting()
-		r.advance()
+		r.waitForThreads()
 	}
 	if where != replay.Stay {
 		r.watchForStall()
@@ -118,6 +118,16 @@ func (r *Run) leaveIfIdle() {
 	} else if saves {
 		attempt.RecordResults()
 	}
+}
+
+// waitForThreads is called when the threads of an unordered run have not begun a recorded step in time. Component.mu is held.
+func (r *Run) waitForThreads() {
+	if r.looks++; r.looks < r.replay.Looks(false) {
+		r.timer.Reset(replay.Patience)
+		return
+	}
+	r.replay.StopWaiting()
+	r.advance()
 }
 
 // awaitSaving returns when no such record of a run, which may be nil, is under way. It follows Returned. The next run with the same id has the

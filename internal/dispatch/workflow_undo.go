@@ -82,9 +82,6 @@ func (r *Run) forgetFinallys() {
 // among them, and returns when those have ended. Where a release has added it before the frontier it leaves the Finallys to the next
 // DropUndos, since the recorded steps behind it may rely on a lock. It drops nothing once a cancel has passed over a step.
 func (r *Run) DropUndos() error {
-	if err := r.attempt.NeedsReplay("dropping undos"); err != nil {
-		return err
-	}
 	r.noteGoroutine()
 	if r.attempt.undosNeedResults.Load() {
 		r.attempt.RecordResults()

@@ -4,8 +4,8 @@
 // [Fate]: record the value, try again after a wait, give the error to the code, or park the invocation. The fate also says whether
 // the doubt, the key and the undo stay. The dispatcher carries the fate out, for all languages, transactions and agents.
 //
-// Edition 2 has one rule: an error that the application has not declared never drops an undo, changes a key or refunds an order.
-// A patient policy adds: an action is tried until it has an answer, or until its key is too old ([MayTry]).
-// Edition 3 adds: a try runs to its answer ([Finishes], [CountsLate]).
+// An error that the application has not declared never drops an undo, changes a key or refunds an order.
+// Under a patient policy an action is tried until it has an answer, or until its key is too old ([MayTry]).
+// A try runs to its answer ([Finishes]).
 // testdata/endings.txt has each case, and docs/guides/flows.md the table for users. Package test/endings checks the descriptions.
 package fate

@@ -1,17 +1,13 @@
 package fate
 
-import (
-	"time"
-
-	"github.com/pawl-go/pawl/internal/edition"
-)
+import "time"
 
 // Counts has the tries of an action that have ended without an answer.
 type Counts struct {
 	Tries      int
-	Named      int // those after which the code or the provider has named the wait
+	Named      int // those after which the code has named the wait
 	Unexpected int // the tries that have ended with an undeclared error
-	Streak     int // those since the last progress, and since the last wait that the code has named; 0 in edition 1
+	Streak     int // those since the last progress, and since the last wait that the code has named
 }
 
 // Past is what an action has done before the end of its present try.
@@ -77,7 +73,7 @@ const TroubleAfter = 10
 // Decide returns the fate of an action whose try has ended.
 func Decide(e Ending, p Policy, past Past) Fate {
 	m, doubt := meaningOf(e, p), past.Doubt
-	if p.Edition.Has(edition.KeptDoubt) && (p.Reads || (m == refused || m == rejected) && e.ForKey) {
+	if p.Reads || (m == refused || m == rejected) && e.ForKey {
 		doubt = false
 	}
 	doubt = doubt || past.HasProgress || past.OpenRequest
@@ -94,7 +90,7 @@ func Decide(e Ending, p Policy, past Past) Fate {
 	case m == refused && doubt && p.Patient && e.Kind == Signal: // a repeated call of the tool has the same key
 		f.Undeclared = true
 	case m == refused, m == rejected:
-		if f.Refusal, f.Undeclared = true, m == rejected; doubt && p.Edition.Has(edition.KeptDoubt) {
+		if f.Refusal, f.Undeclared = true, m == rejected; doubt {
 			f.Form = Quoted
 		}
 	case m == catchable:
@@ -128,7 +124,7 @@ func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 	if n.Tries++; m == unexpected {
 		n.Unexpected++
 	}
-	if n.Streak++; past.Progressed || e.Wait != nil || !p.Edition.Has(edition.Policies) {
+	if n.Streak++; past.Progressed || e.Wait != nil {
 		n.Streak = 0
 	}
 	switch {
@@ -142,11 +138,9 @@ func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 		f.Next, f.Form = Give, GivenUp
 	case e.Wait != nil:
 		f.Wait, n.Named = *e.Wait, n.Named+1
-	case e.RetryAfter != nil && *e.RetryAfter > 0 && (m == notDone || p.Edition.Has(edition.LongerWaits)):
+	case e.RetryAfter != nil && *e.RetryAfter > 0:
 		f.Wait = max(*e.RetryAfter, p.waitAfter(*n))
 		f.Spread = *e.RetryAfter <= f.Wait/2
-	case e.RetryAfter != nil && *e.RetryAfter > 0:
-		f.Wait, n.Named = *e.RetryAfter, n.Named+1
 	default:
 		f.Wait, f.Spread, f.OnRelease = p.waitAfter(*n), true, p.Patient && p.Attempts == 0 && p.First <= LongestWait
 	}

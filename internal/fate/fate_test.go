@@ -7,8 +7,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/pawl-go/pawl/internal/edition"
 )
 
 // row has the first two columns of a line of testdata/endings.txt.
@@ -17,7 +15,6 @@ type row struct {
 	policy    Policy
 	past      Past
 	languages []Language
-	noticed   bool
 }
 
 func (r *row) set(t *testing.T, word string) {
@@ -28,12 +25,12 @@ func (r *row) set(t *testing.T, word string) {
 	fields := map[string]any{
 		"transaction": &e.Place, "agent": &e.Place, "selected": &e.Selected, "wait": &e.Wait, "retry-after": &e.RetryAfter, "status": &e.Status,
 		"sql": &e.SQLState, "rolled-back": &e.RolledBack, "key-unread": &e.KeyUnread,
-		"edition": &p.Edition, "attempts": &p.Attempts, "first": &p.First,
+		"attempts": &p.Attempts, "first": &p.First,
 		"doubt": &past.Doubt, "tries": &past.Tries, "named": &past.Named, "unexpected": &past.Unexpected,
 		"model": &e.Place, "for-key": &e.ForKey, "key-closed": &e.KeyClosed, "framework": &e.Framework,
 		"patient": &p.Patient, "max": &p.Max, "key-life": &p.KeyLife, "reads": &p.Reads, "repeats": &p.Repeats, "commits-key": &p.Transaction,
 		"streak": &past.Streak, "age": &past.KeyAge, "has-progress": &past.HasProgress, "progressed": &past.Progressed, "open-request": &past.OpenRequest,
-		"timed-out": &e.TimedOut, "idle": &e.Idle, "noticed": &r.noticed,
+		"timed-out": &e.TimedOut, "idle": &e.Idle,
 		"at-most-once": &p.AtMostOnce, "tool": &p.OfTool, "undo": &p.HasUndo, "timeout": &p.Timeout, "progress-timeout": &p.ProgressTimeout,
 		"go": Go, "node": TypeScript, "python": Python, "java": Java,
 	}
@@ -44,8 +41,6 @@ func (r *row) set(t *testing.T, word string) {
 		*field = true
 	case *int:
 		*field = number
-	case *edition.Number:
-		*field = edition.Number(number)
 	case *string:
 		*field = text
 	case *time.Duration:
@@ -63,8 +58,6 @@ func (r *row) fate() string {
 	switch r.ending.Kind {
 	case "cancel":
 		return map[bool]string{true: "finish", false: "interrupt"}[Finishes(r.policy)]
-	case "late":
-		return map[bool]string{true: "count", false: "discard"}[CountsLate(r.policy, r.noticed)]
 	case "next-try":
 		return map[bool]string{true: "try", false: "park"}[MayTry(r.policy, r.past)]
 	}
@@ -102,7 +95,7 @@ func TestEndings(t *testing.T) {
 		}
 		columns := strings.Split(line, "|")
 		words := strings.Fields(columns[0] + columns[1])
-		r := row{ending: Ending{Kind: Kind(words[0])}, policy: Policy{Edition: 2}}
+		r := row{ending: Ending{Kind: Kind(words[0])}}
 		for _, word := range words[1:] {
 			r.set(t, word)
 		}
@@ -121,7 +114,7 @@ func TestOnlyUnexpectedErrorsCountTowardsTen(t *testing.T) {
 	var past Past
 	for {
 		for _, e := range []Ending{{Kind: Network}, {Kind: Retry, Wait: new(time.Second)}, {Kind: Unknown}} {
-			f := Decide(e, Policy{Edition: 2}, past)
+			f := Decide(e, Policy{}, past)
 			if past.Counts = f.Counts; f.Next != TryAgain {
 				if want := (Counts{Tries: 30, Named: 10, Unexpected: 10, Streak: 1}); f.Counts != want {
 					t.Errorf("the tries end at %+v, want %+v", f.Counts, want)

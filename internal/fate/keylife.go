@@ -1,10 +1,6 @@
 package fate
 
-import (
-	"time"
-
-	"github.com/pawl-go/pawl/internal/edition"
-)
+import "time"
 
 // UsualKeyLife is the life of a key under a patient policy. Stripe may forget a key after 24 hours, and the last try needs some time too.
 const UsualKeyLife = 23 * time.Hour
@@ -51,10 +47,7 @@ func (p Policy) needsNoMemory() bool {
 // ReliesOnKey reports whether a further try is safe only while the provider remembers the action's idempotency key. An action with
 // progress continues from there, unless the life of its key is stated.
 func ReliesOnKey(p Policy, past Past) bool {
-	if !p.Edition.Has(edition.Policies) && past.KeyLife == 0 {
-		return false
-	}
-	goesOn := past.HasProgress && (LifeOf(p, past.KeyLife) <= 0 || !p.Edition.Has(edition.StatedKeyLife))
+	goesOn := past.HasProgress && LifeOf(p, past.KeyLife) <= 0
 	return past.Doubt && !p.needsNoMemory() && !goesOn
 }
 

@@ -1,9 +1,6 @@
 package fate
 
-import (
-	"github.com/pawl-go/pawl/internal/edition"
-	"github.com/pawl-go/pawl/internal/sqlstate"
-)
+import "github.com/pawl-go/pawl/internal/sqlstate"
 
 // meaning is what an ending says about its action.
 type meaning uint8
@@ -15,7 +12,7 @@ const (
 	notDone            // likewise, and the trouble is known to pass
 	unanswered         // the trouble is known to pass
 	unexpected         // nothing is known
-	catchable          // as unexpected, but released programs handle this error, so it has to reach their code
+	catchable          // as unexpected, but the error reaches the code, which may have a handler for it
 	mistaken           // no further try would differ
 	passedOn           // the code gets the error, and the action stays in doubt
 	spent              // the key is of no further use
@@ -29,7 +26,7 @@ func meaningOf(e Ending, p Policy) meaning {
 		return happened
 	case e.Kind == Abandoned:
 		return passedOn
-	case e.KeyClosed && p.Edition.Has(edition.KeptDoubt):
+	case e.KeyClosed:
 		return spent
 	case e.Kind == NotDone:
 		return notDone
@@ -41,15 +38,11 @@ func meaningOf(e Ending, p Policy) meaning {
 		return unanswered
 	case e.Kind == Refusal:
 		return refused
-	case p.Edition.Has(edition.DeclaredRefusals):
-		return meaningOfUndeclared(e, p)
-	case p.Language == Go, e.RolledBack, e.Place.OfAgent() && e.Kind != Misuse:
-		return refused
 	}
-	return passedOn
+	return meaningOfUndeclared(e, p)
 }
 
-// meaningOfUndeclared continues that table for edition 2.
+// meaningOfUndeclared continues that table.
 func meaningOfUndeclared(e Ending, p Policy) meaning {
 	isFinalSQL := e.SQLState != "" && sqlstate.Classify(e.SQLState) == sqlstate.Final
 	switch {
@@ -58,7 +51,7 @@ func meaningOfUndeclared(e Ending, p Policy) meaning {
 	case e.Kind == Misuse:
 		return mistaken
 	case e.RolledBack && !sqlstate.BlamesSetup(e.SQLState):
-		if p.Edition.Has(edition.DeclaredAnswers) && e.Kind != Listed {
+		if e.Kind != Listed {
 			return rejected
 		}
 		return refused

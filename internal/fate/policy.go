@@ -1,10 +1,6 @@
 package fate
 
-import (
-	"time"
-
-	"github.com/pawl-go/pawl/internal/edition"
-)
+import "time"
 
 // Language is that of an action's code, by the name that its SDK states.
 type Language string
@@ -19,7 +15,6 @@ const (
 
 // Policy has all that a program says about the tries of an action.
 type Policy struct {
-	Edition  edition.Number
 	Language Language
 	Backoff
 

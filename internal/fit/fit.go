@@ -18,8 +18,6 @@ import (
 // Build describes the code that is compared.
 type Build struct {
 	Types []string
-	// Unchecked lists those of the types that are workflows and not checked.
-	Unchecked []string
 	// Judge returns a sentence for each of the names of a type that the code would not understand.
 	Judge func(typ string, uses []*report.Use) []string
 	// Ignore lists the types ("Order") and their names ("Order.note") that are not judged.
@@ -36,7 +34,6 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 	if err != nil {
 		return nil, err
 	}
-	b.recommendChecked()
 	b.recommendVersion(ctx, s.Operator())
 	var unhosted []string
 	for _, typ := range slices.Compact(slices.Sorted(slices.Values(append(types, b.Types...)))) {
@@ -62,16 +59,7 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 	return misfits, nil
 }
 
-// recommendChecked logs a note, which is no misfit.
-func (b *Build) recommendChecked() {
-	for _, name := range slices.Sorted(slices.Values(b.Unchecked)) {
-		if !b.Serving && !slices.Contains(b.Ignore, name) {
-			b.Logger.Warn("declare edition 2, which treats this workflow as checked: a bug or a changed step then parks its runs before any harm", "workflow", name)
-		}
-	}
-}
-
-// recommendVersion logs a note if code without a version has open runs. An engine of format 43 has no list of releases.
+// recommendVersion logs a note if code without a version has open runs.
 func (b *Build) recommendVersion(ctx context.Context, op engine.Operator) {
 	if b.Serving {
 		return

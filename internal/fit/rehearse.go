@@ -47,7 +47,7 @@ type Release struct {
 
 func (r *Release) newTally() (t tally) {
 	for _, name := range r.Code.Workflows {
-		t.language = r.Code.Types[name].Language
+		t.language = r.Code.Languages[name]
 	}
 	return t
 }
@@ -185,9 +185,6 @@ func (r *Release) replayAll(ctx context.Context, op engine.Operator, ids []engin
 				mu.Lock()
 				if err == nil {
 					t.add(saved, forecast)
-					if to := r.Code.RaisesTo(saved); to != 0 {
-						t.raised, t.raisedTo = t.raised+1, max(t.raisedTo, to)
-					}
 				} else if !errors.Is(err, engine.ErrNotFound) { // else the run has ended meanwhile
 					fail(err)
 				}

@@ -9,7 +9,6 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/human"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/wording"
@@ -38,13 +37,10 @@ type Verdict struct {
 
 // tally counts forecasts.
 type tally struct {
-	verdicts map[string]*cause
-	omitted  int
-	raised   int            // the runs that would leave edition 1
-	raisedTo engine.Edition // the edition of their new code
-	// explainsParked is true if a parked run is patient. The summary of older editions keeps its released form.
-	explainsParked bool
-	language       string // of the code
+	verdicts  map[string]*cause
+	omitted   int
+	hasParked bool
+	language  string // of the code
 }
 
 // mostNamed bounds the verdicts of a workflow in a summary, and the misfits.
@@ -55,7 +51,7 @@ func (t *tally) add(run *engine.SavedRun, f rehearsal.Forecast) {
 		t.verdicts = map[string]*cause{}
 	}
 	v := &cause{Verdict: Verdict{Workflow: run.Workflow, Forecast: string(f.Kind), Parked: run.Parked, Added: f.Added, Step: f.Step, Reason: f.Reason}}
-	t.explainsParked = t.explainsParked || run.Parked && run.Edition.Has(edition.Patient)
+	t.hasParked = t.hasParked || run.Parked
 	key := v.key()
 	t.verdicts[key] = cmp.Or(t.verdicts[key], v)
 	t.verdicts[key].add(1, string(run.ID), f.Detail, f.Values)
@@ -81,7 +77,7 @@ func (t *tally) rehearsal(ignore []string) *Rehearsal {
 		return cmp.Or(cmp.Compare(x.Workflow, y.Workflow), cmp.Compare(y.Count, x.Count), cmp.Compare(x.Example, y.Example))
 	}) {
 		clause := v.clause()
-		if t.explainsParked && v.Parked && v.Reason != "" { // no misfit names this run
+		if v.Parked && v.Reason != "" { // no misfit names this run
 			clause += " (" + v.exampleWithDetail() + ")"
 		}
 		r.Verdicts, clauses[v.Workflow] = append(r.Verdicts, v.withValues()), append(clauses[v.Workflow], clause)
@@ -93,16 +89,11 @@ func (t *tally) rehearsal(ignore []string) *Rehearsal {
 	for _, workflow := range slices.Sorted(maps.Keys(clauses)) {
 		lines = append(lines, workflow+": "+strings.Join(shortened(clauses[workflow]), "; "))
 	}
-	if t.explainsParked {
+	if t.hasParked {
 		lines = append(lines, "the deployment itself resumes the parked runs that wait for a fix; pawl problems names the others")
 	}
 	if t.omitted > 0 {
 		lines = append(lines, "runs that are not rehearsed: "+human.Count(t.omitted))
-	}
-	if t.raisedTo.Has(edition.ExactReplay) { // those runs do not become exact, so they move to neither edition
-		lines = append(lines, "runs of edition 1 that get stricter rules of replay when they wake, and keep them after a rollback: "+human.Count(t.raised))
-	} else if t.raised > 0 {
-		lines = append(lines, "runs that move to edition 2 when they wake, and keep its rules of replay after a roll-back: "+human.Count(t.raised))
 	}
 	r.Summary, r.Misfits = strings.Join(lines, "\n"), shortened(r.Misfits)
 	return r
@@ -130,7 +121,6 @@ func (v *Verdict) unnamed(ignore []string) []string {
 
 // verbs has the kinds of forecasts with which a run does not simply continue.
 var verbs = map[rehearsal.ForecastKind]string{
-	rehearsal.Differs: "would continue with a difference",
 	rehearsal.Parks:   "would park",
 	rehearsal.Fails:   "would fail",
 	rehearsal.Stalls:  "would stall",

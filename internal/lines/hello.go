@@ -162,7 +162,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	}
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
-	t.Linger, t.OtherPlaceholders = d.SuspendAfter.deadline(), true
+	t.Linger = d.SuspendAfter.deadline()
 	t.FormerSteps, t.Language = d.FormerSteps, l.language
 	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
 		return nil, errorf(engine.ErrBadMethod, "the workflow %s has fields or further methods: keep its state in local variables, or in an actor that it calls", name)

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// The first pass of a judgement holds the early steps of an exact run (replay.EarlySteps), and gives them no placeholders.
+// The first pass of a judgement holds the early steps of a run (replay.EarlySteps), and gives them no placeholders.
 //
 //   - If a due record is then missing, the replay differs.
 //   - If the code reaches all records, the early steps are those of other branches, and continue at the frontier.
@@ -20,11 +20,11 @@ type holding struct {
 	firstHeld *replay.Step     // nil for none
 	lacked    *replay.Conflict // see replay.Run.LackedRecord
 	goesBack  bool             // see replay.Run.LacksOnlyUnwinding
-	isRacy    bool             // the run is exact, and its foreign threads may have other early steps in the next attempt
+	isRacy    bool             // the foreign threads of the run may have other early steps in the next attempt
 }
 
 func (h *holding) examine(trail *replay.Run) {
-	h.firstHeld, h.lacked, h.isRacy = trail.FirstHeld(), trail.LackedRecord(), trail.IsExact() && trail.Unordered()
+	h.firstHeld, h.lacked, h.isRacy = trail.FirstHeld(), trail.LackedRecord(), trail.Unordered()
 	h.goesBack = trail.LacksOnlyUnwinding()
 }
 
@@ -39,6 +39,8 @@ func (x *Rehearser) judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 	}
 	early := replay.Unjudged
 	switch forecast := first.result(); {
+	case first.firstEffect != nil && first.missesResult:
+		return mayRepeatResult(first.firstEffect.CommonName()), nil
 	case first.firstHeld == nil:
 		if first.isRacy && first.lacked == nil {
 			early = replay.AtTheFrontier

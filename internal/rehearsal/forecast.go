@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -22,20 +21,16 @@ func (p *Pass) decide(f Forecast) {
 	}
 }
 
-func (p *Pass) decideBy(kind ForecastKind, c *replay.Conflict) {
+// differs decides for a conflict.
+func (p *Pass) differs(c *replay.Conflict) {
 	switch {
-	case c == nil:
 	case c.Reason == replay.NotReached && p.doubtful != nil && p.doubtful.IsNamed(): // the step may lie behind the new one
 		p.noteAdded(p.doubtful)
 		p.decide(lacksResult)
-	case p.forecast.Kind != "":
-	default:
-		m := misfitOf(c)
-		f := m.Forecast
-		if f.Kind = kind; kind == Parks {
-			p.misfit = m
-		}
-		if kind == Parks && p.placeholders > 0 {
+	case p.forecast.Kind == "":
+		p.misfit = misfitOf(c)
+		f := p.misfit.Forecast
+		if p.placeholders > 0 {
 			f.Kind, f.Reason = Unknown, f.Reason+", possibly since a new step has only a placeholder here"
 		}
 		p.decide(f)
@@ -48,7 +43,7 @@ func (p *Pass) Halts(why error) {
 		if p.search != nil {
 			p.search.contested = c.Step
 		}
-		p.decideBy(Parks, c)
+		p.differs(c)
 	}
 }
 
@@ -63,10 +58,8 @@ func (p *Pass) standsStill() {
 	case fault != nil:
 		p.fails(Parks, fault)
 	case held && p.added != nil:
-		p.decideBy(Differs, p.trail.Borrowed())
 		p.decide(lacksResult)
 	case held, p.beforeFrontier() && p.added != nil:
-		p.decideBy(Differs, p.trail.Borrowed())
 		p.decide(Forecast{Kind: GoesOn})
 	default:
 		p.arrives()
@@ -79,7 +72,6 @@ func (p *Pass) arrives() {
 		p.survey.concluded = true
 	}
 	p.Halts(p.trail.Finish())
-	p.decideBy(Differs, cmp.Or(p.trail.Borrowed(), p.trail.Skipped()))
 	p.decide(Forecast{Kind: GoesOn})
 }
 
@@ -99,9 +91,7 @@ func (p *Pass) fails(kind ForecastKind, f *engine.Failure) {
 	if f.Kind == engine.FailurePanic {
 		detail = strings.TrimSpace(detail + "\n" + string(f.Detail))
 	}
-	// With only an open wait ahead, edition 1 lets code that has replaced that wait by a step decide on an error. A clean-up is no such step.
-	replacesWait := !p.trail.Strict && !p.isBug(f) && slices.ContainsFunc(p.metSteps[p.metEarly:], func(s *replay.Step) bool { return !s.Entry().CleanUp })
-	if s := p.trail.Unreached(); s != nil && kind == Parks && p.forecast.Kind == "" && (p.trail.CatchingUp() || !replacesWait) {
+	if s := p.trail.Unreached(); s != nil && kind == Parks && p.forecast.Kind == "" {
 		p.misfit = &misfit{Forecast: Forecast{Kind: Parks, Step: p.lastOld.CommonName(), Reason: ReasonError, Detail: detail}, failure: replay.FailedBefore(s, f)}
 	}
 	if p.placeholders > 0 {
@@ -171,7 +161,7 @@ func (p *Pass) result() Forecast {
 	defer p.host.Unlock()
 	p.decide(Forecast{Kind: Stalls, Reason: "the code has not started"})
 	f := p.forecast
-	if p.beyond && p.fits && f.Kind != Differs {
+	if p.beyond && p.fits {
 		f = Forecast{Kind: NewStep}
 	}
 	if f.Added = p.added; f.Kind == GoesOn && f.Added != nil {
@@ -180,5 +170,5 @@ func (p *Pass) result() Forecast {
 	if p.trail != nil {
 		f.question = p.trail.WouldAsk()
 	}
-	return p.namingPassedWait(f)
+	return f
 }

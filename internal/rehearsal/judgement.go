@@ -23,8 +23,7 @@ import (
 //	lentResults    each borrows the first record that the code has not reached. If the code then fits, steps were renamed
 //	earlierResults a further round before a question gets the result of the earlier round. If the code then asks, the round is a further check
 //
-// If no pass decides, the code needs a real result. In edition 2 the replay then differs, and the pass lentResults only improves the message.
-// In edition 1 the new steps up to the first one with a result run, and the next new step is judged with that result.
+// If no pass decides, the code needs a real result. The replay then differs, and the pass lentResults only improves the message.
 //
 // Under a cancel no new step runs but a clean-up. The passes then decide only whether the run goes to another release first.
 type passKind uint8
@@ -40,21 +39,18 @@ const (
 type findings struct {
 	met          []Step         // before the frontier, in their order
 	metSteps     []*replay.Step // the same, with their records
-	metEarly     int            // counts those of met that have more than an open wait ahead
 	unjudged     []Step         // before the frontier, and no dry pass can judge them: the trail lacks their order
 	firstPlace   int            // in the trail, of the first of met
-	decisive     int            // counts those up to the first placeholder for a result; 0 without one
 	placeholders int
 	used         bool // see Pass.UsesPlaceholder
 
-	openWaits
+	furtherRound
 
-	fits            bool
-	misfit          *misfit // nil unless the pass has ended with a difference
-	renamed         *misfit // of the pass lentResults, if it fits
-	patches         []replay.UnaskedPatch
-	renamedBack     *replay.Conflict // see replay.Run.RenamedBack
-	strict, checked bool             // as in replay.Run
+	fits        bool
+	misfit      *misfit // nil unless the pass has ended with a difference
+	renamed     *misfit // of the pass lentResults, if it fits
+	patches     []replay.UnaskedPatch
+	renamedBack *replay.Conflict // see replay.Run.RenamedBack
 }
 
 type misfit struct {
@@ -77,12 +73,11 @@ type Judgement struct {
 	Conflict   *replay.Conflict // the reason of that failure, if it is a conflict
 	Hint       HintFor          // for any other reason
 	Admitted   []Step
-	AdmitsAll  bool              // the run is canceled, and continues here
-	Doubt      string            // for a report
-	RolledBack []string          // see replay.Run.SettlePatches
-	HoldsPatch bool              // see JudgeKept
-	EarlySteps replay.EarlySteps // of an exact run
-	Bypassed   *replay.Step      // see replay.Run.Bypass; nil for none
+	AdmitsAll  bool     // the run is canceled, and continues here
+	RolledBack []string // see replay.Run.SettlePatches
+	HoldsPatch bool     // see JudgeKept
+	EarlySteps replay.EarlySteps
+	Bypassed   *replay.Step // see replay.Run.Bypass; nil for none
 }
 
 // HintFor returns the advice for a run that a judgement parks.
@@ -107,11 +102,11 @@ func (x *Rehearser) Judge(ctx context.Context, saved *engine.SavedRun, stallAfte
 
 // judgeByPlaceholders takes the pass emptyResults, and plays the others that it needs.
 func (x *Rehearser) judgeByPlaceholders(first *Pass, pass func(passKind) (*Pass, error)) (_ Judgement, err error) {
-	saved, canceled := first.saved, first.saved.Mark != nil
-	if first.strict && len(first.met) == 0 && first.misfit != nil && first.misfit.conflict != nil { // the first new step may be the conflict
+	canceled := first.saved.Mark != nil
+	if len(first.met) == 0 && first.misfit != nil && first.misfit.conflict != nil { // the first new step may be the conflict
 		return first.misfit.judgement(), nil //nolint:nilerr // the conflict is the judgement
 	}
-	if len(first.met) == 0 || canceled && (first.fits || !first.strict && !(first.checked && saved.Untried)) {
+	if len(first.met) == 0 || canceled && first.fits {
 		j := Judgement{Forecast: first.result(), Admitted: slices.Concat(first.met, first.unjudged), AdmitsAll: canceled}
 		if j.Kind == GoesOn {
 			for _, patch := range x.newerPatches(first) {
@@ -126,25 +121,22 @@ func (x *Rehearser) judgeByPlaceholders(first *Pass, pass func(passKind) (*Pass,
 	if first.renamedBack != nil {
 		return misfitOf(first.renamedBack).judgement(), nil //nolint:nilerr // the conflict is the judgement
 	}
-	second, decides := &Pass{}, first.fits && first.round == nil && first.passedWait == nil
-	if !decides && first.placeholders > 0 && x.Types[saved.Workflow].OtherPlaceholders && !canceled { // a cancel gives the code empty results
+	second, decides := &Pass{}, first.fits && first.round == nil
+	if !decides && first.placeholders > 0 && !canceled { // a cancel gives the code empty results
 		if second, err = pass(otherResults); err != nil {
 			return Judgement{}, err
 		}
 	}
 	if first.mayMisdirectAnswer(second) {
-		return x.judgeRound(first, pass)
-	}
-	if second.fits && second.passedWait == nil {
-		first.passedWait = nil
+		return judgeRound(first, pass)
 	}
 	if first.fits {
-		return x.added(first), nil
+		return added(first), nil
 	}
 	if second.fits {
-		return x.added(second), nil
+		return added(second), nil
 	}
-	if first.checked && (first.misfit != nil || first.placeholders > 0) {
+	if first.misfit != nil || first.placeholders > 0 {
 		third, err := pass(lentResults)
 		if err != nil {
 			return Judgement{}, err
@@ -156,25 +148,22 @@ func (x *Rehearser) judgeByPlaceholders(first *Pass, pass func(passKind) (*Pass,
 	if m := first.misfit; m != nil && (first.placeholders == 0 || m.recursIn(&second.findings)) {
 		return m.judgement(), nil
 	}
-	if p := removedPatch(first, second); p != nil && first.checked {
+	if p := removedPatch(first, second); p != nil {
 		return lacksPatch(p, first.met[0].Name), nil
 	}
-	if first.strict || canceled {
-		return notShownToFit(first), nil
-	}
-	return Judgement{Forecast: first.result(), Admitted: slices.Concat(first.met[:cmp.Or(first.decisive, len(first.met))], first.unjudged)}, nil
+	return notShownToFit(first), nil
 }
 
 // judgeRound decides on a further round whose result leads the code to a question or away from it. A further check runs, and the question
 // keeps its answer only if the real result equals the earlier result too.
-func (x *Rehearser) judgeRound(first *Pass, pass func(passKind) (*Pass, error)) (Judgement, error) {
+func judgeRound(first *Pass, pass func(passKind) (*Pass, error)) (Judgement, error) {
 	if !first.isOfAgent {
 		p, err := pass(earlierResults)
 		if err != nil {
 			return Judgement{}, err
 		}
 		if p.isFurtherCheck() {
-			j := x.added(p)
+			j := added(p)
 			j.Bypassed = p.round.Step
 			return j, nil
 		}
@@ -233,22 +222,13 @@ func lacksPatch(p *replay.UnaskedPatch, step string) Judgement {
 
 // added returns the judgement for a pass that fits. Without versions nothing tells a retired patch from a roll-back, and versions
 // do not tell it from a revert.
-func (x *Rehearser) added(p *Pass) Judgement {
-	if p.strict && len(p.patches) > 0 {
+func added(p *Pass) Judgement {
+	if len(p.patches) > 0 {
 		return lacksPatch(&p.patches[0], p.met[0].Name)
 	}
 	j := Judgement{Forecast: p.result(), Admitted: slices.Concat(p.met, p.unjudged)}
 	if p.round != nil && !p.round.Step.IsReached() {
 		j.Bypassed = p.round.Step
-	}
-	if i := slices.IndexFunc(p.patches, func(patch replay.UnaskedPatch) bool {
-		return patch.Release == "" || x.Version == "" && p.saved.Releases == nil
-	}); i >= 0 {
-		j.Doubt = fmt.Sprintf("the run recorded the patch %q, which the code does not check, and the new step %q runs at a point that the run already passed. "+
-			"If the code is older than the patch, that step should not run", p.patches[i].Name, p.met[0].Name)
-		j.Kind, j.Step, j.Reason, j.Detail = Differs, p.met[0].Name, "the code does not check a recorded patch, and no version says which is newer", j.Doubt
-		j.Values = ""
-		j.Doubt += ": check its effect, and then dismiss this entry with `pawl invocations skip ID`. With PAWL_APP_VERSION such a run waits for the newer release"
 	}
 	return j
 }
@@ -271,11 +251,10 @@ func (p *Pass) examine() {
 		return
 	}
 	trail := p.trail
-	p.strict, p.checked = trail.Strict, trail.Checked
 	p.search.examine(trail)
 	p.owners.examine(trail)
 	p.holding.examine(trail)
-	p.examineWaits()
+	p.missesResult = p.run.Inherits()
 	if p.survey != nil {
 		p.survey.examine(trail)
 		return
@@ -283,7 +262,7 @@ func (p *Pass) examine() {
 	if p.patches = trail.UnaskedPatches(); len(p.met) == 0 && p.kind != lentResults {
 		return
 	}
-	if p.renamedBack = trail.RenamedBack(p.metSteps); p.strict && p.kind != lentResults {
+	if p.renamedBack = trail.RenamedBack(p.metSteps); p.kind != lentResults {
 		p.fits = p.misfit == nil && trail.ReachesAll(p.firstPlace)
 	} else {
 		p.fits = p.misfit == nil && trail.Fits()

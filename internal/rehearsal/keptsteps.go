@@ -99,8 +99,6 @@ func (k *keptSearch) examine(trail *replay.Run) {
 		}
 	}
 	for _, s := range trail.Replaceable() {
-		if s != k.contested || trail.Strict { // the first in the run's order is the last in the list
-			k.missedEffect = s
-		}
+		k.missedEffect = s // the first in the run's order is the last in the list
 	}
 }

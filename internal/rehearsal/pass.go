@@ -31,11 +31,11 @@ type Pass struct {
 	search   *keptSearch  // nil unless the pass looks for kept steps
 	survey   *survey      // nil unless the pass lists the differences
 	restarts int
+	decides  bool // see Rehearser.Decides
 	isProof  bool // an attempt waits for the judgement
 
-	run        Run // nil until the attempt begins
-	trail      *replay.Run
-	lacksTrail bool // the run is of format 42, which has results but not their order
+	run   Run // nil until the attempt begins
+	trail *replay.Run
 
 	added    []string     // see Forecast.Added
 	beyond   bool         // a placeholder has led beyond all recorded ends, so that later steps are not listed as added
@@ -49,6 +49,7 @@ type Pass struct {
 
 	findings
 	holding
+	inheritance
 }
 
 // again returns the pass for a replay that begins again with the results of this pass.
@@ -58,7 +59,7 @@ func (p *Pass) again() *Pass {
 		isProof: p.isProof, kind: p.kind, owned: p.owned, search: p.search, survey: p.survey, restarts: p.restarts + 1, added: p.added, findings: p.findings,
 		holding: p.holding,
 	}
-	next.openWaits = openWaits{}
+	next.furtherRound = furtherRound{}
 	p.trail.Reached(p.owned)
 	next.delivery.Made = p.run.Made()
 	return next
@@ -78,6 +79,7 @@ func (p *Pass) Begin(r Run, trail *replay.Run, lacksTrail bool) {
 	if p.search != nil {
 		trail.Turns = func(patch string) bool { return patch == p.search.turned }
 	}
+	trail.Hurries = !p.decides
 	p.owners.begin(trail)
 }
 
@@ -92,6 +94,9 @@ func (p *Pass) Meet(s *replay.Step, kind replay.Kind) {
 	p.hasMetNewStep = p.hasMetNewStep || s.IsNew()
 	if kind == replay.Call || kind == replay.ReadOnlyCall {
 		p.findCall(s)
+	}
+	if p.firstEffect == nil && p.run.MayRepeatInherited(s) {
+		p.firstEffect = s
 	}
 	if kind == replay.Question {
 		first := s.FirstID(p.saved.Origin, p.run.Request())
@@ -135,9 +140,6 @@ func (p *Pass) Meet(s *replay.Step, kind replay.Kind) {
 		if p.trail.HasRecordsAhead() || p.survey != nil {
 			p.met, p.metSteps = append(p.met, Step{kind, s.CommonName()}), append(p.metSteps, s)
 		}
-		if p.trail.CatchingUp() {
-			p.metEarly = len(p.met)
-		}
 		p.noteRound(s)
 		p.fill(s, id)
 	}
@@ -174,6 +176,7 @@ func (p *Pass) Watch() bool {
 	}
 	if p.stalled.Reset(p.stallAfter); p.unordered != nil {
 		p.unordered.Stop()
+		p.unordered = nil
 	}
 	if !p.waitsInVain() {
 		return false
@@ -181,7 +184,7 @@ func (p *Pass) Watch() bool {
 	usedUp := !p.beforeFrontier() && p.trail.Count(replay.Held, replay.Ready) == 0
 	switch {
 	case p.trail.Unordered() && !usedUp: // nothing shows that foreign threads are idle
-		p.unordered = time.AfterFunc(2*replay.Patience, func() { p.interrupt(p.standsStill) })
+		p.waitForThreads(0)
 	case p.trail.Unordered(), p.run.Code() == replay.Idle, p.run.Code() == replay.IdleForNow && usedUp:
 		p.standsStill()
 		p.run.Halt()
@@ -190,6 +193,23 @@ func (p *Pass) Watch() bool {
 		p.run.AskIdle()
 	}
 	return false
+}
+
+// waitForThreads ends the pass unless its code makes a step. It looks once more than the attempt, which may pass over a record first.
+func (p *Pass) waitForThreads(looks int) {
+	var timer *time.Timer
+	timer = time.AfterFunc(replay.Patience, func() {
+		p.host.Lock()
+		defer p.host.Unlock()
+		switch {
+		case p.unordered != timer: // the code has made a step meanwhile
+		case looks < p.trail.Looks(p.run.Inherits()):
+			p.waitForThreads(looks + 1)
+		default:
+			p.end(p.standsStill)
+		}
+	})
+	p.unordered = timer
 }
 
 // waitsInVain reports whether the code waits for a result that the record does not have.
@@ -203,6 +223,11 @@ func (p *Pass) waitsInVain() bool {
 func (p *Pass) interrupt(decide func()) {
 	p.host.Lock()
 	defer p.host.Unlock()
+	p.end(decide)
+}
+
+// end is interrupt with that mutex held.
+func (p *Pass) end(decide func()) {
 	if p.run != nil && p.run.IsUnderWay() {
 		decide()
 		p.run.Halt()

@@ -44,7 +44,6 @@ func (p *Pass) UsesPlaceholder(used bool) { p.used = used }
 
 // NeedsResult ends a pass whose code cannot continue with a placeholder.
 func (p *Pass) NeedsResult() {
-	p.decideBy(Differs, p.trail.Borrowed())
 	p.decide(lacksResult)
 	p.run.Halt()
 	p.run.Advance()
@@ -71,9 +70,6 @@ func (p *Pass) fill(s *replay.Step, id engine.ID) {
 	default:
 		return
 	}
-	if p.decisive == 0 {
-		p.decisive = len(p.met)
-	}
 	if p.placeholders >= SparePlaceholders+len(p.saved.Made) {
 		return
 	}
@@ -92,7 +88,7 @@ func (p *Pass) fill(s *replay.Step, id engine.ID) {
 // fillOpen gives a placeholder to a recorded step without a result that would keep the pass from the records of its branch: a step that
 // runs again in its place, or any open step before those that a redo has kept.
 func (p *Pass) fillOpen(s *replay.Step) {
-	if !p.trail.Strict || s.IsNew() || s.HasRecordedEnd() || s.Kind > replay.Call || p.search == nil && (!p.isProof || !s.Added()) {
+	if s.IsNew() || s.HasRecordedEnd() || s.Kind > replay.Call || p.search == nil && (!p.isProof || !s.Added()) {
 		return
 	}
 	id := s.FirstID(p.saved.Origin, p.run.Request())

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -21,8 +20,6 @@ type Forecast struct {
 	Detail string   // describes the difference or the error of this run, without the values of a conflict
 	Values string   // see replay.Conflict.Values
 
-	PassedWait *replay.Step // an open wait without which the run would continue, or nil
-
 	question error // see replay.Run.WouldAsk
 }
 
@@ -33,22 +30,11 @@ type ForecastKind string
 const (
 	GoesOn  ForecastKind = "goes_on"
 	NewStep ForecastKind = "new_step"
-	Differs ForecastKind = "differs" // the run continues: it is not checked, or passes over an open wait
 	Parks   ForecastKind = "parks"
 	Fails   ForecastKind = "fails"
 	Unknown ForecastKind = "unknown" // the code needs something that is not in the record
 	Stalls  ForecastKind = "stalls"
 )
-
-// RaisesTo returns the edition of this code if its next attempt would take a run out of edition 1, and otherwise zero.
-// A run without a record has no edition yet: it begins under that of the code.
-func (x *Rehearser) RaisesTo(saved *engine.SavedRun) engine.Edition {
-	ofCode, isOfEdition1 := x.Types[saved.Workflow].Edition, len(saved.Made) > 0 && !saved.Edition.Has(edition.ProvenReplay)
-	if isOfEdition1 && ofCode.Has(edition.ProvenReplay) {
-		return ofCode
-	}
-	return 0
-}
 
 // Rehearse replays a run until it only waits, or ends. The run Stalls if its code makes no step for stallAfter; 0 is for never.
 func (x *Rehearser) Rehearse(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (Forecast, error) {
@@ -63,7 +49,7 @@ func (x *Rehearser) Rehearse(ctx context.Context, saved *engine.SavedRun, stallA
 	if err == nil {
 		j.Detail = all.AddedTo(j.Detail, append(slices.Clip(all.Runs), j.Step))
 	}
-	if j.Conflict != nil && j.Conflict.Reason == replay.InputDiffers && x.Types[saved.Workflow].Edition.Has(edition.ProvenReplay) {
+	if j.Conflict != nil && j.Conflict.Reason == replay.InputDiffers {
 		j.Detail += ". " + replay.UnrepeatableInput
 	}
 	return j.Forecast, err
@@ -91,7 +77,7 @@ func (x *Rehearser) pass(ctx context.Context, p *Pass) (*Pass, error) {
 	}
 	owners := cmp.Or(p.owners, &ownerSearch{})
 	for {
-		p.host, p.isBug, p.owners = x.NewHost(p), x.IsBug, owners
+		p.host, p.isBug, p.owners, p.decides = x.NewHost(p), x.IsBug, owners, x.Decides
 		next, err := p.play(ctx)
 		if next == nil || err != nil || p.kind == lentResults && p.restarts == mostRestarts {
 			return p, err

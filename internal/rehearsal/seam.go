@@ -20,16 +20,11 @@ import (
 type Rehearser struct {
 	Version   string
 	Workflows []string
-	Types     map[string]Type  // by workflow
-	NewHost   func(*Pass) Host // returns a component with the code, which reports its attempt to the pass
+	Languages map[string]string // by workflow, as in fate.Language
+	NewHost   func(*Pass) Host  // returns a component with the code, which reports its attempt to the pass
 	IsBug     func(*engine.Failure) bool
-}
-
-// Type has the settings of a workflow's code.
-type Type struct {
-	Edition           engine.Edition
-	Language          string // as in fate.Language
-	OtherPlaceholders bool   // the language's binding can make an OtherPlaceholder
+	// Decides is true if a run waits for the passes, and may be parked by their result.
+	Decides bool
 }
 
 // Host is the component of one pass.
@@ -48,8 +43,9 @@ type Run interface {
 	Code() replay.Code      // says whether the code only waits
 	Fault() *engine.Failure // the reason to park the run, or nil
 	Canceled() bool
-	Inherits() bool            // a run of format 42 has not come to its newest result
-	HasSent(*replay.Step) bool // an earlier attempt has sent this delegate
+	Inherits() bool                       // a run of format 42 has not come to all its results
+	MayRepeatInherited(*replay.Step) bool // and the step is a new effect
+	HasSent(*replay.Step) bool            // an earlier attempt has sent this delegate
 
 	Find(engine.ID) *engine.Made  // returns the newest try of an action, a call or a question, or nil
 	Reach(engine.ID) *engine.Made // is Find, and notes that the code has come to the step

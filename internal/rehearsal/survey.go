@@ -72,10 +72,13 @@ func (x *Rehearser) Differences(ctx context.Context, saved *engine.SavedRun, sta
 		for _, s := range p.met {
 			p.survey.Runs = append(p.survey.Runs, s.Name)
 		}
+		if p.firstEffect != nil && p.missesResult {
+			p.survey.Runs = append(p.survey.Runs, p.firstEffect.CommonName())
+		}
 		if best == nil || p.survey.concluded && (!best.concluded || len(p.survey.Abandons) < len(best.Abandons)) {
 			best = p.survey
 		}
-		if p.placeholders == 0 || !x.Types[saved.Workflow].OtherPlaceholders || best.concluded && best.Abandons == nil {
+		if p.placeholders == 0 || best.concluded && best.Abandons == nil {
 			break
 		}
 	}
@@ -90,7 +93,7 @@ func (x *Rehearser) Review(ctx context.Context, saved *engine.SavedRun, stallAft
 		return nil, err
 	}
 	p.result()
-	return &replay.Review{Edition: x.Types[saved.Workflow].Edition, Steps: s.reviewed, Complete: s.concluded}, nil
+	return &replay.Review{Steps: s.reviewed, Complete: s.concluded}, nil
 }
 
 // ReviewedUndos returns the map in which a review collects the undos of the code, by the numbers of their steps. It is nil in other passes.
@@ -181,7 +184,7 @@ func distinct(names []string) []string {
 	})
 }
 
-// Plan returns the first names of each list. A run of edition 2 is parked again for the others.
+// Plan returns the first names of each list. The run is parked again for the others.
 func (d *Differences) Plan() *engine.AcceptPlan {
 	first := func(names []string, most int) []string {
 		names, size := distinct(names), 0

@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -16,11 +15,11 @@ func (p *Plan) accept(a engine.Acceptance) error {
 	if err := r.checkOldAnswer(a); err != nil {
 		return err
 	}
-	if acceptsInput := a != "" && r.differsAtInput(); !r.hasTrail() && !acceptsInput {
+	if needsNoTrail := a != "" && r.differsWithoutTrail(); !r.hasTrail() && !needsNoTrail {
 		return nil
 	}
 	p.edits.accepts = new(map[engine.Acceptance]replay.Acceptance{engine.AcceptRecorded: replay.AsRecorded, engine.AcceptNew: replay.AsNew}[a])
-	if a == "" || !r.Edition.Has(edition.PlannedAcceptance) {
+	if a == "" {
 		return nil
 	}
 	p.Accepted = cmp.Or(r.Why.AcceptPlan(), &engine.AcceptPlan{})
@@ -36,10 +35,8 @@ func (p *Plan) accept(a engine.Acceptance) error {
 	return nil
 }
 
-// differsAtInput reports whether a run without steps is parked because its input does not fit the code.
-func (r *Record) differsAtInput() bool {
-	return r.Request.IsRun() && !r.hasResults() && r.Why.AcceptPlan() != nil
-}
+// differsWithoutTrail reports whether a run without recorded steps is parked because its input, or a result of format 42, does not fit the code.
+func (r *Record) differsWithoutTrail() bool { return r.Request.IsRun() && r.Why.AcceptPlan() != nil }
 
 // acceptRecorded lets no new step run that may replace an effect, as a renamed step does.
 func (p *Plan) acceptRecorded() error {
@@ -48,6 +45,9 @@ func (p *Plan) acceptRecorded() error {
 	switch {
 	case differences.InDoubt != nil && p.Record.HasPatientHost:
 		return fmt.Errorf("the actions %q have no recorded result, and an idempotency key is valid for only one input: ask the provider what happened, and settle them", differences.InDoubt)
+	case differences.Runs != nil && p.Record.LacksOrder():
+		return fmt.Errorf("the new steps %q have no recorded result, and may repeat work that is done. If a step is only renamed, declare its former name and deploy that. "+
+			"To run the new steps anyway, resume with --accept new", differences.Runs)
 	case differences.Runs == nil || len(unreached) == 0:
 	case len(p.Record.Trail().KeptAhead()) > 0: // the decision also turns the patches off that may lead to the new steps
 		differences.Runs = nil

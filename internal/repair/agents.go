@@ -9,8 +9,8 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// The name of a tool's action comes from the model's answer, so after another answer the tool would not find its result or its key. In
-// edition 2 a redo therefore keeps the answers that have led to a kept tool. It also keeps the errors that those answers have followed:
+// The name of a tool's action comes from the model's answer, so after another answer the tool would not find its result or its key. A
+// redo therefore keeps the answers that have led to a kept tool. It also keeps the errors that those answers have followed:
 // a tool that succeeded in the redo would be called once more by the kept answer to its error.
 
 // conversation stands for the runs of agents with one adapter and one prompt, such as a run and its continuations.
@@ -27,7 +27,7 @@ type conversation struct {
 // repeat such an answer. Fates has the decisions without these choices.
 func (x *redo) keepAnswers(entries []rewind.Entry, fates []rewind.Step) error {
 	conversations := x.conversations()
-	if !x.plan.Strict || len(conversations) == 0 {
+	if len(conversations) == 0 {
 		return nil
 	}
 	for i := len(entries) - 1; i >= x.first; i-- {

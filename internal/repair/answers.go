@@ -50,7 +50,7 @@ func (x *redo) decideOnAnswers(doubted Step) {
 	x.renewRefusals(true)
 }
 
-// checkOldAnswer refuses an acceptance at such a stop. Release 0.9 has let engine.AcceptNew ask again if its plan has the question.
+// checkOldAnswer refuses an acceptance at such a stop. Only engine.AcceptNew asks again, if its plan has the question.
 func (r *Record) checkOldAnswer(a engine.Acceptance) error {
 	question, isDoubted := r.doubtedQuestion()
 	if a == "" || !isDoubted {

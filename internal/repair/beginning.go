@@ -61,8 +61,6 @@ func (x *redo) needsUndoFirst(s Step) bool {
 func (x *redo) beginEarlier(from string) {
 	if from == "" {
 		x.beginAtCleanUp()
-	}
-	if from == "" && x.plan.Strict {
 		x.beginAtCause()
 	}
 	x.moveTo("the run has passed on the error of this step", is(x.askedStall()))
@@ -115,9 +113,9 @@ func (x *redo) isLostAtEnd(s Step) bool {
 	return x.wasUndone(s) || s.delegate.isClosedByEnd() && x.childOf(s) == nil
 }
 
-// goesOverCleanUp reports whether a strict redo has to decide on the delegates before its beginning.
+// goesOverCleanUp reports whether the redo has to decide on the delegates before its beginning.
 func (x *redo) goesOverCleanUp() bool {
-	return x.plan.Strict && slices.ContainsFunc(x.steps[x.first:], Step.takesBack)
+	return slices.ContainsFunc(x.steps[x.first:], Step.takesBack)
 }
 
 // find returns the position of the first step with a name behind the last DropUndos, or of the step with a name and a number. For a

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// In edition 2 a redo lets a parked callee continue. It needs the operator's --repeat where that is not possible: a call without Once
+// A redo lets a parked callee continue. It needs the operator's --repeat where that is not possible: a call without Once
 // leads to the callee, or the callee has ended alone after its caller, and has left no result.
 
 // hasParkedCall reports whether a step is a call that was parked, or has led to such a call.
@@ -17,11 +17,8 @@ func (r *Record) hasParkedCall(s Step) bool {
 	return s.Kind == replay.Call && r.call(s.ID).Parked != nil
 }
 
-// askAboutCalls adds these questions to a strict plan, or what follows from their answers.
+// askAboutCalls adds these questions to the plan, or what follows from their answers.
 func (x *redo) askAboutCalls() error {
-	if !x.plan.Strict {
-		return nil
-	}
 	plainLinks := map[engine.ID][]engine.ID{}
 	for _, s := range x.stalls() {
 		if s.hasPlainLink() {
@@ -91,7 +88,6 @@ func (x *redo) makeAnew(caller *Record, lost []engine.ID) {
 	ofCaller := x.plan
 	if caller != x.Record {
 		ofCaller = newPlan(caller)
-		ofCaller.Strict = true
 		x.plan.addChild(ofCaller)
 	}
 	ofCaller.ForgottenCalls = append(ofCaller.ForgottenCalls, lost...)

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/replay"
 )
@@ -84,9 +83,6 @@ func (r *Record) stoppedIn(join *Result) (names []string, hasRefusal bool) {
 // isUndeclaredError reports whether a step has such an error, which may be the reason why the run is parked, or was abandoned for that reason.
 func (r *Record) isUndeclaredError(k *Result, why *engine.Failure) bool {
 	if _, differs := why.DiffersAt(); differs || !k.is(OfCall, OfAction) || !k.failed() {
-		return false
-	}
-	if !r.EditionInForce.Has(edition.DeclaredAnswers) && !errmark.Unconfirmed.IsOn(why) {
 		return false
 	}
 	return errmark.ParksRun(k.Failure()) || errmark.ParksRun(why) && errmark.Abandoned.IsOn(k.Failure())

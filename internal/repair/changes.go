@@ -94,7 +94,7 @@ func (x *redo) changeEarlier(s Step, d engine.RedoStep) {
 		edits.passedOver = append(edits.passedOver, s.Step)
 		return
 	case d.Fate == engine.RedoAsks:
-	case d.Fate == engine.RedoRepeat && (x.plan.Strict || !isRenewed):
+	case d.Fate == engine.RedoRepeat:
 		edits.repeated = append(edits.repeated, s.Step)
 	case isRenewed && x.EntryOf(s).Stands():
 		d.Fate, d.Choose = engine.RedoSameKey, ""

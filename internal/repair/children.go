@@ -79,12 +79,12 @@ func (x *redo) keepFinalErrors() (kept []Step) {
 	return kept
 }
 
-// showKeptErrors adds those delegates to a strict plan that does not list them yet.
+// showKeptErrors adds those delegates to a plan that does not list them yet.
 func (x *redo) showKeptErrors(kept []Step) {
 	for _, s := range kept {
 		d := engine.RedoStep{Name: s.Unique, Kind: s.Kind.String(), Fate: engine.RedoKeepsResult}
 		isListed := slices.ContainsFunc(x.plan.Shown.Steps, func(listed engine.RedoStep) bool { return listed.Name == d.Name && listed.Kind == d.Kind })
-		if x.plan.Strict && !isListed {
+		if !isListed {
 			x.show(s, d)
 		}
 	}

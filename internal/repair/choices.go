@@ -16,7 +16,7 @@ func (x *redo) choiceFor(s Step) rewind.Choice {
 	if !s.HasName() {
 		return rewind.Undeclared
 	}
-	if name := s.Numbered(); x.plan.Strict && slices.Contains(x.Choices.Repeat, name) { // it is an exception from the choice for all rounds
+	if name := s.Numbered(); slices.Contains(x.Choices.Repeat, name) { // it is an exception from the choice for all rounds
 		x.chosen[name] = true
 		return rewind.Repeat
 	}

@@ -8,7 +8,7 @@
 //
 //	record, steps     the facts
 //	refusals, cause   which errors are final, and which of them has stopped the run
-//	failedat          the refusal at which the redo of a failed run begins; oldfailures finds it in a record of 0.8
+//	failedat          the refusal at which the redo of a failed run begins
 //	invain            the redos that would only repeat a failure
 //	stalls            the calls with which a run is parked
 //	resume, accept    what a resume renews, and which differences it may accept

@@ -28,7 +28,7 @@ func (x *redo) entries() ([]rewind.Entry, error) {
 			e.State = rewind.Undone
 		case s.Kind == replay.Delegate:
 			err = x.describeDelegate(s, &e)
-		case x.plan.Strict && e.State == rewind.NoEffect && x.hasParkedCall(s):
+		case e.State == rewind.NoEffect && x.hasParkedCall(s):
 			e.State = rewind.InDoubt
 		case s.startsRun() && e.State == rewind.Stands:
 			err = x.keepStart(s, &e, i == x.named)

@@ -39,14 +39,6 @@ func (x *redo) beginAtSuspect(suspects []Step) {
 		x.moveTo("the run may have failed with the error of this step", is(suspects[i].Step))
 		return
 	}
-	if x.hasOldFailure() && slices.ContainsFunc(suspects, x.hasFinalError) {
-		var cause *Step
-		if cause, suspects = x.narrowDown(suspects); cause != nil && x.hasFinalError(*cause) {
-			x.cause = cause.Step
-			x.moveTo("the run has failed with the error of this step", is(x.cause))
-			return
-		}
-	}
 	if len(suspects) == 0 || !areFinal {
 		x.namesKeptRefusal = x.Status == Failed && !x.Why.Is(engine.ErrCanceled)
 		return

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
@@ -13,7 +12,7 @@ import (
 
 // guardFallBacks changes the fates of the refused steps that a kept effect follows.
 func (x *redo) guardFallBacks(entries []rewind.Entry, fates []engine.RedoStep) {
-	asks, isFollowed := x.Edition.Has(edition.FallBacksAsk), false
+	isFollowed := false
 	for i := len(fates) - 1; i >= x.first; i-- {
 		s, e, d := x.steps[i], entries[i], &fates[i]
 		isTriedAgain := d.Fate == engine.RedoAgain && i != x.named
@@ -21,9 +20,9 @@ func (x *redo) guardFallBacks(entries []rewind.Entry, fates []engine.RedoStep) {
 		case !isFollowed:
 			isFollowed = keepsEffect(e, d.Fate)
 		case !isTriedAgain || !x.mayHaveFallBack(s, e):
-		case asks && e.Chosen == rewind.Keep, slices.Contains(x.Choices.Keep, s.Numbered()):
+		case e.Chosen == rewind.Keep, slices.Contains(x.Choices.Keep, s.Numbered()):
 			d.Fate = engine.RedoKeepsResult
-		case asks && e.Chosen == rewind.Undeclared:
+		case e.Chosen == rewind.Undeclared:
 			d.Fate, d.Choose = engine.RedoAsks, s.Numbered()
 		}
 	}
@@ -40,6 +39,5 @@ func (x *redo) mayHaveFallBack(s Step, e rewind.Entry) bool {
 	if isHarmless || !s.Result.is(OfAction, OfCall) || !s.Result.failed() {
 		return false
 	}
-	isPassedOn := s.Step == x.cause || s.linkTo(x.Why) == passedOn
-	return x.isFinal(s.Result) && !x.isEndedByDeadline(s) && !isPassedOn
+	return x.isFinal(s.Result) && !x.isEndedByDeadline(s) && s.linkTo(x.Why) != passedOn
 }

@@ -28,7 +28,7 @@ func (x *redo) fates() ([]engine.RedoStep, error) {
 	if err != nil {
 		return nil, err
 	}
-	cause := rewind.Cause{Reason: rewind.Redo, From: x.first, Strict: x.plan.Strict}
+	cause := rewind.Cause{Reason: rewind.Redo, From: x.first}
 	if err := x.keepAnswers(entries, rewind.Rewind(entries, cause).Steps); err != nil {
 		return nil, err
 	}
@@ -63,19 +63,15 @@ func (x *redo) overridesDeclaration(v verdict) bool {
 // keepsAskedCleanUp reports whether the run has asked about a delegate that cleans up, and the operator keeps it.
 func (x *redo) keepsAskedCleanUp(v verdict) bool {
 	isKeptCleanUp := v.Kind == replay.Delegate && v.entry.TakesBack() && v.entry.Chosen == rewind.Keep
-	return isKeptCleanUp && x.plan.Strict && x.isAskedAbout(v.Step)
+	return isKeptCleanUp && x.isAskedAbout(v.Step)
 }
 
-// askIfUnknown turns a fate that nothing supports into a question. A plan that is not strict only offers the choice.
+// askIfUnknown turns a fate that nothing supports into a question.
 func (x *redo) askIfUnknown(v verdict, d *engine.RedoStep, hasAsked bool) error {
 	switch {
 	case !v.rule.Unknown:
 	case v.isRepeatedInPlace(): // it may belong to a past round
 		d.Fate, d.Choose = engine.RedoAsks, v.Numbered()
-	case !x.plan.Strict:
-		if !v.isNamed && !v.entry.CleanUp {
-			d.Choose = v.CommonName()
-		}
 	case v.entry.CleanUp && hasAsked: // the choice for an earlier step may settle a clean-up
 	case x.choiceFor(v.Step) != rewind.Undeclared:
 		return impossibleChoice(v.Step, x.choiceFor(v.Step))

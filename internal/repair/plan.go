@@ -50,15 +50,13 @@ type Plan struct {
 	Stay []engine.ID
 	// Notes are added to the record.
 	Notes []engine.Result
-	// Accepted has the differences that an acceptance covers. It is nil without an acceptance, and in edition 1, where one covers all.
+	// Accepted has the differences that an acceptance covers. It is nil without an acceptance.
 	Accepted *engine.AcceptPlan
 
 	// The remaining fields belong to a Redo.
 
 	// Shown is the plan for the operator, with its questions.
 	Shown engine.RedoPlan
-	// Strict is true if the plan asks about each step of which nothing is known, as from edition 2 on.
-	Strict bool
 	// Children has the plans of the delegates, in the order of Shown.Children.
 	Children []*Plan
 	Changes

@@ -26,8 +26,6 @@ type Record struct {
 	Request *engine.Request
 	// Origin gives the questions their ids. Only a Redo and its forecast look at those.
 	Origin engine.Origin
-	// Edition is the recorded edition. EditionInForce also counts that of the component which has the invocation.
-	Edition, EditionInForce engine.Edition
 
 	Status Status
 	// Why is the reason for which the invocation is parked, or has failed.

@@ -56,7 +56,6 @@ var stepFacts = map[string]func(*builder, *Result){
 
 // The reason behind "fails", "parks" and "awaits a release" is the name of the step whose error the run passes on, or any other text.
 var runFacts = map[string]func(b *builder, text string){
-	"edition": func(b *builder, n string) { b.Edition = map[string]engine.Edition{"2": 2, "3": 3}[n] },
 	"returns": func(b *builder, _ string) { b.Status, b.Ended = Succeeded, true },
 	"fails": func(b *builder, reason string) {
 		b.stop(Failed, b.failureFor(reason))
@@ -141,7 +140,7 @@ type builder struct {
 
 func (w *world) build(name string, id engine.ID, text string) *Record {
 	run := &engine.Request{Frame: engine.Frame{ID: id, Actor: engine.Actor{Type: name, ID: "1"}}, Method: engine.WorkflowMethod, Keyed: true, Step: 1}
-	b := &builder{w, &Record{Request: run, Edition: 3, HasPatientHost: true}, new(Record).Trail(), map[string]Step{}}
+	b := &builder{w, &Record{Request: run, HasPatientHost: true}, new(Record).Trail(), map[string]Step{}}
 	for clause := range strings.SplitSeq(text, "; ") {
 		if name, rest, _ := strings.Cut(clause, ": "); runFacts[name] != nil {
 			runFacts[name](b, rest)
@@ -152,7 +151,7 @@ func (w *world) build(name string, id engine.ID, text string) *Record {
 	if page, ok := b.writer.CutPage(); ok {
 		b.Results = append(b.Results, Result{ID: page.ID, Kind: OfRead, Outcome: &page.Outcome})
 	}
-	if b.EditionInForce = b.Edition; b.Status == Parked {
+	if b.Status == Parked {
 		b.Why = new(*b.Record).Advise(b.Why)
 	}
 	return b.Record

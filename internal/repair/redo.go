@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
@@ -35,8 +34,6 @@ type redo struct {
 	first, named int
 	// isAmbiguous is true if the operator's name fits several steps, so that it overrides no declaration.
 	isAmbiguous bool
-	// cause is the refused step whose error the run has passed on, if only oldfailures.go shows that.
-	cause *replay.Step
 	// suspects has the steps with whose errors the run may have failed, and which need a choice.
 	suspects         map[engine.ID]bool
 	namesKeptRefusal bool // see engine.RedoPlan.KeptRefusal
@@ -48,7 +45,7 @@ type redo struct {
 
 func newPlan(r *Record) *Plan {
 	return &Plan{
-		Record: r, Strict: r.Edition.Has(edition.RepairsAsk), Shown: engine.RedoPlan{ID: r.Request.ID.String(), Run: r.Request.Actor.String()},
+		Record: r, Shown: engine.RedoPlan{ID: r.Request.ID.String(), Run: r.Request.Actor.String()},
 		Changes: Changes{Dropped: map[engine.ID]bool{}, Renewed: map[engine.ID]bool{}, Rewritten: map[engine.ID][]byte{}, LostCalls: map[engine.ID][]engine.ID{}},
 	}
 }
@@ -120,7 +117,7 @@ func (r *Record) checkRedo(from string) error {
 		return ErrCanceledRun
 	}
 	if r.LacksOrder() && (from != "" || r.Ended) {
-		return errors.New("an older release has run it, which has not recorded the order of its steps: a redo without a step records that order for an open run")
+		return errors.New("the order of its steps is not recorded: a redo without a step records that order for an open run")
 	}
 	known := engine.SetOf(r.retired())
 	for _, s := range r.StepsAndLoose() {

@@ -7,12 +7,11 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 )
 
-// The resume of a parked run of edition 2 continues: it renews the steps that have no answer, and no refusal. If a bug parks the run again
-// where it was, a refusal may be the cause, and the next resume renews those that are not final, as each resume does in edition 1.
+// The resume of a parked run continues: it renews the steps that have no answer, and no refusal. If a bug parks the run again
+// where it was, a refusal may be the cause, and the next resume renews those that are not final.
 
 func (r *Record) stayAtResume() []engine.ID {
 	if r.continues() || r.isParked() && r.Why.RenewsNothing() {
@@ -23,7 +22,7 @@ func (r *Record) stayAtResume() []engine.ID {
 
 // continues reports whether a resume renews no refusal.
 func (r *Record) continues() bool {
-	isPaused := r.isParked() && r.Edition.Has(edition.StopIsPause) && r.hasTrail()
+	isPaused := r.isParked() && r.hasTrail()
 	return isPaused && !r.stopsAgain(r.Why)
 }
 

@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
@@ -23,7 +22,7 @@ func (x *redo) askCode() {
 	if x.review = x.Others.Review(x.Record); x.review == nil {
 		return
 	}
-	x.plan.Strict, x.adopted = x.plan.Strict || x.review.Edition.Has(edition.RepairsAsk), map[engine.ID]*engine.Request{}
+	x.adopted = map[engine.ID]*engine.Request{}
 	for _, s := range slices.Backward(x.steps[x.first:]) {
 		if s.Kind == replay.DropUndos { // it also holds for the undos that the run did not have then
 			return

@@ -7,12 +7,11 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// A run of edition 2 that passes on the error parked stops with its callee, and an operator's act on either holds for both.
+// A run that passes on the error parked stops with its callee, and an operator's act on either holds for both.
 
 // stall is a call or a delegate of a run whose answer passes on the error parked.
 type stall struct {
@@ -31,7 +30,7 @@ func (r *Record) mayHaveStalls() bool {
 	mayStall := func(k Result) bool {
 		return k.Failure().PassesParked() || k.hasAnswers() && bytes.Contains(k.Outcome.Value, []byte(engine.ErrParked))
 	}
-	return r.EditionInForce.Has(edition.StopIsPause) && r.Request.IsRun() && slices.ContainsFunc(r.Results, mayStall)
+	return r.Request.IsRun() && slices.ContainsFunc(r.Results, mayStall)
 }
 
 // stalls returns them in the order of their steps.

@@ -85,9 +85,6 @@ func (r *Run) acceptsAll() bool { return r.accepts != 0 && r.covers == nil }
 
 // acceptsChanged returns the decision for a record that the code has changed, or 0. Nil stands for the run's input.
 func (r *Run) acceptsChanged(s *Step) Acceptance {
-	if r.Renames != nil && r.Renames.First != nil && !r.Strict { // a further change must not hide the rename, since edition 1 would run the step
-		return AsRecorded
-	}
 	if r.covers != nil && !slices.Contains(r.covers.Changed, s.NameInPlan()) {
 		return 0
 	}
@@ -97,7 +94,7 @@ func (r *Run) acceptsChanged(s *Step) Acceptance {
 // runsAnew reports whether an operator's decision keeps a step with an input from a record.
 func (r *Run) runsAnew(s *Step, in Input) bool {
 	differs := s.Input.Digest != in.Digest && s.Input.Digest != 0 && s.marks&spent == 0
-	return r.Strict && differs && r.acceptsChanged(s) == AsNew
+	return differs && r.acceptsChanged(s) == AsNew
 }
 
 // acceptsMissing reports whether the run may continue without a recorded effect.

@@ -1,7 +1,6 @@
 package replay
 
 import (
-	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -124,7 +123,7 @@ func (r *Run) reserveActions(adapter string) {
 // hasActionsBehind is false for a record whose actions a redo has dropped, so that there is nothing to borrow.
 func (r *Run) hasActionsBehind(adapter string, s *Step) bool {
 	return slices.ContainsFunc(r.trail[s.begin.place:], func(e *event) bool { return e.step.isActionOf(adapter) }) ||
-		r.Strict && slices.ContainsFunc(r.KeptAhead(), func(kept *Step) bool { return kept.isActionOf(adapter) })
+		slices.ContainsFunc(r.KeptAhead(), func(kept *Step) bool { return kept.isActionOf(adapter) })
 }
 
 // isDoubtful is false for a loan that an earlier attempt has settled.
@@ -140,32 +139,24 @@ func (r *Run) isContested(c *Conflict, loans []*Conflict) bool {
 	return r.acceptsChanged(c.Step) == 0 && r.hasRival(c, loans)
 }
 
-// refusedAgentLoan returns the first loan for which the run is parked, or nil. Released programs have prompts with the time in them, so in
-// edition 1 a doubt parks only a checked run under another release.
+// refusedAgentLoan returns the first loan for which the run is parked, or nil.
 func (r *Run) refusedAgentLoan() *Conflict {
 	loans := r.doubtfulAgentLoans()
 	for _, c := range loans {
-		if r.mayHaveChanged(c.Step) && r.isContested(c, loans) {
+		if r.isContested(c, loans) {
 			return c
 		}
 	}
 	return nil
 }
 
-// settleAgentLoans is called when the code has come to all recorded runs. A run keeps its borrowed record, with a report if that record is
+// settleAgentLoans is called when the code has come to all recorded runs. A run keeps its borrowed record unless that record is
 // contested. The error is the refusedAgentLoan.
 func (r *Run) settleAgentLoans() error {
-	refused := r.refusedAgentLoan()
-	r.agentLoans = r.doubtfulAgentLoans()
-	for _, c := range r.agentLoans {
-		if c == refused {
-			return c
-		}
-		if r.isContested(c, r.agentLoans) {
-			r.report = cmp.Or(r.report, c)
-		}
+	if c := r.refusedAgentLoan(); c != nil {
+		return c
 	}
-	for _, c := range r.agentLoans {
+	for _, c := range r.doubtfulAgentLoans() {
 		r.mark(c.Step, usedByBorrower)
 	}
 	r.agentLoans = nil

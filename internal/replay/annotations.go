@@ -7,14 +7,14 @@ import (
 	"time"
 )
 
-// An annotation is an entry that a release of format 43 can ignore, so that its workers continue the run during an upgrade. It is
+// An annotation is an entry that a build can skip if it does not know its kind. It is
 // stored as an entry patches whose name begins with annotationMark and a kind. The number of the entry is that of a step.
 //
 //	release  version           the version of the code that writes the following entries
 //	value    length, id, value the id of the step's actor, and its value, where the excerpt does not show them
 //	subject  value             the subject of a question
 //	settled  version           the code of that version has gone past the recorded patches (SettlePatches)
-//	covers   JSON              the engine.AcceptPlan of the entry accepts before it; only in a run of edition 2
+//	covers   JSON              the engine.AcceptPlan of the entry accepts before it
 //	former   name              the name that older code has for the step
 //	decoded  flag, digests     the code has decoded the step's answer for the first time, and has lost the members with these digests
 //	input    flag, digests     the same for the run's input

@@ -67,6 +67,12 @@ func (r *Run) findLastQuestion() {
 	}
 }
 
+// expects reports whether the code has yet to come to a recorded step that unchanged code would come to. Behind a renewed step, unchanged
+// code may take another way.
+func (r *Run) expects(s *Step) bool {
+	return !s.IsReached() && s.marks&(spent|waived) == 0 && r.isSighted(landmark{step: s})
+}
+
 // Bypass marks the question before which a dry pass has admitted such a round.
 func (r *Run) Bypass(question int) { r.mark(r.steps[question], followsLateStep) }
 
@@ -147,7 +153,7 @@ func isSameValue(x, y []byte) bool { return Input{}.With(x).Digest == Input{}.Wi
 // RefuseAnswer is called for a question with a NewResult. It returns a Conflict, or ErrAsksAgain.
 func (r *Run) RefuseAnswer(question *Step, x *LateResult) error {
 	c := &Conflict{Step: question, Reason: AskedEarlier, other: x.step.Unique, result: x.value}
-	if !c.FollowsAcceptance() && r.acceptsChanged(question) == AsNew { // release 0.9 has offered this way to ask again
+	if !c.FollowsAcceptance() && r.acceptsChanged(question) == AsNew {
 		return ErrAsksAgain
 	}
 	return c

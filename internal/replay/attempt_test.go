@@ -72,13 +72,11 @@ func (x *scene) show(format string, args ...any) {
 }
 
 func (x *scene) load() *Run {
-	r := x.pages.load(x.t, x.checked || x.edition > 1)
-	r.Strict, r.Version = x.edition > 1, x.version
+	r := x.pages.load(x.t)
+	r.Version = x.version
 	r.Renew(func(engine.ID) bool { return false })
 	if !r.Fresh() {
 		r.Proven, r.OwnerOf = func(Kind, string) bool { return false }, func(int) Owner { return unjudgedOwner }
-	} else if x.edition == 3 {
-		r.MakeExact()
 	}
 	r.Prepare(func() bool { return x.isCanceled })
 	r.NoteUnbegun(func(s *Step) bool { return !x.unbegun[s.Name] })
@@ -138,10 +136,6 @@ func (x *scene) attempt(r *Run, steps []string) error {
 func (x *scene) goBack(r *Run, c codeStep) error {
 	x.checkPurity(r, c, atCleanUps)
 	err := r.GoBack(c.kind, c.name, c.input, x.isCanceled, x.isDry)
-	if doubt, ok := errors.AsType[*CleanedUp](err); ok && !doubt.Parks {
-		x.show("reports %s", doubt.CleanUp.Unique)
-		return nil
-	}
 	if errors.Is(err, ErrAgain) {
 		x.show("%s goes back", c.name)
 	}
@@ -158,7 +152,7 @@ func (x *scene) step(r *Run, c codeStep) error {
 		return err
 	}
 	x.show("%s%s", howTaken(s), s.Unique)
-	if r.Strict && x.isDry && s.IsNew() && r.QuestionBehindRound(s) != nil {
+	if x.isDry && s.IsNew() && r.QuestionBehindRound(s) != nil {
 		x.show("a further round")
 	}
 	r.Declare(s, c.declared, c.has("cleanup"))
@@ -255,9 +249,6 @@ func (x *scene) showFindings(r *Run, err error) {
 	}
 	for _, c := range r.Accepted() {
 		x.show("accepted: %s %s", reasonWords[c.Reason], c.Step.Unique)
-	}
-	if s := r.PassedWait(); s != nil && x.isDry {
-		x.show("passes over %s", s.Unique)
 	}
 	if r.Renames != nil && r.Renames.First != nil {
 		x.show("renamed: %s", r.Renames.First.Step.Unique)

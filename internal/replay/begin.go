@@ -107,7 +107,7 @@ func (r *Run) carryOut(a *arrival, d *decision) (*Step, error) {
 	if d.verdict == isHeld {
 		r.firstHeld = cmp.Or(r.firstHeld, &Step{Kind: a.kind, Name: a.text})
 	}
-	if d.record != nil && d.use != asRenamed {
+	if d.record != nil && !d.isRenamed {
 		r.take(a, d)
 	}
 	if d.record != nil && d.reason != nil {
@@ -161,9 +161,6 @@ func (r *Run) take(a *arrival, d *decision) {
 	s, in := d.record, &a.in
 	if d.loan != nil {
 		r.lend(d.loan)
-	}
-	if d.use == byInput {
-		s.name.reached = max(s.name.reached, s.begin.place)
 	}
 	s.hasNewUndo = s.Input.Digest != in.Digest && s.Input.Digest == in.own
 	isRetriedInPlace := s.refusedInPlace && s.Kind <= Call && len(s.ends) == 0

@@ -16,9 +16,6 @@ func BenchmarkAttempt(b *testing.B) {
 	}
 	attempt := func(p pages, cleansUp bool) *Run {
 		r, _ := Load(func(id engine.ID) *engine.Outcome { return p[id] })
-		if r.Strict, r.Checked = true, true; r.Fresh() {
-			r.MakeExact()
-		}
 		r.Prepare(func() bool { return false })
 		hasCleanedUp := r.HasCleanedUp()
 		for i, in := range inputs {

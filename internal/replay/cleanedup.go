@@ -11,12 +11,9 @@ import (
 // CleanedUp says that a run would continue without something that its clean-up may have taken back.
 type CleanedUp struct {
 	CleanUp *Step
-	// Parks is true if an operator has to decide. Otherwise the run continues, and is reported.
-	Parks bool
-	// Steps has the names about which that operator is asked.
-	Steps  []string
-	next   string // describes the step to which the code has come
-	strict bool   // the run is of edition 2, where a plain resume does not answer the question
+	// Steps has the names about which an operator is asked.
+	Steps []string
+	next  string // describes the step to which the code has come
 	// MayBeAdded is true if no error is known to have led to the clean-up, so that another release may fit.
 	MayBeAdded bool
 	// isDeclarable is true if the run would go back by itself once its code declares all steps, so that the message can offer that.
@@ -25,11 +22,7 @@ type CleanedUp struct {
 }
 
 func (c *CleanedUp) Error() string {
-	if !c.Parks {
-		return fmt.Sprintf("the run has cleaned up with %v, and then continued with %s. The clean-up may have undone an earlier step, "+
-			"such as a lock, and does not run again. Check the effects of the run, and then dismiss this entry with `pawl invocations skip ID`", c.CleanUp, c.next)
-	}
-	if name := c.CleanUp.NameInQuestion(); c.strict && c.CleanUp.Kind == Delegate && slices.Equal(c.Steps, []string{name}) {
+	if name := c.CleanUp.NameInQuestion(); c.CleanUp.Kind == Delegate && slices.Equal(c.Steps, []string{name}) {
 		return fmt.Sprintf("the run has cleaned up with %v, and would continue with %s as if it had not. Resume the run with --repeat for %q, "+
 			"so that it takes its locks again, and cleans up once more", c.CleanUp, c.next, name)
 	}
@@ -39,9 +32,6 @@ func (c *CleanedUp) Error() string {
 		text += ". Or declare those steps with " + words.RepeatStep + " or " + words.KeepStep + ", and resume the run"
 	} else if c.MayBeAdded {
 		text += ". If you added the step, put it under " + words.Patched + " instead"
-	}
-	if !c.strict {
-		text += ". Any other resume lets the run continue without them"
 	}
 	return text
 }

@@ -7,7 +7,7 @@ import (
 )
 
 // A clean-up is not among the last steps of the trail if a handler or another branch has continued behind it. The run cannot go back there by
-// itself, since the trail does not say which later steps depend on the error. So a run of edition 2 asks an operator before a new effect that
+// itself, since the trail does not say which later steps depend on the error. So the run asks an operator before a new effect that
 // would run behind its own clean-up.
 
 // takesBack reports whether the step is a clean-up that may have happened.
@@ -16,7 +16,7 @@ func (s *Step) takesBack() bool { return s.Entry().TakesBack() }
 // askBeforeCleanUp asks if a new effect begins where an earlier attempt has cleaned up, or before a clean-up that an error has followed.
 // A dry pass continues, and keeps its first question.
 func (m *matcher) askBeforeCleanUp() decision {
-	if hasQuestion := m.isDry && m.wouldAsk != nil; hasQuestion || !m.Strict || !kinds[m.kind].effect {
+	if hasQuestion := m.isDry && m.wouldAsk != nil; hasQuestion || !kinds[m.kind].effect {
 		return decision{}
 	}
 	cleanUp := m.cleanUpBehindStep()
@@ -28,7 +28,7 @@ func (m *matcher) askBeforeCleanUp() decision {
 		return decision{}
 	}
 	m.wantTraits(cleanUp, cleanUp.traits&^unwound|asked)
-	c := &CleanedUp{CleanUp: cleanUp, Steps: names, Parks: true, MayBeAdded: !m.hasErrorAhead(), next: m.inWords(), strict: true}
+	c := &CleanedUp{CleanUp: cleanUp, Steps: names, MayBeAdded: !m.hasErrorAhead(), next: m.inWords()}
 	if m.isDry {
 		m.want(edit{op: postponesQuestion, question: c})
 		return decision{}
@@ -111,10 +111,10 @@ func (r *Run) hasErrorAhead() bool {
 	return slices.ContainsFunc(r.trail[r.cursor:], func(e *event) bool { return !e.done && e.step.traits&precedesError != 0 })
 }
 
-// leaveErrorsBehind is called for a new step at the frontier. An exact run has then got past the errors of its earlier attempts by way of
+// leaveErrorsBehind is called for a new step at the frontier. The run has then got past the errors of its earlier attempts by way of
 // their clean-ups, so those errors no longer excuse code that lacks a clean-up. The next error leaves a new mark.
 func (r *Run) leaveErrorsBehind(next *Step) {
-	if r.hasLeftErrors || !r.IsExact() || !next.IsNamed() {
+	if r.hasLeftErrors || !next.IsNamed() {
 		return
 	}
 	r.hasLeftErrors = true

@@ -28,13 +28,12 @@ func (r *Run) MarkUnwound() {
 	if s == nil {
 		return
 	}
-	isPast := r.IsExact() && r.hasGoneOn // also if the last step is a read
-	isLast := !isPast && (r.last == s || !r.last.endsCleanUp())
+	isLast := !r.hasGoneOn && (r.last == s || !r.last.endsCleanUp())
 	isAdded := s.begin == nil || s.isAdded && s.repeats == 0
 	if isLast && (isAdded || !r.Behind()) {
 		r.setTraits(s, s.traits|unwound)
 	}
-	if r.Strict && r.hasGoneOn && !r.Behind() {
+	if r.hasGoneOn && !r.Behind() {
 		r.setTraits(s, s.traits|precedesError)
 	}
 }
@@ -122,7 +121,7 @@ func (r *Run) FirstUnwound() *Step {
 // HasCleanedUp reports whether GoBack has to be called before each Begin. It is called before the replay.
 func (r *Run) HasCleanedUp() bool {
 	r.cleanUps = r.lastCleanUps()
-	return len(r.cleanUps) > 0 || r.Strict && slices.ContainsFunc(r.steps, (*Step).takesBack)
+	return len(r.cleanUps) > 0 || slices.ContainsFunc(r.steps, (*Step).takesBack)
 }
 
 // IsLastEnd reports whether the code has received the end of a step, and has begun no step since.

@@ -95,23 +95,19 @@ func (r *Run) isBorrowedByOther(s *Step) bool {
 // MayCorrectUndo reports whether the undo of the present code replaces that of a record. Under the release that has made the record, a
 // different undo comes from code that is not deterministic, and the recorded undo is the one that belongs to the effect.
 func (r *Run) MayCorrectUndo(s *Step) bool {
-	isCorrection := r.Checked && s.release != r.Version && !s.keepsUndo
+	isCorrection := s.release != r.Version && !s.keepsUndo
 	return s.correctsUndo || r.acceptsChanged(s) == AsRecorded || isCorrection
 }
-
-// mayHaveChanged reports whether a doubt about a record parks the run. Edition 1 needs versions that show another release.
-func (r *Run) mayHaveChanged(s *Step) bool { return r.Strict || r.Checked && s.release != r.Version }
 
 // HasNewUndo reports whether the code gives a step an undo, and the step was recorded without one.
 func (s *Step) HasNewUndo() bool { return s.hasNewUndo }
 
-// Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict or ErrAsksAgain. Programs of edition 1 have
-// subjects with the time in them, so there only a checked run under another release is parked. Otherwise the difference is reported.
+// Subject records the subject of a question, or compares it with the recorded one. The error is a Conflict or ErrAsksAgain.
 func (r *Run) Subject(s *Step, in Input) error {
 	if len(in.value) == 0 {
 		in.value = []byte("null")
 	}
-	hasNone := string(in.value) == "null" && (!r.Strict || s.subject == nil)
+	hasNone := string(in.value) == "null" && s.subject == nil
 	wasAskedWithout := s.begin != nil && s.subject == nil && !s.isRenewed
 	if hasNone || wasAskedWithout || s.marks&subjectVaries != 0 {
 		return nil
@@ -128,13 +124,7 @@ func (r *Run) Subject(s *Step, in Input) error {
 		case AsNew:
 			return ErrAsksAgain
 		case 0:
-			if r.mayHaveChanged(s) {
-				return c
-			}
-			if r.mark(s, subjectVaries); r.report == nil {
-				r.report = c
-			}
-			return nil
+			return c
 		}
 	}
 	s.subject, s.release = r.stored(in.asEncoded().value), r.Version

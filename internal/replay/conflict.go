@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/wording"
 )
 
-// Conflict is a difference between the code and the trail, for which a run is parked or reported.
+// Conflict is a difference between the code and the trail, for which a run is parked.
 type Conflict struct {
 	Step   *Step // nil for LosesMember in the input of the run
 	Reason Reason
@@ -21,7 +21,6 @@ type Conflict struct {
 	result   []byte // of that step, for AskedEarlier; nil if a codec may hide it
 	isWait   bool   // the code begins the step, and lacks only the wait for it
 	isUnread bool   // no code has read the member of LosesMember
-	parks    bool   // even if the run is not checked
 
 	mayBeOfLaterRound bool // the owner of the record may still come behind a clean-up, so the message warns of that
 }

@@ -48,7 +48,7 @@ const (
 	needsDryPass                // the reason says which pass
 	isHeld                      // this dry pass never lets the step continue
 	differs                     // the reason is a *Conflict
-	asksOperator                // the reason is a *CleanedUp, which says whether the run waits for the answer
+	asksOperator                // the reason is a *CleanedUp
 	isRejected                  // the code uses Pawl wrongly
 	decidesAgain                // after the edits, from decision.next on
 )
@@ -62,15 +62,6 @@ const (
 	early                // before a due record of another branch: it waits for the frontier
 )
 
-// use says how a step has found its record.
-type use uint8
-
-const (
-	byInput   use = iota // so the replay has come to the record's place among those of its name
-	byName               // the record is the oldest free one
-	asRenamed            // only the dry pass for renames does that
-)
-
 // decision is the result of Run.decide.
 type decision struct {
 	verdict verdict
@@ -78,9 +69,9 @@ type decision struct {
 	next    stage // for decidesAgain
 
 	// record is the one that the step takes. A step that is held or needs a dry pass has one too if it must give a renewed record back.
-	record *Step
-	use    use
-	loan   *Conflict // nil unless the record has another digest
+	record    *Step
+	isRenamed bool      // only the dry pass for renames lends a record in that way
+	loan      *Conflict // nil unless the record has another digest
 
 	timing     timing // for isNew
 	before     *event // for isNew: the step stands before this event, or at the end of the trail if that is nil

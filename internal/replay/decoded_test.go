@@ -37,7 +37,6 @@ func attempts(c *reversing, scripts ...string) (got string) {
 			codec = nil
 		}
 		r, _ := Load(func(id engine.ID) *engine.Outcome { return pages[id] })
-		r.Checked = true
 		r.DecodeRecords(codec)
 		for value := range strings.FieldsSeq(script) {
 			s, err := r.Begin(Delegate, "pay", Input{}.With(c.encode([]byte(value))).To("1").Decoded(codec, true))

@@ -11,6 +11,7 @@
 // Rule 1: the code gets one result at a time, while it is idle, in the recorded order.
 //   - The waits of the code, and which wait gets the next result: waits.go, ends.go.
 //   - The results that code in another process may take without a round trip: upcoming.go.
+//   - Code with threads of its own: threads.go.
 //   - Which events the code received: receipts.go.
 //
 // Rule 2: a step finds its record by its name and its input. One function, which writes nothing, decides which record that is. To
@@ -19,7 +20,7 @@
 //   - A step takes or borrows a record: match.go, records.go, loans.go.
 //   - A step without a record is late, early or at the frontier, or takes a record that a redo kept: newsteps.go.
 //   - A new step before the frontier waits for a dry pass: proof.go.
-//   - An exact run reaches all due records before it starts a new step: exact.go, due.go, renewed.go.
+//   - A run reaches all due records before it starts a new step: exact.go, due.go, renewed.go.
 //   - Which of several steps with one name owns a record, also one without an input: namesakes.go, owners.go.
 //   - The code must still reach the steps that a redo kept: kept.go.
 //   - A run repeats its locks before it continues after a cleanup: goback.go, cleanups.go, cleanedup.go.
@@ -29,7 +30,7 @@
 //   - An equal input replaces the recorded one, unless the record would lose a field: equalinputs.go.
 //
 // Rule 3: a run whose code does not match its recorded steps is parked.
-//   - The steps that the code must have reached when the replay ends, and the waits that it may skip: frontier.go, openwaits.go.
+//   - The steps that the code must have reached when the replay ends: frontier.go.
 //   - An old event does not count as the answer to the new result of a late step: answers.go.
 //   - The fields of inputs and events that the code read: readings.go.
 //   - The results of Patched: patches.go.
@@ -42,7 +43,7 @@
 // The trail, and the operations that change it:
 //   - The record of a step, and the facts that are stored with it: steps.go, kinds.go, marks.go, traits.go, ids.go, spans.go,
 //     recorded.go.
-//   - The stored form, and the entries that older releases skip: trail.go, load.go, annotations.go.
+//   - The stored form: trail.go, load.go, annotations.go.
 //   - The digest of an input: input.go.
 //   - Which declared errors are final, and which steps a retry renews: refusals.go.
 //   - A step runs again at its old position: repeat.go.
@@ -54,7 +55,7 @@
 //
 // The trail is stored in pages, each of which is a note (engine.NoteRead) in a record that the run makes anyway. So the
 // trail costs no commit, and no effect is committed without the ends that led to it. A run of format 42 has no trail. Its
-// steps are new here, and find their results because new steps get the counted names of that format.
+// steps are new here, and find their results because new steps get the counted names of that format. The dispatcher guards its new effects.
 //
 // No type of this package is safe for concurrent use.
 package replay

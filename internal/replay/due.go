@@ -2,7 +2,7 @@ package replay
 
 import "math"
 
-// This file says which records an exact replay must reach: they are due. A step is due from its beginning. The wait for a question, a
+// This file says which records a replay must reach: they are due. A step is due from its beginning. The wait for a question, a
 // sleep, a delegate or a call is due as well, since code can begin such a step and then not wait for it.
 //
 // A retry, a resume, a redo and going back withdraw an event. Unchanged code may then take another way, so the records behind that event
@@ -40,6 +40,9 @@ func (m landmark) isReached() bool {
 	}
 	return m.step.begin == nil || m.step.begin.done
 }
+
+// IsReached reports whether the code has come to the step.
+func (s *Step) IsReached() bool { return landmark{step: s}.isReached() }
 
 func (m landmark) sighting() sighting {
 	if m.isWait {
@@ -92,7 +95,7 @@ func (r *Run) Await(s *Step) {
 // recordSighting makes a landmark due that the code has reached. A replay that may still differ must not call it for a recorded step.
 func (r *Run) recordSighting(m landmark) {
 	switch {
-	case !r.IsExact() || !m.step.isLandmark():
+	case !m.step.isLandmark():
 	case !m.isReached() || r.isSighted(m):
 	case m.isWait:
 		r.annotate(annotationAwaited, "", m.step.number)

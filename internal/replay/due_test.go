@@ -1,23 +1,21 @@
 package replay
 
 import (
-	"bytes"
 	"errors"
 	"testing"
 
 	"github.com/pawl-go/pawl/engine"
 )
 
-func (p pages) loadExact(t *testing.T) *Run {
-	r := p.load(t, false)
-	r.MakeExact()
+func (p pages) prepared(t *testing.T) *Run {
+	r := p.load(t)
 	r.Prepare(func() bool { return false })
 	return r
 }
 
 // lacks returns the first due step that code with some actions leaves out, or "".
 func (p pages) lacks(t *testing.T, actions ...string) string {
-	r := p.loadExact(t)
+	r := p.prepared(t)
 	for _, name := range actions {
 		if _, err := r.Begin(Action, name, Input{}); err != nil {
 			t.Fatal(err)
@@ -31,8 +29,8 @@ func (p pages) lacks(t *testing.T, actions ...string) string {
 
 func TestARecordBehindARenewedRefusalIsDueOnceItIsReachedAgain(t *testing.T) {
 	p := pages{}
-	p.play(t, p.loadExact(t), "card! left! kept!")
-	r := p.loadExact(t)
+	p.play(t, p.prepared(t), "card! left! kept!")
+	r := p.prepared(t)
 	r.Renew(func(id engine.ID) bool { return id == engine.Derive("card") })
 	p.play(t, r, "card kept!")
 	if same, careless := p.lacks(t, "card", "kept"), p.lacks(t, "card"); same != "" || careless != "kept" {
@@ -40,14 +38,12 @@ func TestARecordBehindARenewedRefusalIsDueOnceItIsReachedAgain(t *testing.T) {
 	}
 }
 
-func TestARecordThatRelease08HasPassedOverIsNotDue(t *testing.T) {
+// A stored trail may have records that its code has passed over. They are due like all others.
+func TestARecordThatWasPassedOverIsDue(t *testing.T) {
 	p := pages{}
-	p.play(t, p.loadExact(t), "passed! a")
-	p.play(t, p.load(t, false), "a b")
-	page := p[PageID(1)]
-	page.Value = bytes.TrimSuffix(page.Value, []byte{tagFlags, byte(exact)})
-	p.play(t, p.loadExact(t), "a b c")
-	if same, careless := p.lacks(t, "a", "b", "c"), p.lacks(t, "b", "c"); same != "" || careless != "a" {
-		t.Errorf("the same code lacks %q, and shorter code lacks %q", same, careless)
+	p.play(t, p.prepared(t), "passed! a")
+	p.play(t, p.load(t), "a b") // without Prepare no record is due
+	if lacked := p.lacks(t, "a", "b"); lacked != "passed" {
+		t.Errorf("the code lacks %q", lacked)
 	}
 }

@@ -1,10 +1,6 @@
 package replay
 
-import (
-	"time"
-
-	"github.com/pawl-go/pawl/engine"
-)
+import "time"
 
 // Code says what the code of a run does, apart from the code of its actions.
 type Code uint8
@@ -27,14 +23,11 @@ type ends struct {
 	count     [stages]int
 	inPlace   int // counts the waits for added steps, which the replay waits for
 
-	atFrontier  bool
-	impatient   bool // an unordered run has waited long enough for the steps that its code has not begun
-	lastWasNew  bool // the last end was not a recorded one
-	waitedUntil int  // the place at which the latest sleep or question began whose end the replay has passed
+	atFrontier bool
+	impatient  bool // an unordered run has waited long enough for the steps that its code has not begun
+	lastWasNew bool // the last end was not a recorded one
 
-	refused       []engine.ID // the refusals that the code has received, in their order
-	refusedEarly  *Step       // the last of them that lies before the frontier, or nil
-	refusedByWait int         // counts those before the last end of a wait
+	refusedEarly *Step // the last step whose refusal the code has received before the frontier, or nil
 }
 
 // Next returns the next wait that may continue, or nil. If its stage is Over, its code gets the end, and is busy from then
@@ -107,16 +100,10 @@ func (r *Run) asksNoMore(code Code) bool {
 
 func (r *Run) handOver(w *Wait, now time.Time) {
 	inPlace, isWait := w.inPlace, kinds[w.step.Kind].wait
-	if r.close(w); isWait && w.step.begin != nil {
-		r.waitedUntil = max(r.waitedUntil, w.step.begin.place)
-	}
+	r.close(w)
 	w.step.hasValue, w.step.result = w.end.How == Ended, w.end.Result
-	if isWait {
-		r.refusedByWait = len(r.refused)
-	} else if w.end.isRefusal() {
-		if r.refused = append(r.refused, w.end.Refusal); inPlace || w.step.refusedInPlace {
-			r.refusedEarly = w.step
-		}
+	if !isWait && w.end.isRefusal() && (inPlace || w.step.refusedInPlace) {
+		r.refusedEarly = w.step
 	}
 	e := w.recorded
 	if r.lastWasNew = e == nil; e != nil {
@@ -193,25 +180,3 @@ func (r *Run) catchingUp() bool {
 
 // NeedsIdle reports whether Next may depend on the code being idle.
 func (r *Run) NeedsIdle() bool { return !r.atFrontier || r.Count(Held, Ready) > 0 }
-
-// Unordered reports whether code of the run has used threads that do not take turns, in any attempt. The driver then
-// cannot know when the code is idle. So the code gets each recorded end when it has begun the steps that preceded that end.
-func (r *Run) Unordered() bool { return r.flags&unordered != 0 }
-
-// SetUnordered makes Unordered true.
-func (r *Run) SetUnordered() { r.setFlag(unordered) }
-
-// Expects reports whether an unordered run holds an end back for a step that the code has not begun.
-func (r *Run) Expects() bool {
-	waitsForThreads := r.Unordered() && !r.impatient
-	if !waitsForThreads || r.inPlace > 0 || r.ahead() == nil {
-		return false
-	}
-	if w := head(&r.replayed); w != nil {
-		return w.stage == Held || w.recorded.place > r.cursor
-	}
-	return r.Count(Held, Ready) > 0
-}
-
-// StopWaiting lets an unordered run pass over the steps that its code has not begun, since a release may have removed them.
-func (r *Run) StopWaiting() { r.impatient = true }

@@ -5,11 +5,11 @@ import (
 	"strings"
 )
 
-// The replay of an exact run fits only if the code reaches all due records (due.go) without any new step. A new step that comes before
+// A replay fits only if the code reaches all due records (due.go) without any new step. A new step that comes before
 // such a record is early. It may belong to a branch that is at its own frontier, so a dry pass holds all early steps for good. If the
 // other branches then reach the records, the early steps begin at the frontier. Otherwise the replay differs.
 //
-// This rule adds to those of edition 2, which alone judge a canceled run and the records that are not due.
+// A canceled run, and the records that are not due, are judged by the dry passes of proof.go alone.
 
 // EarlySteps says what Begin does with an early step.
 type EarlySteps uint8
@@ -36,21 +36,14 @@ type exactness struct {
 	firstHeld     *Step       // which is not in the trail; nil for none
 }
 
-// IsExact reports whether the run has begun under an edition with exact replays.
-func (r *Run) IsExact() bool { return r.flags&exact != 0 }
-
-// MakeExact is called for a Fresh run, before Prepare.
-func (r *Run) MakeExact() { r.flags |= exact }
-
 // Prepare is called before the replay, when Version is set.
 func (r *Run) Prepare(isCanceled func() bool) {
 	for _, s := range r.steps {
 		s.isOfThisVersion = s.release == r.Version && r.writer == r.Version
 		s.isOfEarlierResults = s.marks&loose != 0 || s.begin.doubtfulTo > s.seen.entry
 	}
-	if r.isCanceled = isCanceled; r.IsExact() {
-		r.listLandmarks()
-	}
+	r.isCanceled = isCanceled
+	r.listLandmarks()
 }
 
 // NotePrefix begins the name of a Read in which an SDK or an adapter records a value for itself.

@@ -36,7 +36,7 @@ func (r *Run) Finish() error {
 	return nil
 }
 
-// TakeReport returns the conflict with which a run has continued, or nil. A run has at most one report, which must be recorded
+// TakeReport returns the doubt about a namesake with which a run has continued, or nil. A run has at most one report, which must be recorded
 // with the next page.
 func (r *Run) TakeReport() *Conflict {
 	if r.report != nil && r.setFlag(reported) {
@@ -47,7 +47,7 @@ func (r *Run) TakeReport() *Conflict {
 
 // skippedRecord returns the conflict of a run whose code has left out a record before a place of the trail, or nil.
 func (r *Run) skippedRecord(place int) *Conflict {
-	if c := r.refusedAgentLoan(); c != nil || !r.Checked {
+	if c := r.refusedAgentLoan(); c != nil {
 		return c
 	}
 	for _, e := range r.trail[:place] {

@@ -7,18 +7,16 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // pages has the trail of a run.
 type pages map[engine.ID]*engine.Outcome
 
-func (p pages) load(t *testing.T, checked bool) *Run {
+func (p pages) load(t *testing.T) *Run {
 	r, err := Load(func(id engine.ID) *engine.Outcome { return p[id] })
 	if err != nil {
 		t.Fatal(err)
 	}
-	r.Checked = checked
 	return r
 }
 
@@ -45,32 +43,15 @@ func (p pages) play(t *testing.T, r *Run, actions string) {
 }
 
 // keptAfter plays attempts that each end with a retry, and returns the refusals that the last retry keeps.
-func keptAfter(t *testing.T, checked bool, attempts []string) (kept []engine.ID) {
+func keptAfter(t *testing.T, attempts []string) (kept []engine.ID) {
 	p := pages{}
 	for _, attempt := range attempts {
-		r := p.load(t, checked)
+		r := p.load(t)
 		r.Renew(func(id engine.ID) bool { return !slices.Contains(kept, id) })
 		p.play(t, r, attempt)
-		kept = p.load(t, checked).KeptAtRetry()
+		kept = p.load(t).KeptAtRetry()
 	}
 	return kept
-}
-
-// A renewed child that is not checked asks for a retry, which renews a refusal that a repeated step has followed.
-func TestARepeatedStepBehindARenewedRefusalIsNotSkipped(t *testing.T) {
-	p := pages{}
-	p.play(t, p.load(t, false), "card hold")
-	r := p.load(t, false)
-	if err := r.Reopen(map[*Step]rewind.State{r.steps[0]: rewind.Undone, r.steps[1]: rewind.Undone}, 1); err != nil {
-		t.Fatal(err)
-	}
-	p.play(t, r, "")
-	p.play(t, p.load(t, false), "card! hold")
-	r = p.load(t, false)
-	r.Renew(func(engine.ID) bool { return true })
-	if c := r.Skipped(); c != nil {
-		t.Errorf("a rehearsal that waits for the card finds: %v", c)
-	}
 }
 
 // A refusal is final if an effect has followed it in its own attempt, whatever way the earlier attempts took.
@@ -81,12 +62,10 @@ func TestFinalRefusalsAfterRetries(t *testing.T) {
 		"a renewed action follows a new one": {[]string{"card? ship!", "card! second! ship mail!"}, []string{"card", "second"}},
 		"a renewed action comes first":       {[]string{"card! ship!", "card ship!"}, nil},
 	} {
-		for _, checked := range []bool{false, true} {
-			kept := keptAfter(t, checked, c.attempts)
-			for _, step := range []string{"card", "second", "ship", "mail"} {
-				if got := slices.Contains(kept, engine.Derive(step)); got != slices.Contains(c.final, step) {
-					t.Errorf("%s, checked %v: the retry keeps the refusal of %s: %v", name, checked, step, got)
-				}
+		kept := keptAfter(t, c.attempts)
+		for _, step := range []string{"card", "second", "ship", "mail"} {
+			if got := slices.Contains(kept, engine.Derive(step)); got != slices.Contains(c.final, step) {
+				t.Errorf("%s: the retry keeps the refusal of %s: %v", name, step, got)
 			}
 		}
 	}

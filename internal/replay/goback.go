@@ -47,24 +47,16 @@ func (m *matcher) cleanUpsAhead() decision {
 	return m.askBeforeCleanUp()
 }
 
-// askAfterCleanUp decides for a run that cannot go back by itself. A run of edition 1 continues with a report, unless it is checked and has not asked yet.
+// askAfterCleanUp decides for a run that cannot go back by itself.
 func (m *matcher) askAfterCleanUp(cleanUp *Step, names []string) decision {
 	last := lastOf(m.cleanUps)
-	c := &CleanedUp{
-		CleanUp: cleanUp, Steps: names, Parks: m.Strict || m.Checked && last.traits&asked == 0,
-		next: m.inWords(), strict: m.Strict, isDeclarable: m.mayDeclare(m.cleanUps),
-	}
-	switch {
-	case m.isDry && m.Strict && slices.ContainsFunc(m.steps, (*Step).IsNew): // the pass judges an earlier step, at which the run will ask
+	c := &CleanedUp{CleanUp: cleanUp, Steps: names, next: m.inWords(), isDeclarable: m.mayDeclare(m.cleanUps)}
+	if m.isDry && slices.ContainsFunc(m.steps, (*Step).IsNew) { // the pass judges an earlier step, at which the run will ask
 		m.want(edit{op: postponesQuestion, question: c})
 		m.waiveCleanUps()
 		return decision{}
-	case c.Parks:
-		m.wantTraits(last, last.traits|asked)
-	default:
-		m.wantTraits(last, last.traits&^(unwound|asked))
-		m.waiveCleanUps()
 	}
+	m.wantTraits(last, last.traits|asked)
 	return stop(asksOperator, c)
 }
 
@@ -110,7 +102,7 @@ func (m *matcher) findsRecord(isMarked bool) bool {
 func (m *matcher) unknownCleanUp(steps []*Step, plan rewind.Plan) (_ *Step, names []string) {
 	for i, s := range steps {
 		name, x := s.NameInQuestion(), plan.Steps[i]
-		switch hasQuestion := x.Unknown || names != nil && m.Strict; {
+		switch hasQuestion := x.Unknown || names != nil; {
 		case i >= plan.Begin && hasQuestion:
 			if names == nil {
 				names = []string{name}
@@ -159,7 +151,7 @@ func (r *Run) mayDeclare(cleanUps []*Step) bool {
 		if s.Kind == Delegate && mayRunAgain {
 			return false
 		}
-		if r.Strict && isAsked && ignoresDeclaration {
+		if isAsked && ignoresDeclaration {
 			return false
 		}
 	}
@@ -174,7 +166,7 @@ func (r *Run) planOver(cleanUps []*Step) ([]*Step, rewind.Plan) {
 	for i, s := range steps {
 		entries[i] = r.Describe(s)
 	}
-	return steps, rewind.Rewind(entries, rewind.Cause{Reason: rewind.CleanedUp, From: len(earlier), Strict: r.Strict})
+	return steps, rewind.Rewind(entries, rewind.Cause{Reason: rewind.CleanedUp, From: len(earlier)})
 }
 
 // FatesAfterCleanUp returns the steps that GoBack would repeat or ask about. It follows HasCleanedUp.
@@ -200,7 +192,7 @@ func (r *Run) FatesAfterCleanUp() map[*Step]engine.RedoFate {
 
 // MayGoBackOverDelegate reports whether GoBack needs to know the steps of a delegate. It follows HasCleanedUp.
 func (r *Run) MayGoBackOverDelegate() bool {
-	return r.Strict && len(r.cleanUps) > 0 && slices.ContainsFunc(r.steps, func(s *Step) bool {
+	return len(r.cleanUps) > 0 && slices.ContainsFunc(r.steps, func(s *Step) bool {
 		return s.Kind == Delegate && s.traits&(declaredBits|cleansUp) == 0
 	})
 }

@@ -71,7 +71,7 @@ func (c *Conflict) fixes(to Reader) []string {
 	case LosesMember:
 		return []string{"Add the field to the type again. If you renamed the field, keep its old name in JSON."}
 	case OwnerUnknown:
-		return []string{c.Advice(to.Spelling) + "."}
+		return []string{NamesakeAdvice(to.Spelling) + "."}
 	case AskedEarlier:
 		return nil
 	case MayBeReplaced:
@@ -174,13 +174,7 @@ func (c *Conflict) forUnchangedCode(to Reader) string {
 		". Deploy that as a new release, and then " + last + ". Runs that still wait may need the same when they wake."
 }
 
-// Advice says how code avoids a conflict with which a run has continued.
-func (c *Conflict) Advice(s *wording.Spelling) string {
-	switch c.Reason {
-	case OwnerUnknown:
-		return "Put the added action under " + s.Patched + ", or give it another name. For future runs, pass each action its input"
-	case LosesMember:
-		return "If you renamed the field, keep its old name in JSON"
-	}
-	return "An input must be the same in each replay: take times and random values from Pawl, and sort the keys of a map"
+// NamesakeAdvice says how code avoids the conflict OwnerUnknown.
+func NamesakeAdvice(s *wording.Spelling) string {
+	return "Put the added action under " + s.Patched + ", or give it another name. For future runs, pass each action its input"
 }

@@ -9,7 +9,7 @@ import (
 
 // After a redo the frontier lies before the loose steps, although they have happened. Code that passes such a step by may do its work
 // a second time, under another name. So the driver finds out by dry passes whether the code still comes to them: before a patch
-// turns true, and before an effect begins that is not the successor of a redone step. Edition 1 admits each effect whose name the run has used.
+// turns true, and before an effect begins that is not the successor of a redone step.
 
 // ErrMayReplace is the error of Begin for such an effect that Run.Proven does not admit.
 var ErrMayReplace = errors.New("a new step may replace a step that a redo has kept")
@@ -25,8 +25,8 @@ func (s *Step) isKeptAhead() bool { return s.marks&(loose|dropped|replaced|waive
 // Number identifies a step in all replays of its run.
 func (s *Step) Number() int { return s.number }
 
-// Replaceable returns the steps of KeptAhead that keep their effects, and that the code may have replaced since it has run them. In
-// edition 2 that includes the actions and calls in doubt, whose keys protect only a step with their name.
+// Replaceable returns the steps of KeptAhead that keep their effects, and that the code may have replaced since it has run them. That
+// includes the actions and calls in doubt, whose keys protect only a step with their name.
 func (r *Run) Replaceable() (list []*Step) {
 	if len(r.kept) == 0 {
 		return nil
@@ -36,9 +36,8 @@ func (r *Run) Replaceable() (list []*Step) {
 		turned = turned || p.from > 0 && p.isRecent
 	}
 	for _, s := range r.kept {
-		mayHaveEffect := s.keepsEffect || r.Strict && s.Kind <= Call
-		isOfOtherRelease, lacksVersions := r.Checked && s.release != r.Version, r.Strict && r.Version == ""
-		if mayBeOtherCode := turned || isOfOtherRelease || lacksVersions; s.isKeptAhead() && mayHaveEffect && mayBeOtherCode {
+		mayHaveEffect := s.keepsEffect || s.Kind <= Call
+		if mayBeOtherCode := turned || s.release != r.Version || r.Version == ""; s.isKeptAhead() && mayHaveEffect && mayBeOtherCode {
 			list = append(list, s)
 		}
 	}
@@ -60,7 +59,7 @@ func (s *Step) isKeptEffect() bool {
 
 // checkReplacement is undecided unless a new step at the frontier needs such a dry pass.
 func (m *matcher) checkReplacement() decision {
-	if !m.kind.mayReplaceWork() || m.Proven == nil || len(m.kept) == 0 {
+	if !m.kind.MayReplaceWork() || m.Proven == nil || len(m.kept) == 0 {
 		return decision{}
 	}
 	steps := m.Replaceable()
@@ -69,7 +68,7 @@ func (m *matcher) checkReplacement() decision {
 		switch c := m.claimOnKept(s); {
 		case c == needsJudgement:
 			return m.needOwners(s)
-		case c == granted && hasStoodBeside(s, steps), !m.Strict:
+		case c == granted && hasStoodBeside(s, steps):
 			return decision{}
 		}
 	}

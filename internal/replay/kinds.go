@@ -54,8 +54,8 @@ func (k Kind) HasEffect() bool { return kinds[k].effect }
 // lacksInput reports whether only their order tells two steps of the kind with one name apart.
 func (k Kind) lacksInput() bool { return k == Action || k == Sleep || k == Question }
 
-// mayReplaceWork reports whether a step of the kind has an effect that an earlier step with another name could have had.
-func (k Kind) mayReplaceWork() bool { return kinds[k].effect && k != DropUndos }
+// MayReplaceWork reports whether a step of the kind has an effect that an earlier step with another name could have had.
+func (k Kind) MayReplaceWork() bool { return kinds[k].effect && k != DropUndos }
 
 // takesTime reports whether other steps may begin and end while a step of the kind is open.
 func (k Kind) takesTime() bool { return kinds[k].wait || kinds[k].result && k != Read }

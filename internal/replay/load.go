@@ -9,12 +9,10 @@ import (
 
 // Run is the replay of one attempt, and the trail that the attempt adds.
 type Run struct {
-	// Checked is true for a workflow that is parked at each difference from its trail.
-	Checked bool
-	// Strict is true for a run of edition 2, which is Checked too. Its replay differs wherever it is not shown to fit.
-	Strict bool
 	// Mutant is a deliberate fault, for package spec/workflow.
 	Mutant Mutant
+	// Hurries is true in a dry pass that parks no run, and so does not wait long for threads.
+	Hurries bool
 	// Version is that of the code; empty if it states none.
 	Version string
 	// NewerReleases has the versions that are known to be newer.
@@ -58,8 +56,7 @@ const (
 	unordered        runFlags = 1 << iota // the code has used threads that do not take turns, so its steps come in any order
 	reported                              // operators know of a borrowed record
 	cleansUpBranches                      // canceled branches run their clean-ups, which a trail of release 0.7 lacks
-	// exact ends each page of an exact run. Release 0.8 does not write it, and may pass over any record, so its pages withdraw all events.
-	exact
+	_                                     // reserved: stored trails have this bit
 )
 
 // Mutant is a rule that is left out on purpose.
@@ -109,7 +106,6 @@ type loader struct {
 	passableCleanUps map[*Step]bool // that are waived or have yet to run again, so the code may come to a later step first
 
 	entries    int // counts them
-	exactAt    int // the last entry with the flag exact
 	doubtfulTo int // the last entry that has withdrawn one of the events arranged so far
 }
 
@@ -117,9 +113,6 @@ func (l *loader) readPage(page []byte) {
 	for l.rest = page; len(l.rest) > 0; {
 		l.entries++
 		l.readEntry()
-	}
-	if l.IsExact() && l.exactAt != l.entries {
-		l.doubtfulTo = l.entries
 	}
 }
 
@@ -158,10 +151,7 @@ func (l *loader) readEntry() {
 	case tagStarts:
 		l.clock = int64(l.number())
 	case tagFlags:
-		flags := runFlags(l.number())
-		if l.flags |= flags; flags&exact != 0 {
-			l.exactAt = l.entries
-		}
+		l.flags |= runFlags(l.number())
 	case tagReceives:
 		l.noteReceipt(l.id(), l.number() != 0)
 	case tagAccepts:

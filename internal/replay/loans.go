@@ -1,9 +1,6 @@
 package replay
 
-import (
-	"cmp"
-	"slices"
-)
+import "slices"
 
 // A step borrows a record with another input, since a release may only have added a step with the same name. If the owner comes, the replay
 // begins again with the record reserved. Otherwise the loan is settled before anything new happens: the input has changed.
@@ -23,9 +20,7 @@ func (r *Run) HasBorrowed() bool { return len(r.loans) > 0 }
 func (r *Run) hasOpenLoans() bool { return r.HasBorrowed() && r.Mutant != LoansUnsettled }
 
 // refusesLoan reports whether the run is parked for a loan unless the owner comes.
-func (r *Run) refusesLoan(c *Conflict) bool {
-	return r.acceptsChanged(c.Step) == 0 && (c.parks || r.Checked)
-}
+func (r *Run) refusesLoan(c *Conflict) bool { return r.acceptsChanged(c.Step) == 0 }
 
 // refusedLoan returns the first such loan, or nil.
 func (r *Run) refusedLoan() *Conflict {
@@ -44,21 +39,15 @@ func (r *Run) mayPark(s *Step) bool {
 // settleLoans settles the loans up to the refusedLoan, and returns that loan.
 func (r *Run) settleLoans() error {
 	for ; r.hasOpenLoans(); r.loans = r.loans[1:] {
-		switch c := r.loans[0]; {
-		case r.refusesLoan(c):
+		c := r.loans[0]
+		if r.refusesLoan(c) {
 			return c
-		case r.acceptsChanged(c.Step) != 0:
-			c.Step.correctsUndo, r.accepted = true, append(r.accepted, c)
-			if c.Reason == InputDiffers {
-				r.noteSecondInput(c.Step, c.Input)
-			}
-			r.Unbind(c.Step)
-		default:
-			if kinds[c.Step.Kind].result {
-				r.mark(c.Step, usedByBorrower)
-			}
-			r.report = cmp.Or(r.report, c)
 		}
+		c.Step.correctsUndo, r.accepted = true, append(r.accepted, c)
+		if c.Reason == InputDiffers {
+			r.noteSecondInput(c.Step, c.Input)
+		}
+		r.Unbind(c.Step)
 	}
 	return nil
 }

@@ -13,7 +13,8 @@ const (
 	spent
 	// waived lets the replay pass over the record, since an operator has accepted that, or the run has continued before a clean-up.
 	waived
-	// subjectVaries says that one release has given the question two subjects, as with the time in them, so comparing them shows nothing.
+	// subjectVaries says that one release has given the question two subjects, as with the time in them, so comparing them shows nothing. Only
+	// stored trails have it.
 	subjectVaries
 	// refusalUnseen says that the step is spent, but the engine still has its refusal, which no step with another input may get.
 	refusalUnseen

@@ -32,7 +32,7 @@ func (m *matcher) ownRecord() decision {
 		if m.name.byInput == nil { // the record is the first, and so far the steps have come in their recorded order
 			m.passed = 1
 		}
-		return m.taking(own, byInput, loan)
+		return m.taking(own, loan)
 	case lent == nil:
 		return m.freeRecord()
 	case lent.marks&usedByBorrower == 0:
@@ -59,10 +59,10 @@ func (m *matcher) freeRecord() decision {
 		switch s := m.name.records[m.passed]; {
 		case !s.isFree(), s.marks&spent != 0 && m.triesAgainBefore(s, m.in):
 		case s.fitsAnyInputOf(m.kind) || m.in.Digest == 0:
-			return m.taking(s, byName, nil)
+			return m.taking(s, nil)
 		case s.isUnbegun && len(s.ends) == 0: // its key has never been sent
 			m.want(edit{op: rebinds, step: s})
-			return m.taking(s, byName, nil)
+			return m.taking(s, nil)
 		case m.name.again[m.in.Digest] && s.marks&waived != 0 && !s.stands(): // a repeated step needs a further try, and the record is of later work
 		default:
 			return m.borrowing(s)
@@ -83,19 +83,18 @@ func (m *matcher) borrowing(s *Step) decision {
 		m.want(edit{op: setsAside, step: s})
 		return againFrom(atFreeRecords)
 	}
-	isOutOfPlace := s.begin.place < max(m.name.reached, m.waitedUntil)
-	c.mayBeOfLaterRound, c.parks = m.mayBeOfLaterRound(s), m.kind == ActionWithInput || isOutOfPlace
-	return m.taking(s, byName, c)
+	c.mayBeOfLaterRound = m.mayBeOfLaterRound(s)
+	return m.taking(s, c)
 }
 
 // taking returns the decision for a record that the step has found.
-func (m *matcher) taking(s *Step, how use, loan *Conflict) decision {
+func (m *matcher) taking(s *Step, loan *Conflict) decision {
 	d := decision{verdict: takesRecord}
 	if m.isRenewedEarly(s) {
 		if held := m.holdEarly(); held.verdict != undecided {
 			d = held
 		}
 	}
-	d.record, d.use, d.loan = s, how, loan
+	d.record, d.loan = s, loan
 	return d
 }

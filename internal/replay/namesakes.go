@@ -3,14 +3,13 @@ package replay
 import "slices"
 
 // An action without an input finds its record by its position among the actions with its name. If a release adds such an
-// action before the frontier, nothing shows which of them is the new one. In edition 2 the replay differs. Programs of edition 1 may
-// have been right, so the run continues with the last one as the new one, and reports the doubt.
+// action before the frontier, nothing shows which of them is the new one. So the replay differs. If an operator
+// accepts that, the run continues with the last one as the new one, and reports the doubt.
 
 // checkNamesakes is undecided unless the replay differs for that reason.
 func (m *matcher) checkNamesakes() decision {
 	hasNamesakes := m.name != nil && m.kind <= ActionWithInput
-	isReported := m.report != nil && !m.Strict
-	if !hasNamesakes || isReported || !m.isBeforeOrderedRecords() {
+	if !hasNamesakes || !m.isBeforeOrderedRecords() {
 		return decision{}
 	}
 	i := slices.IndexFunc(m.steps, func(s *Step) bool {
@@ -22,7 +21,7 @@ func (m *matcher) checkNamesakes() decision {
 		return decision{}
 	}
 	c := &Conflict{Step: m.steps[i], Reason: OwnerUnknown, other: m.text}
-	if m.Strict && !m.acceptsNew(m.kind, m.text) {
+	if !m.acceptsNew(m.kind, m.text) {
 		return stop(differs, c)
 	}
 	m.want(edit{op: reports, conflict: c})

@@ -77,7 +77,7 @@ func (m *matcher) keptOrNewRecord(t timing, before *event) decision {
 		m.wantMarks(s, replaced)
 		return d
 	case !hasOtherInput:
-	case m.isFurtherTry(m.name, m.in), m.Strict && m.isModelCall(s): // the record is of later work, or of another run of an agent
+	case m.isFurtherTry(m.name, m.in), m.isModelCall(s): // the record is of later work, or of another run of an agent
 		return d
 	case m.acceptsChanged(s) == 0:
 		return stop(differs, &Conflict{Step: s, Reason: InputDiffers, Input: m.in, mayBeOfLaterRound: m.mayBeOfLaterRound(s)})

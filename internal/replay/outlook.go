@@ -10,15 +10,13 @@ const OutlookQuestion = "outlook"
 type Outlook struct {
 	// Failure is the error with which the code ends, without its detail and its causes. It is nil if the code continues, or succeeds.
 	Failure *engine.Failure `json:"failure,omitempty"`
-	// Source belongs to Failure, whose JSON leaves the source out.
-	Source *engine.Source `json:"source,omitempty"`
 	// HasNewStep is true if the code takes a step without a record before it fails, such as a tell.
 	HasNewStep bool `json:"has_new_step,omitempty"`
 }
 
 // OutlookOfFailure returns the outlook of code that ends with an error.
 func OutlookOfFailure(f *engine.Failure, hasNewStep bool) *Outlook {
-	return &Outlook{Failure: &engine.Failure{Kind: f.Kind, Code: f.Code, Message: f.Message}, Source: f.Source, HasNewStep: hasNewStep}
+	return &Outlook{Failure: &engine.Failure{Kind: f.Kind, Code: f.Code, Message: f.Message}, HasNewStep: hasNewStep}
 }
 
 // Repeats reports whether the code does nothing but end with a recorded error again. The outlook may be nil.

@@ -96,7 +96,7 @@ func (m *matcher) claimOnKept(s *Step) claim {
 // claimInTrail judges the claim of a step on the next free record with its name, which a step behind a clean-up may own. It also returns that record.
 func (m *matcher) claimInTrail() (*Step, claim) {
 	unclaimed := m.name.fromFirstUnclaimed()
-	if len(unclaimed) == 0 || !m.Strict || m.Unordered() {
+	if len(unclaimed) == 0 || m.Unordered() {
 		return nil, granted
 	}
 	s := unclaimed[0]
@@ -198,7 +198,7 @@ func (m *matcher) needOwners(s *Step) decision {
 // guardsRecord reports whether the rule holds for a redone step. The calls of a model have their own rule in keptOrNewRecord.
 func (r *Run) guardsRecord(s *Step) bool {
 	isKeptEffect := kinds[s.Kind].effect && s.marks&(dropped|spent) == 0
-	return r.Strict && isKeptEffect && !r.isModelCall(s)
+	return isKeptEffect && !r.isModelCall(s)
 }
 
 // mayBeOfLaterRound reports whether a record may have an owner that no dry pass comes to, as behind a question.

@@ -54,7 +54,7 @@ func (r *Run) CatchingUp() bool { return r.catchingUp() }
 // Fits reports whether the code has reached each recorded end and effect, with the recorded inputs. It is called at the end of a pass.
 func (r *Run) Fits() bool { return !r.catchingUp() && r.Finish() == nil }
 
-// ReachesAll is Fits for edition 2. The code has reached each recorded effect, and each answered question from a place of the trail on.
+// ReachesAll reports whether the code has reached each recorded effect, and each answered question from a place of the trail on.
 // Other records may be missing, since a read or a sleep that happens again does no harm.
 func (r *Run) ReachesAll(from int) bool { return r.Finish() == nil && r.UnreachedAnswer(from) == nil }
 
@@ -107,7 +107,7 @@ func (r *Run) Reached(set map[int]bool) {
 // step's name, the earlier step was not renamed.
 func (m *matcher) renamedRecord() decision {
 	x := m.Renames
-	if x == nil || !m.kind.mayReplaceWork() {
+	if x == nil || !m.kind.MayReplaceWork() {
 		return m.newStep()
 	}
 	if lent := x.borrowed[m.name]; lent != nil && m.HasRecordsAhead() {
@@ -125,7 +125,7 @@ func (m *matcher) renamedRecord() decision {
 	if m.want(edit{op: lendsAsRenamed, step: s}); m.kind.String() != s.Kind.String() {
 		return againFrom(atNewStep)
 	}
-	return decision{verdict: takesRecord, record: s, use: asRenamed}
+	return decision{verdict: takesRecord, record: s, isRenamed: true}
 }
 
 func (r *Run) lendAsRenamed(s *Step, a *arrival) {

@@ -21,8 +21,6 @@ const (
 // readings is the part of a Run for that.
 type readings struct {
 	Writer InputWriter
-	// MayRemoveFields is true if only a renamed field counts, also in a strict run.
-	MayRemoveFields bool
 
 	inputReading reading
 	unread       map[uint32]bool // the digests of the members, each with the name of its question
@@ -39,7 +37,6 @@ const (
 
 // Decoded is called when the code has decoded the answer of a question, or the run's input if s is nil. Lost has the members that
 // are not empty, and that the type lacks. Partial is true if the type has a member that the value lacks. The error is a Conflict.
-// A release of edition 1 may remove a field, so there only a renamed field parks the run.
 func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
 	first, kind, number := &r.inputReading, annotationInput, 0
 	if s != nil {
@@ -59,13 +56,11 @@ func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
 			continue
 		}
 		switch c := (&Conflict{Step: s, Reason: LosesMember, member: member, isUnread: isFirst}); {
-		case isFirst && mayLose, r.MayRemoveFields && !partial:
+		case isFirst && mayLose:
 		case r.acceptsChanged(s) == AsRecorded:
 			r.accepted = append(r.accepted, c)
-		case r.Strict, partial && *first == readWhole:
+		default:
 			return c
-		case partial && r.report == nil: // nothing shows whether the field is renamed or removed
-			r.report = c
 		}
 		r.noteUnread(digest)
 		body = binary.LittleEndian.AppendUint32(body, digest)

@@ -15,7 +15,7 @@ type records struct {
 	last   *Step       // to which the code has come last, or nil
 	kept   []*Step     // that a redo has left loose, the last first; it may still have steps to which the code has come since
 	loans  []*Conflict // for the records that steps have borrowed since the last new step, and whose owners may still come
-	report *Conflict   // the first difference with which a run of edition 1 has continued, or nil
+	report *Conflict   // the first doubt about a namesake that an operator has accepted, or nil
 
 	equalLoans []*Conflict // whose inputs count as equal; they are settled at the frontier
 }
@@ -28,7 +28,6 @@ type name struct {
 	records   []*Step            // of earlier attempts, in order, from the first that may be borrowed
 	byInput   map[uint64][]*Step // nil until an input differs
 	byPlain   map[uint64][]*Step // likewise, by the digests of their values without empty members
-	reached   int                // the place of the latest record that its owner has taken
 	openSteps int                // counts the open steps without an input
 	redone    []redone           // that may lack a successor; the first is the last element
 	again     map[uint64]bool    // the inputs of the steps so far that were renewed or repeated

@@ -94,36 +94,12 @@ func LacksDeclaration(f *engine.Failure) bool {
 // StopsRun reports whether a run is parked at a call with the error f, which may be nil, so that its code does not get that error.
 func StopsRun(f *engine.Failure) bool { return LacksDeclaration(f) || f.UnsettledCall() != "" }
 
-// KeptAtRetry returns the refusals that a retry by the code does not renew, which are the final ones. If that would renew
-// nothing, the retry would never end. As in format 42, a run that is not checked then renews the refusals since its last
-// wait, unless a later step has the name of the refused one. Waited has RefusalsBeforeWait of the attempt.
-func (r *Run) KeptAtRetry(waited ...engine.ID) []engine.ID {
+// KeptAtRetry returns the refusals that a retry by the code does not renew, which are the final ones.
+func (r *Run) KeptAtRetry() []engine.ID {
 	final := r.Refusals()
-	all := len(final)
 	maps.DeleteFunc(final, func(_ engine.ID, isFinal bool) bool { return !isFinal })
-	if len(final) == all && !r.Checked {
-		freesLocks := slices.ContainsFunc(r.steps, (*Step).Freed)
-		for _, e := range slices.Backward(r.trail) {
-			if e.step.Kind == DropUndos && freesLocks { // the steps before it would run without their locks
-				break
-			}
-			if e.done || e.end == nil {
-				continue
-			}
-			if kinds[e.step.Kind].wait {
-				break
-			}
-			if same := e.step.name.records; same[len(same)-1] == e.step && !slices.Contains(waited, e.end.Refusal) {
-				delete(final, e.end.Refusal)
-			}
-		}
-	}
 	return slices.Collect(maps.Keys(final))
 }
-
-// RefusalsBeforeWait returns the refusals of actions and calls that the code has received before its last wait. The trail does not show that
-// order for a repeated step, whose end is recorded behind the waits that have kept their results.
-func (r *Run) RefusalsBeforeWait() []engine.ID { return slices.Clone(r.refused[:r.refusedByWait]) }
 
 // Renew drops the ends of the refusals that a retry or a resume has renewed, of the waits that the code has abandoned
 // since, and the errors of Pawl that no step has followed. It is called before the replay.
@@ -147,11 +123,11 @@ func (r *Run) Renew(renewed func(refusal engine.ID) bool) {
 	r.refusals = r.openRefusals()
 }
 
-// RenewAbandoned drops the recorded end of an abandoned wait of an exact run, and those of the waits that were abandoned later. It returns
+// RenewAbandoned drops the recorded end of an abandoned wait, and those of the waits that were abandoned later. It returns
 // false, and changes nothing, if the code has continued to another step since.
 func (r *Run) RenewAbandoned(w *Wait) bool {
 	since := r.trail[w.recorded.place:]
-	if !r.IsExact() || r.Unordered() || slices.ContainsFunc(since, func(e *event) bool { return e.end == nil }) {
+	if r.Unordered() || slices.ContainsFunc(since, func(e *event) bool { return e.end == nil }) {
 		return false
 	}
 	for _, e := range since {
@@ -196,7 +172,7 @@ func (r *Run) openRefusals() (list []*event) {
 	return slices.DeleteFunc(list, func(e *event) bool { return final[e.end.Refusal] })
 }
 
-// forgetUnseenRefusals drops the ends of the open refusals before a place whose steps the code lacks, as an older release does. That code has not
+// forgetUnseenRefusals drops the ends of the open refusals before a place whose steps the code lacks, as after a rollback. That code has not
 // acted on them, so its effects must not make them final. The engine keeps the results, and code with such a step gets its refusal anew.
 func (r *Run) forgetUnseenRefusals(place int) {
 	for _, e := range r.refusals {

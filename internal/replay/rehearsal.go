@@ -1,9 +1,6 @@
 package replay
 
-import (
-	"slices"
-	"strings"
-)
+import "strings"
 
 // This file has what a rehearsal asks: a replay that begins no step, and only says what the run would do.
 
@@ -22,36 +19,6 @@ func (r *Run) HeldUp() (recorded *End, held bool) {
 		return w.Recorded(), true
 	}
 	return nil, r.inPlace > 0
-}
-
-// Borrowed returns the first other input with which a run that is not checked has continued, or nil.
-func (r *Run) Borrowed() *Conflict { return r.report }
-
-// Skipped returns the first recorded effect that the code has not reached, or nil. It is called after Finish. It leaves out
-// the effects that have followed a refusal which was then renewed (KeptAtRetry), since unchanged code may skip those too.
-func (r *Run) Skipped() *Conflict {
-	renewed := map[*Step]bool{} // at this place of the trail
-	for _, e := range r.trail {
-		switch {
-		case e.isSkippedEffect() && len(renewed) == 0 && !r.beganAgainBehindRenewed(e.step):
-			return &Conflict{Step: e.step, Reason: NotReached}
-		case e.end == nil:
-		case slices.Contains(e.step.ends, e):
-			delete(renewed, e.step)
-		case e.end.isRefusal():
-			renewed[e.step] = true
-		}
-	}
-	return nil
-}
-
-// beganAgainBehindRenewed reports whether a step that was repeated in its place has followed such a refusal of another step.
-func (r *Run) beganAgainBehindRenewed(s *Step) bool {
-	isEarlier := func(e *event) bool { return e.number <= s.beganAgainAfter }
-	return s.beganAgainAfter > 0 && slices.ContainsFunc(r.trail, func(e *event) bool {
-		isOtherRefusal := e.step != s && e.end != nil && e.end.isRefusal()
-		return isOtherRefusal && isEarlier(e) && !slices.ContainsFunc(e.step.ends, isEarlier)
-	})
 }
 
 // IsNew reports whether the trail of the earlier attempts lacks the step.

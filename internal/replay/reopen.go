@@ -3,14 +3,13 @@ package replay
 import (
 	"fmt"
 
-	"github.com/pawl-go/pawl/internal/edition"
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
 // Reopen lets the next replay of a failed run repeat the steps that are rewind.Undone, and continue with the waits that a cancel has
-// ended. The other steps keep their results. An error says why the run must not continue. In edition 2 an effect behind an undone step becomes
+// ended. The other steps keep their results. An error says why the run must not continue. An effect behind an undone step becomes
 // loose, so that no other code does its work again (kept.go).
-func (r *Run) Reopen(states map[*Step]rewind.State, ofRun edition.Number) error {
+func (r *Run) Reopen(states map[*Step]rewind.State) error {
 	canceled, redone := false, map[*name]bool{}
 	cleanUps := map[*Step]bool{} // must stay in the trail, so that the run goes back over them
 	for _, s := range r.lastCleanUps() {
@@ -44,7 +43,7 @@ func (r *Run) Reopen(states map[*Step]rewind.State, ofRun edition.Number) error 
 		case undone:
 			redone[s.name] = true
 			r.mark(s, spent)
-		case standsBehindRedone && isRecognizable && ofRun.Has(edition.RepairsAsk):
+		case standsBehindRedone && isRecognizable:
 			r.write(tagRedoes, uint64(s.number), uint64(loose))
 		case canceled || len(redone) > 0: // the frontier now lies before it
 			r.mark(s, waived)

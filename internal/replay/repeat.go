@@ -22,9 +22,9 @@ func (r *Run) RefusedAfterGoingBack() *Step {
 	return nil
 }
 
-// HasGoneBack reports whether a run of edition 2 has repeated steps in their places, so that it acts before its frontier under any release.
+// HasGoneBack reports whether the run has repeated steps in their places, so that it acts before its frontier under any release.
 func (r *Run) HasGoneBack() bool {
-	return r.Strict && slices.ContainsFunc(r.steps, func(s *Step) bool { return s.repeats > 0 })
+	return slices.ContainsFunc(r.steps, func(s *Step) bool { return s.repeats > 0 })
 }
 
 // Repeat lets a step run again in its place, with a new key.
@@ -81,7 +81,7 @@ func (r *Run) Retired(run *engine.Request) (ids []engine.ID) {
 // repeatsLater reports whether the wait for a step is held for that reason.
 func (r *Run) repeatsLater(s *Step) bool {
 	isRepeated := s.formerEnd != nil && s.begin != nil && !s.hasPlaceholder
-	if !isRepeated || !r.Strict || r.Unordered() {
+	if !isRepeated || r.Unordered() {
 		return false
 	}
 	return r.catchingUp() && r.cursor < s.formerEnd.place && !r.mayPark(s)

@@ -16,7 +16,6 @@ const ReviewQuestion = "review"
 
 // Review is what the deployed code says of the recorded steps of a run.
 type Review struct {
-	Edition engine.Edition `json:"edition,omitempty"`
 	// Steps has the steps that the code has come to, by their numbers.
 	Steps map[int]ReviewedStep `json:"steps"`
 	// Complete is true if the code comes to no other recorded step.

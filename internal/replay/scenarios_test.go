@@ -14,7 +14,7 @@ import (
 
 // A scenario in testdata is a paragraph: comments, the history of a run, and some replays with what each of their steps gets.
 //
-//	edition 3; recorded: lock, charge, unlock (cleanup)
+//	recorded: lock, charge, unlock (cleanup)
 //	code: lock, screen -> lock, screen needs a dry pass
 //	early steps: held; code: lock, screen -> lock, screen is held, differs: Overtaken charge
 //
@@ -25,9 +25,7 @@ import (
 type scene struct {
 	t       *testing.T
 	pages   pages
-	edition int
 	version string
-	checked bool
 	facts   []func(*Run) // that the driver gives to each further attempt
 
 	isCanceled, isDry bool
@@ -37,13 +35,9 @@ type scene struct {
 }
 
 var clauses = map[string]func(x *scene, text string){
-	"edition 1": func(x *scene, _ string) { x.edition = 1 },
-	"edition 2": func(x *scene, _ string) { x.edition = 2 },
-	"edition 3": func(x *scene, _ string) { x.edition = 3 },
-	"checked":   func(x *scene, _ string) { x.checked = true },
-	"release":   func(x *scene, version string) { x.version = version },
-	"canceled":  func(x *scene, _ string) { x.isCanceled = true },
-	"dry":       func(x *scene, _ string) { x.isDry = true; x.facts = append(x.facts, admitAll) },
+	"release":  func(x *scene, version string) { x.version = version },
+	"canceled": func(x *scene, _ string) { x.isCanceled = true },
+	"dry":      func(x *scene, _ string) { x.isDry = true; x.facts = append(x.facts, admitAll) },
 
 	// An attempt of the history may run each new step. Only the results of "code" are shown.
 	"recorded": func(x *scene, steps string) {
@@ -65,11 +59,12 @@ var clauses = map[string]func(x *scene, text string){
 		r.Redo(recordOf(r, from), keeps)
 		r.RedoneAt(time.Unix(2, 0), recordOf(r, from), keeps)
 	}),
-	"repeat":           act(func(r *Run, name string) { r.Repeat(recordOf(r, name)) }),
-	"keep all asked":   act(func(r *Run, _ string) { r.GoOnBefore(r.AskedCleanUp()) }),
-	"keep the answer":  act(func(r *Run, name string) { r.KeepAnswer(recordOf(r, name)) }),
-	"ask again":        act(func(r *Run, name string) { r.RepeatQuestion(recordOf(r, name)) }),
-	"a round bypasses": act(func(r *Run, name string) { r.Bypass(recordOf(r, name).number) }),
+	"repeat":             act(func(r *Run, name string) { r.Repeat(recordOf(r, name)) }),
+	"keep all asked":     act(func(r *Run, _ string) { r.GoOnBefore(r.AskedCleanUp()) }),
+	"keep the answer":    act(func(r *Run, name string) { r.KeepAnswer(recordOf(r, name)) }),
+	"ask again":          act(func(r *Run, name string) { r.RepeatQuestion(recordOf(r, name)) }),
+	"used by a borrower": act(func(r *Run, name string) { r.mark(recordOf(r, name), usedByBorrower) }),
+	"a round bypasses":   act(func(r *Run, name string) { r.Bypass(recordOf(r, name).number) }),
 
 	// The findings of dry passes, and the kinds of those passes.
 	"proven": fact(func(r *Run, _ string) { r.Proven = func(Kind, string) bool { return true } }),
@@ -110,7 +105,7 @@ func admitAll(r *Run) {
 
 func act(change func(*Run, string)) func(*scene, string) {
 	return func(x *scene, text string) {
-		r := x.pages.load(x.t, x.checked || x.edition > 1)
+		r := x.pages.load(x.t)
 		change(r, text)
 		x.save(r)
 	}
@@ -120,7 +115,7 @@ func fact(set func(*Run, string)) func(*scene, string) {
 	return func(x *scene, text string) { x.facts = append(x.facts, func(r *Run) { set(r, text) }) }
 }
 
-// planOf returns nil for an empty text, which stands for an acceptance of edition 1.
+// planOf returns nil for an empty text, which stands for a stored acceptance without a plan.
 func planOf(text string) (plan *engine.AcceptPlan) {
 	if err := json.Unmarshal([]byte(text), &plan); err != nil && text != "" {
 		panic(err)
@@ -139,7 +134,7 @@ func (x *scene) save(r *Run) {
 }
 
 func play(t *testing.T, line string) string {
-	x := &scene{t: t, pages: pages{}, edition: 2, version: "v1", undos: map[string]bool{}, unbegun: map[string]bool{}, results: map[string]string{}}
+	x := &scene{t: t, pages: pages{}, version: "v1", undos: map[string]bool{}, unbegun: map[string]bool{}, results: map[string]string{}}
 	for clause := range strings.SplitSeq(line, "; ") {
 		name, text, _ := strings.Cut(clause, ": ")
 		if clauses[name] == nil {

@@ -43,9 +43,6 @@ const (
 	Suspend             // its code ends, and the run goes to disk
 )
 
-// Patience is the time for which a replay with foreign threads waits for a recorded step. Nothing else shows that a release has removed it.
-const Patience = time.Second
-
 // Grace returns the time for which a run is idle before it may leave memory.
 func Grace(suspendAfter time.Duration) time.Duration { return min(suspendAfter, time.Second) }
 

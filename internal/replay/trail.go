@@ -71,9 +71,6 @@ func (r *Run) CutPage() (note engine.Result, ok bool) {
 	if len(r.page) == 0 {
 		return note, false
 	}
-	if r.IsExact() {
-		r.write(tagFlags, uint64(exact))
-	}
 	note = engine.Result{ID: PageID(r.pages), Note: engine.NoteRead, Outcome: engine.Outcome{Value: r.page}}
 	r.pages, r.page, r.decisive = r.pages+1, nil, false
 	return note, true

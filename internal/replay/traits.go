@@ -6,8 +6,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rewind"
 )
 
-// traits are the facts about a step that decide how its run goes back. They are stored above the 16 bits of an entry marks,
-// so a build of format 43 skips them.
+// traits are the facts about a step that decide how its run goes back. They are stored above the 16 bits of an entry marks.
 type traits uint8
 
 const (

@@ -14,7 +14,6 @@ func replayOf(t *testing.T, recorded, present []Input) string {
 	pages := map[engine.ID]*engine.Outcome{}
 	for _, inputs := range [][]Input{recorded, present, present} {
 		r, err := Load(func(id engine.ID) *engine.Outcome { return pages[id] })
-		r.Checked = true
 		for i := 0; i < len(inputs) && err == nil; i++ {
 			_, err = r.Begin(Delegate, "pay", inputs[i])
 		}

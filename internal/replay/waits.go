@@ -182,7 +182,7 @@ func (r *Run) Abandon(w *Wait) error {
 	case e == nil:
 		w.end = End{How: Abandoned}
 		r.writeEnd(w)
-	case e.end.How != Abandoned && r.Checked && r.acceptsChanged(w.step) == 0:
+	case e.end.How != Abandoned && r.acceptsChanged(w.step) == 0:
 		return &Conflict{Step: w.step, Reason: GivenUp}
 	default:
 		e.done = true

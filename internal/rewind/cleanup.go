@@ -3,13 +3,12 @@ package rewind
 import "slices"
 
 // repeatBeforeCleanUp applies if a clean-up has happened since the beginning. Nothing says what it has taken back, so all earlier
-// steps that may be repeated run again, and so do the clean-ups behind them. Any undeclared step may be missing too. Unless the cause is
-// Strict, one repeated step counts as the answer for all.
+// steps that may be repeated run again, and so do the clean-ups behind them. Any undeclared step may be missing too.
 func (p *Plan) repeatBeforeCleanUp(entries []Entry, why Cause) {
 	if why.Reason == Repetition || !slices.ContainsFunc(entries[p.Begin:], Entry.TakesBack) {
 		return
 	}
-	mayStand := func(e Entry) bool { return e.State == Stands || why.Strict && e.State == InDoubt }
+	mayStand := func(e Entry) bool { return e.State == Stands || e.State == InDoubt }
 	retaken := false
 	for i, e := range entries {
 		switch s := &p.Steps[i]; {
@@ -29,7 +28,7 @@ func (p *Plan) repeatBeforeCleanUp(entries []Entry, why Cause) {
 	past := pastRounds(entries)
 	for i, e := range entries[:p.Begin] {
 		s := &p.Steps[i]
-		s.Unknown = (why.Strict || !retaken) && mayStand(e) && e.isUndeclared() || why.Strict && s.Fate == NewKey && (e.Delegate || past[i])
+		s.Unknown = mayStand(e) && e.isUndeclared() || s.Fate == NewKey && (e.Delegate || past[i])
 	}
 }
 

@@ -9,8 +9,6 @@ type Reason uint8
 const (
 	// Retry is a retry or a resume. It renews the refusals that no effect and no wait has followed.
 	Retry Reason = iota
-	// RetryOfBatch is a Retry that renews all refusals if it would renew none, since it would otherwise never end.
-	RetryOfBatch
 	// CleanedUp is a run that continues before its unwound clean-up, at which it begins.
 	CleanedUp
 	// Renewal is a failed delegate that its parent resumes. It begins at its first undone step.
@@ -25,8 +23,6 @@ const (
 type Cause struct {
 	Reason Reason
 	From   int
-	// Strict is true in edition 2, in which a declaration answers only for its own step.
-	Strict bool
 }
 
 // Fate says what becomes of an entry.
@@ -40,8 +36,7 @@ const (
 	Undo                // its undo is sent, after which it runs again with a new key
 )
 
-// Step is the decision on one entry. If Unknown is true, nothing says whether the fate is right: an operator is asked, or
-// else gets a report.
+// Step is the decision on one entry. If Unknown is true, nothing says whether the fate is right: an operator is asked.
 type Step struct {
 	Fate    Fate
 	Unknown bool
@@ -57,8 +52,8 @@ type Plan struct {
 func Rewind(entries []Entry, why Cause) Plan {
 	p := Plan{Begin: len(entries), Steps: make([]Step, len(entries))}
 	switch why.Reason {
-	case Retry, RetryOfBatch:
-		p.renewRefusals(entries, why.Reason == RetryOfBatch)
+	case Retry:
+		p.renewRefusals(entries)
 		return p
 	case CleanedUp, Redo:
 		p.Begin = why.From
@@ -73,7 +68,7 @@ func Rewind(entries []Entry, why Cause) Plan {
 	replaced := false // an effect has a successor, to which an old answer, or the hidden steps of a delegate, may not apply
 	cleansUp := slices.ContainsFunc(entries[p.Begin:], Entry.TakesBack)
 	for i, e := range entries[p.Begin:] {
-		if why.Strict && (cleansUp && e.isUndeclared() || (cleansUp || replaced) && e.choice() == Repeat) { // its effect may be gone
+		if cleansUp && e.isUndeclared() || (cleansUp || replaced) && e.choice() == Repeat { // its effect may be gone
 			e.Beside = false
 		}
 		s := fateOf(e, why.Reason)
@@ -90,7 +85,7 @@ func Rewind(entries []Entry, why Cause) Plan {
 
 // renewRefusals renews the failed entries that nothing has followed. The code has acted on the others, so another result would
 // give the later entries to other work. An unwound clean-up follows only the refusals within it.
-func (p *Plan) renewRefusals(entries []Entry, isBatch bool) {
+func (p *Plan) renewRefusals(entries []Entry) {
 	followed, followedOrUnwound := -1, -1 // the highest Order of the later entries
 	for i, e := range slices.Backward(entries) {
 		final := e.Order < followed || e.Unwound && e.Order < followedOrUnwound
@@ -101,14 +96,6 @@ func (p *Plan) renewRefusals(entries []Entry, isBatch bool) {
 			if followedOrUnwound = max(followedOrUnwound, e.Order); !e.Unwound {
 				followed = max(followed, e.Order)
 			}
-		}
-	}
-	if !isBatch || p.Begin < len(entries) {
-		return
-	}
-	for i, e := range slices.Backward(entries) {
-		if e.Failed {
-			p.Begin, p.Steps[i].Fate = i, renewed(e)
 		}
 	}
 }

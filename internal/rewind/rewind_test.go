@@ -10,15 +10,15 @@ import (
 
 // A scenario in testdata is a paragraph: comments, the act, and a line for each step of the record with its fate.
 //
-//	redo from ship, edition 1
+//	redo from ship
 //	charge: stands undo -> stays
 //	ship: doubt -> same key
 //
 // The act is a key of reasons. The facts of a step are the keys of facts, and each "/" begins those of a step below it. A fate that ends
-// with "?" is a question, in edition 1 a report.
+// with "?" is a question.
 
 var reasons = map[string]Reason{
-	"retry": Retry, "retry a batch": RetryOfBatch, "go on": CleanedUp, "renew the child": Renewal, "repeat the call": Repetition, "redo": Redo,
+	"retry": Retry, "go on": CleanedUp, "renew the child": Renewal, "repeat the call": Repetition, "redo": Redo,
 }
 
 var facts = map[string]func(*Entry){
@@ -60,13 +60,12 @@ func entryOf(t *testing.T, text string) (e Entry) {
 
 func play(t *testing.T, scenario string) {
 	lines := slices.DeleteFunc(strings.Split(scenario, "\n"), func(line string) bool { return strings.HasPrefix(line, "#") })
-	act, isLenient := strings.CutSuffix(lines[0], ", edition 1")
-	act, from, _ := strings.Cut(act, " from ")
+	act, from, _ := strings.Cut(lines[0], " from ")
 	reason, isKnown := reasons[act]
 	if !isKnown {
 		t.Fatalf("%q is no act", act)
 	}
-	why := Cause{Reason: reason, Strict: !isLenient}
+	why := Cause{Reason: reason}
 	var entries []Entry
 	var want []string
 	for i, line := range lines[1:] {

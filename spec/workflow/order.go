@@ -189,8 +189,7 @@ func (a *attempt) goOn(w *openStep) {
 func (w *world) load() *core.Run {
 	run, err := core.Load(func(id engine.ID) *engine.Outcome { return w.pages[id] })
 	w.require(err == nil, "the trail cannot be read")
-	run.Checked, run.Strict, run.Mutant = true, true, w.mutant
-	run.MakeExact()
+	run.Mutant = w.mutant
 	run.Prepare(func() bool { return w.allowsLateSteps })
 	return run
 }

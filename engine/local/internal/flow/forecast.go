@@ -54,9 +54,6 @@ func (x *Redo) completePlan(reader *rowReader) error {
 		f.redone[child.Request.ID], f.err = child, cmp.Or(f.err, child.completePlan(reader))
 		x.Plan.Children[i] = child.Plan
 	}
-	if !x.Decided.Strict {
-		return f.err
-	}
 	listed := map[[2]string]int{}
 	for i, s := range x.Plan.Steps {
 		listed[[2]string{s.Kind, s.Name}] = i
@@ -242,7 +239,7 @@ func withNewKeys(facts []keyFact) (list []engine.RedoStep) {
 // overCleanUps returns the fates of the steps over which a run goes back if its code continues before its last clean-ups (replay.Run.GoBack).
 func (f *forecaster) overCleanUps(facts *repair.Record) map[*replay.Step]engine.RedoFate {
 	trail, entries := facts.Trail(), map[*replay.Step]rewind.Entry{}
-	if trail.Strict = true; !trail.HasCleanedUp() {
+	if !trail.HasCleanedUp() {
 		return nil
 	}
 	for _, s := range facts.Steps() {

@@ -135,7 +135,7 @@ func (p *Pending) reopenFacts(facts *repair.Record, undone map[engine.ID]bool) e
 			states[s.Step] = rewind.Stands
 		}
 	}
-	return trail.Reopen(states, engine.Edition3)
+	return trail.Reopen(states)
 }
 
 // reopenTrail adds the page of replay.Run.Reopen to a last row.

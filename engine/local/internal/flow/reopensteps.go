@@ -32,7 +32,7 @@ func (p *Pending) goBack(facts *repair.Record, undone map[engine.ID]bool) (repor
 		}
 	}
 	strict := p.Request.IsRun() // a method cannot declare its steps
-	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Renewal, Strict: strict})
+	plan := rewind.Rewind(entries, rewind.Cause{Reason: rewind.Renewal})
 	for i, s := range steps {
 		switch d := plan.Steps[i]; {
 		case undone[s.ID] || d.Fate == rewind.Stay && (!d.Unknown || i < plan.Begin && !strict):

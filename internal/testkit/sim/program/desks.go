@@ -87,9 +87,9 @@ func (d *desk) rounds() (err error) {
 	return err
 }
 
-// hasGreeting is true under the releases after the first one. An exact run needs a patch for that step, and other runs take it late.
+// hasGreeting is true under the releases after the first one.
 func (d *desk) hasGreeting() bool {
-	return d.release > 0 && (!d.try.Run().IsExact() || d.try.Run().Patched(stepGreet, ""))
+	return d.release > 0 && d.try.Run().Patched(stepGreet, "")
 }
 
 // serve waits for events for some time, serves them, and mostly replies to them.

@@ -115,7 +115,6 @@ func (c *component) host(t Type) *dispatch.Type {
 		PassWhileRetrying: t.Pass,
 		ActionsOnly:       t.Early,
 		FormerSteps:       map[string]string{renamedPrefix + "*": "*"},
-		OtherPlaceholders: true,
 		Opaque:            t.Opaque,
 		OpenRuns:          c.limitOf(t.Name),
 	}

@@ -2,34 +2,25 @@ package rehearsal
 
 import (
 	"cmp"
-	"fmt"
 	"slices"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// Edition 2 lets code pass over an open wait, and run a new step before it. This file names such a wait in the forecast, and keeps the
-// answer to a question from a further round of its loop.
+// A run that goes back may take a new step before an open question. This file keeps the answer to that question from a further round of its loop.
 
-// openWaits is what a pass has found about them.
-type openWaits struct {
-	passedWait *replay.Step     // see replay.Run.PassedWait
-	round      *replay.Conflict // see replay.Run.QuestionBehindRound
-	isOfAgent  bool             // that round is a step of an agent, whose loop depends on each result
+// furtherRound is what a pass has found about such a round.
+type furtherRound struct {
+	round     *replay.Conflict // see replay.Run.QuestionBehindRound
+	isOfAgent bool             // that round is a step of an agent, whose loop depends on each result
 }
 
-// noteRound is called for each new step before the frontier. The host's mutex is held, as for examineWaits.
+// noteRound is called for each new step before the frontier. The host's mutex is held.
 func (p *Pass) noteRound(s *replay.Step) {
-	if p.round == nil && p.trail.Strict && p.saved.Mark == nil {
+	if p.round == nil && p.saved.Mark == nil {
 		role, _ := p.trail.RoleOf(s)
 		p.round, p.isOfAgent = p.trail.QuestionBehindRound(s), role != replay.NoAgent
-	}
-}
-
-func (p *Pass) examineWaits() {
-	if _, heldUp := p.trail.HeldUp(); p.trail.Strict && !p.trail.IsExact() && p.saved.Mark == nil && (!heldUp || p.met != nil) {
-		p.passedWait = p.trail.PassedWait()
 	}
 }
 
@@ -68,21 +59,4 @@ func (p *Pass) earlierResult(s *replay.Step) *engine.Outcome {
 // stop to the attempt, which then has all results.
 func (p *Pass) ChecksAnswers() bool {
 	return p == nil || !p.isProof && p.survey == nil && p.search == nil
-}
-
-// namingPassedWait adds that wait to the forecast of a run that continues.
-func (p *Pass) namingPassedWait(f Forecast) Forecast {
-	s := p.passedWait
-	if s == nil || f.Kind != GoesOn && f.Kind != NewStep {
-		return f
-	}
-	if f.Kind == GoesOn {
-		f.Kind = Differs
-	}
-	f.Step, f.Reason = s.CommonName(), "the code may skip an open wait"
-	f.Detail = fmt.Sprintf("the run waits in %v, and a trial replay does not reach that wait", s)
-	if p.forecast.Kind == GoesOn {
-		f.PassedWait, f.Reason = s, "the code skips an open wait, or has renamed it"
-	}
-	return f
 }
