@@ -195,7 +195,10 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte)
 	defer r.reportPanic()
 	try.StartTimeout()
 	r.hear()
+	hasSucceeded := false
+	defer func() { w.attemptEnds(r, hasSucceeded) }()
 	res := r.do()
+	hasSucceeded = res.Retry == nil && res.Failure == nil
 	if res.Retry == nil {
 		w.returns(r)
 	}

@@ -66,9 +66,16 @@ func (w *world) deferred(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if r.counts() && !r.try.Request().Nested() && !r.script.tails() {
-		r.invocation.yields = r.typ().Pass || !r.typ().Opaque
+		r.invocation.yields = r.typ().Pass
 		w.deferring[r.inst.id] = r.invocation
 	}
+}
+
+// attemptEnds notes an attempt without a value. Its invocation may be parked, and then gives its actor up.
+func (w *world) attemptEnds(r *run, hasSucceeded bool) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	r.invocation.yields = r.invocation.yields || !hasSucceeded
 }
 
 // cleanUpBegins notes an attempt of a method that cleans up, until end is called.

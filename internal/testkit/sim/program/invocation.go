@@ -29,7 +29,7 @@ type invocation struct {
 	step       uint32      // the step of its newest attempt
 	lateStep   uint32      // the step that has arrived between a drain and the close of its component
 	late       bool        // such a step has counted as begun
-	yields     bool        // its type gives the actor up when it retries or is parked
+	yields     bool        // it may give its actor up, for a retry or since it is parked
 	retries    bool        // its last attempt has asked for another one, which has not begun
 	canceled   bool        // a cancel of it has returned
 	dropped    bool        // that cancel has found it before its first attempt or between two
