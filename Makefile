@@ -88,7 +88,7 @@ test-all: test-release cross ## test-release, and what takes further hours: data
 	$(MAKE) soak demo evaluation ENGINE=kafka KILLS=100
 
 mutants: ## the faults built into the runtime on purpose: the check of traces, and the simulation, catch each
-	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./engine/keeper ./engine/local ./engine/remote ./internal/testkit/sim/program ./internal/testkit/sim/unattended ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
+	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./engine/keeper ./engine/local ./engine/remote ./internal/testkit/sim/program ./internal/testkit/sim/unattended ./internal/testkit/sim/unkind ./internal/testkit/sim/wallets ./internal/testkit/sim/careless ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
 
 plainfiles: ## the queue and the engine suite without mapped files, as on Windows
 	$(GO) test -vet=off -tags plainfiles ./queue ./queue/memfs
@@ -212,7 +212,7 @@ sim-unattended: ## TWINS=500 patient programs on bad days beside their calm twin
 sim-repairs: ## REPAIRS=4000 half-declared programs whose operator follows each command that Pawl offers; each plan is checked against the world
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/repairs -count=1 -timeout 60m -v -programs $(REPAIRS) -from $(FROM)
 
-sim-careless: ## CARELESS=1000 workflows of edition 3 under careless and patched releases: no guess, and no needless stop
+sim-careless: ## CARELESS=1000 workflows under careless and patched releases: no guess, and no needless stop
 	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/careless -count=1 -timeout 60m -v -programs $(CARELESS) -from $(FROM)
 
 UNKIND ?= 2000

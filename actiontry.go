@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/probe"
 	"github.com/pawl-go/pawl/internal/structcopy"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // tryContext is the context of one attempt of an action. Code that outlives its attempt still finds that attempt here, and not the present one.
@@ -75,7 +76,7 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	ctx, cancel := context.WithTimeoutCause(ctx, a.backoff.Timeout, late)
 	defer cancel()
 	v, err := around(ctx, a.app.hooks, op, f)
-	if errors.Is(context.Cause(ctx), late) && a.noticed.Load() {
+	if errors.Is(context.Cause(ctx), late) && (a.noticed.Load() || mutant.Is(mutant.LateValueDropped)) {
 		return nil, late
 	}
 	return v, err

@@ -4,6 +4,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // A run continues behind a wait for any only when the delegates that have lost have ended. So the sweep first decides
@@ -15,7 +16,7 @@ func (s sweeper) decideIfFirst(join engine.ID, t *ledger.JoinCount, first int, l
 		return nil
 	}
 	return s.look(t.For, func(p *flow.Pending) {
-		if p.Request.IsRun() && p.OpenAsk(join) != nil {
+		if p.Request.IsRun() && p.OpenAsk(join) != nil && !mutant.Is(mutant.LosersOverlap) {
 			t.Decision, last.Chore = &ledger.Decision{Winner: first, When: s.e.set.Now()}, flow.LossOf(join)
 		}
 	})

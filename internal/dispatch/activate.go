@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/trace"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // activate makes the instance, gives it the recorded state, and runs its hook.
@@ -56,7 +57,7 @@ const activationPatience = 5 * time.Minute
 // retryOfActivation returns the retry that replaces an undeclared error of Activate, or nil. Such an error says nothing about the request, which
 // would be parked, and then passed by later ones. The time counts for the actor, so that a lasting fault does not cost each tell that time.
 func (attempt *Attempt) retryOfActivation(res Result) *Retry {
-	if !attempt.isFirstOnInstance {
+	if !attempt.isFirstOnInstance || mutant.Is(mutant.ActivationImpatient) {
 		return nil
 	}
 	f := res.Failure

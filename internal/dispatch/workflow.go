@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/errmark"
 	"github.com/pawl-go/pawl/internal/rehearsal"
 	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // Run is an attempt of a workflow's run. Its code begins again from the top after each long wait, so the engine records
@@ -116,7 +117,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	} else if c.rehearsal == nil {
 		r.awaitProofs()
 	}
-	r.replay.Prepare(func() bool { return e.canceled() != nil })
+	r.replay.Prepare(func() bool { return e.canceled() != nil || mutant.Is(mutant.StepsRunLate) })
 	if r.hasRecord {
 		r.replay.NoteUnbegun(r.isRecorded)
 		r.replay.InDoubt = r.isInDoubt

@@ -1,6 +1,10 @@
 package fate
 
-import "time"
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
+)
 
 // Counts has the tries of an action that have ended without an answer.
 type Counts struct {
@@ -119,6 +123,9 @@ func Unconfirm(p Policy, past Past) Fate {
 
 // withoutAnswer returns the fate of a try that counts as failed.
 func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
+	if mutant.Is(mutant.ActionsImpatient) {
+		p.Patient = false
+	}
 	f := Fate{Next: TryAgain, Counts: past.Counts, Doubt: true, KeepsKey: true}
 	n := &f.Counts
 	if n.Tries++; m == unexpected {

@@ -124,7 +124,23 @@ const (
 	LentOnce           // a place that comes back from a child is not lent to the next child
 	NeverFreed         // a run whose undos have been open keeps its places for good
 
+	// Faults that the programs of sim/unattended refute.
 	SettledUnexamined // a settlement counts before the code has accepted it
+	ActionsImpatient  // ten errors that the code has not declared park the invocation
+
+	// Faults at the end of a try. The programs of sim/unkind refute them.
+	UndoOvertakes    // a cancel interrupts the try of an action with an undo
+	OvertakesUnseen  // the same, and no report says that the request may land behind its undo
+	LateValueDropped // a value that comes after the time-out of its try does not count
+	LosersOverlap    // a wait for any ends while the delegates that have lost it still work
+	RepeatsReported  // an interrupted step is reported although it is safe to repeat
+
+	// Faults of methods that fail. The programs of sim/wallets refute them.
+	PartlyDoneUnreported // a method that leaves a part of its work behind gets no report
+	ActivationImpatient  // the first undeclared error of Activate parks the request
+
+	// StepsRunLate lets a replay begin new steps, and end, before it has come to its records. The programs of sim/careless refute it.
+	StepsRunLate
 
 	// Faults of a drain. The programs with rolling deployments refute them.
 	DrainCutsTry     // an attempt moves while one of its tries runs
@@ -155,7 +171,13 @@ var names = [end]string{
 
 	"freed-before-undos", "backfill-repeats", "redone-without-place", "taken-unloaded", "lent-to-all", "lent-once", "never-freed",
 
-	"settled-unexamined",
+	"settled-unexamined", "actions-impatient",
+
+	"undo-overtakes", "overtakes-unseen", "late-value-dropped", "losers-overlap", "repeats-reported",
+
+	"partly-done-unreported", "activation-impatient",
+
+	"steps-run-late",
 
 	"drain-cuts-try", "drain-keeps-halted",
 }

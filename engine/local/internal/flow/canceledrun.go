@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/rewind"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // A cancel wakes a run wherever it waits, also if the run is parked or between two attempts, so that its code can clean up. If its code
@@ -55,7 +56,7 @@ func (p *Pending) entriesByID(origin engine.Origin) map[engine.ID]rewind.Entry {
 // quietRepeats returns the actions of a run that need no report if the code goes without their results: those that are
 // safe to repeat, and have no undo. An action before a cleanup is not among them, since its request may land after that cleanup.
 func (p *Pending) quietRepeats(origin engine.Origin) map[engine.ID]bool {
-	if !p.hasTrail() {
+	if !p.hasTrail() || mutant.Is(mutant.RepeatsReported) {
 		return nil
 	}
 	quiet := map[engine.ID]bool{}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
 // A method's writes are all or none, but three things outlast its failure: its actions and calls, the writes that a call back has had recorded
@@ -213,6 +214,9 @@ func unpackNumbers(b []byte) (numbers []uint64) {
 // reportsParts reports whether the parts that the method p leaves behind get reports. That is false for a type that is engine.Type.Opaque. Only
 // the other types record facts. Without a fact, it is also false if this process has seen no host of the type, which may be opaque.
 func (f *Flow) reportsParts(p *Pending) bool {
+	if mutant.Is(mutant.PartlyDoneUnreported) {
+		return false
+	}
 	for range p.lastingEffects {
 		return true
 	}

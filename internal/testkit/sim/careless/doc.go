@@ -10,5 +10,7 @@
 // One stop passes, and is counted: a redone run asks before a new effect if no dry pass comes to an effect that the redo has kept, as behind
 // an open question, or when a race has another winner.
 //
+// With the build tag mutants, TestMutants shows that the witness notices guesses.
+//
 // Run more random programs with make sim-careless, and a single program with -from SEED -programs 1.
 package careless

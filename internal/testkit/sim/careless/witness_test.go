@@ -70,6 +70,8 @@ func (f *file) partner(v verb) func(context.Context, string) (string, error) {
 	}
 }
 
+var errPassedOver, errLate = errors.New("the last code passes over a step"), errors.New("a step has run late")
+
 // guess returns an error unless the steps of an ended run are those of its last code.
 func (f *file) guess() error {
 	f.mu.Lock()
@@ -80,11 +82,11 @@ func (f *file) guess() error {
 	for i, name := range f.begun {
 		before, reached := f.last[name]
 		if !reached {
-			return fmt.Errorf("the last code passes over %q of %q", name, f.begun)
+			return fmt.Errorf("%w: %q of %q", errPassedOver, name, f.begun)
 		}
 		for _, earlier := range before {
 			if !slices.Contains(f.begun[:i], earlier) {
-				return fmt.Errorf("%q has run late, behind %q in %q", earlier, name, f.begun)
+				return fmt.Errorf("%w: %q behind %q in %q", errLate, earlier, name, f.begun)
 			}
 		}
 	}

@@ -8,7 +8,8 @@
 //	TestUnattended  crashes, lost answers, late requests, outages and bugs for up to 20 hours, a corrected release, and no operator
 //	TestSettled     the same for up to 5 days. The provider forgets its keys after a day, and stores some errors under their keys. An
 //	                operator resumes blindly, and settles by the ledger, often after a mistyped settlement
-//	TestControls    each of the first two finds a fault if the program lacks one of its declarations
+//	TestControls    each of the first two finds a fault if the program has a wrong declaration
+//	TestMutants...  they also find deliberate faults of Pawl; these tests need the build tag mutants
 //	TestOutage      the tries, the record, the delay and the notices of many runs in an outage of an hour
 //
 // Run more programs with make sim-unattended, and one with -from SEED -programs 1.

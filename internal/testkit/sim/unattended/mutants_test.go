@@ -18,3 +18,9 @@ func TestMutantsOfSettlements(t *testing.T) {
 	}
 	t.Error("no program shows that a mistyped settlement has counted")
 }
+
+func TestMutantsOfPatience(t *testing.T) {
+	mutant.Set(mutant.ActionsImpatient)
+	defer mutant.Set(mutant.None)
+	unattended.shows(t, errStopped)
+}

@@ -8,6 +8,7 @@
 //	TestKilled   with kills, drains, roll-backs and an operator who resumes, redoes and settles, the first two still hold
 //	TestSilent   with lost replies and very late requests too, a charge may stand, but only with a report
 //	TestControls without AtMostOnce or NotDone, a program fails these checks
+//	TestMutants  so does each deliberate fault of Pawl at the end of a try; it needs the build tag mutants
 //
 // In all three worlds, no child that has lost a wait for any works beside its parent, and an interrupted RepeatStep leaves no report.
 //

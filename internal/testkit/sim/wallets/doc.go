@@ -9,6 +9,7 @@
 //	             no tell is parked by an Activate; and a wallet is not activated before its last instance is deactivated
 //	TestKilled   the same with kills and drains, except that a payment whose try was cut off may have a needless report
 //	TestEngines  TestKilled on real servers, with workers that close
+//	TestMutants  without reports, or without retries of Activate, Pawl fails these checks; it needs the build tag mutants
 //
 // Run more programs with make sim-wallets, and one with -from SEED -programs 1.
 package wallets
