@@ -110,8 +110,8 @@ func (a *action) watched(f func(context.Context) (any, error)) func(context.Cont
 	return func(ctx context.Context) (any, error) { return f(watchedContext{ctx, &a.noticed}) }
 }
 
-// withOwnInput returns the code of an action whose tries each get a copy of the input. The copies share unexported fields,
-// so a later try warns if the input differs from its first encoding, which may be nil.
+// withOwnInput returns the code of an action whose attempts each get a copy of the input. The copies share unexported
+// fields, so a later attempt warns if the input differs from its first encoding, which may be nil.
 func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, encoded []byte) func(context.Context) (T, error) {
 	return func(ctx context.Context) (T, error) {
 		a := actionOf(ctx)

@@ -39,8 +39,7 @@ func startWorkflow[In, Out any](w pawl.Workflow[In, Out], code func(context.Cont
 	if err != nil {
 		log.Fatal(err)
 	}
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterWorkflow(app, w, code)
 	if err := app.Start(context.Background()); err != nil {
 		log.Fatal(err)

@@ -43,8 +43,7 @@ func example(register func(app *pawl.App)) (ctx context.Context, app *pawl.App, 
 	if err != nil {
 		log.Fatal(err)
 	}
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	register(app)
 	if err := app.Start(context.Background()); err != nil {
 		log.Fatal(err)
@@ -72,8 +71,7 @@ func Example() {
 		log.Fatal(err)
 	}
 	defer app.Close()
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Account](app)
 	if err := app.Start(ctx); err != nil {
 		log.Fatal(err)
@@ -171,8 +169,7 @@ func ExampleApp_Run() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	pawl.Edition(app, 2)
-	pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Account](app)
 
 	// In a program: signal.NotifyContext(context.Background(), os.Interrupt).

@@ -51,8 +51,7 @@ func ExampleWorkflow() {
 	}
 
 	withShop(func(app *pawl.App) {
-		pawl.Edition(app, 2)
-		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 		pawl.RegisterWorkflow(app, Order, order)
 		pawl.RegisterUndo(app, Refund, refund)
 	}, func(ctx context.Context) {
@@ -80,8 +79,7 @@ func ExampleReceive() {
 	}
 
 	withShop(func(app *pawl.App) {
-		pawl.Edition(app, 2)
-		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 		pawl.RegisterWorkflow(app, Invoice, invoice)
 	}, func(ctx context.Context) {
 		webhook := func(event string, cents int) error {
@@ -108,8 +106,7 @@ func ExampleBranches() {
 	}
 
 	withShop(func(app *pawl.App) {
-		pawl.Edition(app, 2)
-		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 		pawl.RegisterWorkflow(app, Trip, trip)
 	}, func(ctx context.Context) {
 		fmt.Println(Trip.Start(ctx, "rome", []string{"flight", "hotel", "car"}).Wait(ctx))
@@ -129,8 +126,7 @@ func ExampleWorkflow_Delegate() {
 	}
 
 	withShop(func(app *pawl.App) {
-		pawl.Edition(app, 2)
-		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 		pawl.RegisterWorkflow(app, Order, order)
 		pawl.RegisterWorkflow(app, Delivery, delivery)
 	}, func(ctx context.Context) {

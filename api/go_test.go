@@ -50,41 +50,25 @@ func TestNamesInGo(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	var public, machinery []string
-	released := rig.ReleasedNames(t, "machinery.txt")
+	var public []string
 	const note = "Pawl's machinery"
 	for line := range strings.Lines(string(out)) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		dir := strings.TrimPrefix(strings.TrimPrefix(f[0], module), "/")
-		if exports[f[0]] = f[2]; !slices.Contains(forUsers, dir) && !isMachinery(dir, f[1]) {
+		if isMachinery(dir, f[1]) && !strings.Contains(firstParagraph(t, f[3]), note) {
+			t.Errorf("package %s can be imported, and its first paragraph does not say that it is part of %s: move it below a folder internal, "+
+				"or add it to forUsers if it is meant for applications", dir, note)
+		}
+		if exports[f[0]] = f[2]; !slices.Contains(forUsers, dir) {
 			continue
 		}
 		pkg, err := compiled.Import(f[0])
 		if err != nil {
 			t.Fatal(err)
 		}
-		label := path.Join("pawl", dir)
-		if slices.Contains(forUsers, dir) {
-			public = append(public, describe(label, pkg)...)
-			continue
-		}
-		if !slices.Contains(released, label) {
-			t.Errorf("package %s is new and can be imported, so a release would freeze its names: move it below a folder internal, "+
-				"or add it to forUsers if it is meant for applications", dir)
-			continue
-		}
-		if !strings.Contains(firstParagraph(t, f[3]), note) {
-			t.Errorf("the first paragraph of package %s does not say that it is part of %s", dir, note)
-		}
-		machinery = append(machinery, label)
-		for _, name := range pkg.Scope().Names() {
-			if token.IsExported(name) {
-				machinery = append(machinery, label+" "+name)
-			}
-		}
+		public = append(public, describe(path.Join("pawl", dir), pkg)...)
 	}
 	rig.Keeps(t, "go.txt", public, *golden != "")
-	rig.Keeps(t, "machinery.txt", machinery, *golden != "")
 }
 
 // firstParagraph returns that of the package comment in a directory, on one line.

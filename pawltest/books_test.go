@@ -136,7 +136,7 @@ func TestSecondCardAfterARetry(t *testing.T) {
 		"a resume":   {func(context.Context) error { panic("a bug") }, "second"},
 	} {
 		pawltest.Run(t, func(w *pawltest.World) {
-			b, _ := newTill(w, pawl.Backoff{Timeout: time.Minute}, pawl.ParkOnPanic())
+			b, _ := newTill(w, pawl.Backoff{Timeout: time.Minute})
 			b.code["buy"] = func(ctx context.Context) (string, error) {
 				if b.twoCards(ctx, refund); pawl.Attempt(ctx) == 1 {
 					return "", c.first(ctx)

@@ -13,11 +13,10 @@ import (
 )
 
 // oneRun returns a scenario that starts a run with the time an hour ahead, and checks nothing.
-func oneRun(edition int, code func(context.Context, time.Time) error) func(*pawltest.World) {
+func oneRun(code func(context.Context, time.Time) error) func(*pawltest.World) {
 	const flow pawl.Workflow[time.Time, pawl.None] = "flow"
 	return func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, flow, func(ctx context.Context, in time.Time) (pawl.None, error) { return pawl.None{}, code(ctx, in) })
 		})
 		flow.Start(w.Context(), "a", time.Now().Add(time.Hour)) //nolint:forbidigo // the time is virtual
@@ -34,26 +33,22 @@ func TestExploreReplaysAfterEachStep(t *testing.T) {
 	t.Parallel()
 	var done int
 	var begins []int // the number of steps that were done at each beginning of the code
-	scenario := func(edition int) func(*pawltest.World) {
-		return func(w *pawltest.World) {
-			done, begins = 0, nil
-			oneRun(edition, func(ctx context.Context, _ time.Time) (err error) {
-				begins = append(begins, done)
-				for i := 0; i < 3 && err == nil; i++ {
-					err = doStep(ctx, "count", func() { done++ })
-				}
-				return err
-			})(w)
-		}
+	scenario := func(w *pawltest.World) {
+		done, begins = 0, nil
+		oneRun(func(ctx context.Context, _ time.Time) (err error) {
+			begins = append(begins, done)
+			for i := 0; i < 3 && err == nil; i++ {
+				err = doStep(ctx, "count", func() { done++ })
+			}
+			return err
+		})(w)
 	}
-	for edition, want := range map[int][]int{2: {0}, 3: {0, 1, 2, 3}} {
-		if report, _, _ := pawltest.Find(t, scenario(edition), pawltest.Failures(0)); report != "" || !slices.Equal(begins, want) {
-			t.Errorf("in edition %d the code begins after %v steps, want %v\n%s", edition, begins, want, report)
-		}
+	report, _, schedules := pawltest.Find(t, scenario, pawltest.Failures(0), pawltest.Schedules(1))
+	if want := []int{0, 1, 2, 3}; report != "" || !slices.Equal(begins, want) {
+		t.Errorf("the code begins after %v steps, want %v\n%s", begins, want, report)
 	}
-	_, _, without := pawltest.Find(t, scenario(2), pawltest.Failures(1))
-	if report, _, with := pawltest.Find(t, scenario(3), pawltest.Failures(1)); report != "" || with != without+1 {
-		t.Errorf("the replays make %d schedules of %d, want one more\n%s", with, without, report)
+	if schedules != 2 {
+		t.Errorf("%d schedules, want one without replays and one with them", schedules)
 	}
 }
 
@@ -61,7 +56,7 @@ func TestExploreFindsAReadThatTheLastStepChanges(t *testing.T) {
 	t.Parallel()
 	scenario := func(w *pawltest.World) {
 		sent := false
-		oneRun(3, func(ctx context.Context, _ time.Time) error {
+		oneRun(func(ctx context.Context, _ time.Time) error {
 			if sent {
 				return nil
 			}
@@ -136,7 +131,7 @@ func TestReplaysAfterEachStepKeepTheResult(t *testing.T) {
 func TestExploreFindsAnEarlyReturnByTheClock(t *testing.T) {
 	t.Parallel()
 	refresh := func(now func(context.Context) time.Time) func(*pawltest.World) {
-		return oneRun(3, func(ctx context.Context, expiry time.Time) error {
+		return oneRun(func(ctx context.Context, expiry time.Time) error {
 			if !now(ctx).Before(expiry) {
 				return nil
 			}

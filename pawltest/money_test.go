@@ -162,33 +162,29 @@ func (i *Invoice) Book(context.Context, pawl.None) (bool, error) {
 
 func TestPanicAfterACharge(t *testing.T) {
 	for name, c := range map[string]struct {
-		park, nested, skip bool
-		notes              string
+		nested, skip bool
+		notes        string
 	}{
-		"default":     {notes: "undone"},
-		"resumed":     {park: true},
-		"in a callee": {park: true, nested: true},
-		"skipped":     {park: true, skip: true, notes: "undone"},
+		"resumed":     {},
+		"in a callee": {nested: true},
+		"skipped":     {skip: true, notes: "undone"},
 	} {
 		pawltest.Run(t, func(w *pawltest.World) {
-			charges, bugs, opts, act := 0, 1, []pawl.TypeOption{}, w.Admin().Resume
-			if c.park {
-				opts = append(opts, pawl.ParkOnPanic())
-			}
+			charges, bugs, act := 0, 1, w.Admin().Resume
 			if c.skip {
 				act = w.Admin().Skip
 			}
 			w.Host(func(app *pawl.App) {
 				pawl.Register[Script](app)
-				pawl.RegisterFunc(app, func(string) *Invoice { return &Invoice{&charges, &bugs} }, opts...)
+				pawl.RegisterFunc(app, func(string) *Invoice { return &Invoice{&charges, &bugs} })
 			})
 			f := pawl.Go(w.Context(), pawl.Actor[*Invoice]("i"), (*Invoice).Collect, c.nested)
-			if _, err := f.Wait(w.Context()); errors.Is(err, pawl.ErrParked) != c.park || c.park && notes(w) != "" {
+			if _, err := f.Wait(w.Context()); !errors.Is(err, pawl.ErrParked) || notes(w) != "" {
 				w.Fatalf("%s: %v, notes %q", name, err, notes(w))
 			}
 			w.Crash()
 			bugs = 0
-			if err := act(w.Context(), f.ID()); (err == nil) != c.park || notes(w) != c.notes || charges != 1 || len(w.Pending()) > 0 {
+			if err := act(w.Context(), f.ID()); err != nil || notes(w) != c.notes || charges != 1 || len(w.Pending()) > 0 {
 				w.Errorf("%s: %v; %d charges, notes %q, pending %v", name, err, charges, notes(w), w.Pending())
 			}
 		})

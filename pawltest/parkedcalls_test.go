@@ -21,7 +21,7 @@ type parkedPayment struct {
 }
 
 func newParkedPayment(w *pawltest.World) *parkedPayment {
-	b, _ := newTill(w, pawl.ParkOnPanic())
+	b, _ := newTill(w)
 	p := &parkedPayment{till: b, w: w}
 	calls := func(next string) func(context.Context) (string, error) {
 		return func(ctx context.Context) (string, error) {

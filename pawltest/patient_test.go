@@ -15,8 +15,6 @@ func patientOrder(answer error) func(*pawltest.World) {
 	const order pawl.Workflow[int, bool] = "order"
 	return func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
-			pawl.DefaultPolicy(app, pawl.Backoff{Patient: true})
 			pawl.RegisterWorkflow(app, order, func(ctx context.Context, cents int) (bool, error) {
 				_, err := pawl.ActOn(ctx, "charge", func(context.Context, int) (string, error) { return "", answer }, cents)
 				return err == nil, nil

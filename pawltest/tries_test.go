@@ -20,42 +20,39 @@ const (
 var tenSeconds = pawl.Backoff{Timeout: 10 * time.Second}
 
 // hostAction hosts a workflow that returns the ending of its only action.
-func hostAction(w *pawltest.World, edition int, code func(context.Context) (int, error), opts ...pawl.ActOption) {
+func hostAction(w *pawltest.World, code func(context.Context) (int, error), opts ...pawl.ActOption) {
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterWorkflow(app, oneAction, func(ctx context.Context, _ int) (int, error) { return pawl.Act(ctx, "post", code, opts...) })
 		pawl.RegisterUndo(app, takeBack, func(context.Context, pawl.None, string, *int) error { return nil })
 	})
 }
 
 func TestADeathEndsTheContextOfAnAction(t *testing.T) {
-	for edition, want := range map[int]int32{2: 2, 3: 1} {
-		for _, opts := range [][]pawl.ActOption{nil, {takeBack.Undo(), tenSeconds}} {
-			pawltest.Run(t, func(w *pawltest.World) {
-				var posts atomic.Int32
-				hostAction(w, edition, func(ctx context.Context) (int, error) {
-					select {
-					case <-ctx.Done():
-						return 0, ctx.Err()
-					case <-time.After(2 * time.Second):
-						return int(posts.Add(1)), nil
-					}
-				}, opts...)
-				oneAction.Start(w.Context(), "ann", 0)
-				w.Advance(time.Second)
-				w.Crash()
-				w.Advance(time.Minute)
-				if n := posts.Load(); n != want {
-					w.Errorf("edition %d: %d posts, want %d", edition, n, want)
+	for _, opts := range [][]pawl.ActOption{nil, {takeBack.Undo(), tenSeconds}} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			var posts atomic.Int32
+			hostAction(w, func(ctx context.Context) (int, error) {
+				select {
+				case <-ctx.Done():
+					return 0, ctx.Err()
+				case <-time.After(2 * time.Second):
+					return int(posts.Add(1)), nil
 				}
-			})
-		}
+			}, opts...)
+			oneAction.Start(w.Context(), "ann", 0)
+			w.Advance(time.Second)
+			w.Crash()
+			w.Advance(time.Minute)
+			if n := posts.Load(); n != 1 {
+				w.Errorf("%d posts, want 1", n)
+			}
+		})
 	}
 }
 
 func TestHintForAnUnconfirmedAction(t *testing.T) {
 	scenario := func(w *pawltest.World) {
-		hostAction(w, 3, func(context.Context) (int, error) { return 1, nil }, pawl.AtMostOnce)
+		hostAction(w, func(context.Context) (int, error) { return 1, nil }, pawl.AtMostOnce)
 		if _, err := oneAction.Start(w.Context(), "ann", 0).Wait(w.Context()); err != nil {
 			w.Error(err)
 		}
@@ -74,7 +71,7 @@ func TestHintForAnUnconfirmedAction(t *testing.T) {
 func TestAnExplorationOutlastsTriesThatAreNotDone(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		tries := 0
-		hostAction(w, 3, func(context.Context) (int, error) {
+		hostAction(w, func(context.Context) (int, error) {
 			if tries++; tries <= 12 {
 				return 0, pawl.NotDone(errors.New("429"))
 			}
@@ -90,7 +87,7 @@ func TestAnExplorationOutlastsTriesThatAreNotDone(t *testing.T) {
 func TestOnlyATimeOutKeepsAnUndoBehindItsAction(t *testing.T) {
 	explore := func(opts ...pawl.ActOption) (string, bool) {
 		return pawltest.Summary(t, func(w *pawltest.World) {
-			hostAction(w, 3, func(ctx context.Context) (int, error) {
+			hostAction(w, func(ctx context.Context) (int, error) {
 				if pawltest.MayFail(ctx, "the request"); ctx.Err() != nil {
 					w.Error("the client has left")
 				}

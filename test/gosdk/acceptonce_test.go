@@ -11,7 +11,7 @@ import (
 )
 
 // taxing returns a release whose workflow makes the steps of a script. Its input, the result of "quote" and the event "priced" have the type T.
-func taxing[T any](edition int, o *outside, script string, quote T) func(*pawl.App) {
+func taxing[T any](o *outside, script string, quote T) func(*pawl.App) {
 	step := func(ctx context.Context, name string) (err error) {
 		switch name {
 		case "quote":
@@ -28,7 +28,6 @@ func taxing[T any](edition int, o *outside, script string, quote T) func(*pawl.A
 		return err
 	}
 	return func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterWorkflow(app, pawl.Workflow[T, string]("flow"), func(ctx context.Context, _ T) (string, error) {
 			for name := range strings.FieldsSeq(script) {
 				if err := step(ctx, name); err != nil {
@@ -36,7 +35,7 @@ func taxing[T any](edition int, o *outside, script string, quote T) func(*pawl.A
 				}
 			}
 			return "done", nil
-		}, pawl.Checked())
+		})
 	}
 }
 
@@ -51,20 +50,20 @@ func TestARollBackOverAFieldAndAStepIsAcceptedOnce(t *testing.T) {
 		} {
 			t.Run(script+": "+withTax, func(t *testing.T) {
 				t.Parallel()
-				inBothEditions(t, func(w *pawltest.World, edition int) { acceptOnce(w, edition, script+" go nap nap ship", withTax, plan) })
+				pawltest.Run(t, func(w *pawltest.World) { acceptOnce(w, script+" go nap nap ship", withTax, plan) })
 			})
 		}
 	}
 }
 
-func acceptOnce(w *pawltest.World, edition int, script, withTax, plan string) {
+func acceptOnce(w *pawltest.World, script, withTax, plan string) {
 	o, values := &outside{}, map[string]taxed{}
 	for name := range strings.FieldsSeq(withTax) {
 		values[name] = taxed{Tax: 19}
 	}
-	old := taxing(edition, o, strings.Replace(script, "audit", "", 1), untaxed{})
+	old := taxing(o, strings.Replace(script, "audit", "", 1), untaxed{})
 	deploy(w, "v1", old).Drain()
-	v2 := deploy(w, "v2", taxing(edition, o, script, values["quote"]))
+	v2 := deploy(w, "v2", taxing(o, script, values["quote"]))
 	pawl.Workflow[taxed, string]("flow").Start(v2.App().Context(w.Context()), "a", values["input"])
 	wantNoError(w, pawl.Offer(w.Context(), aFlow.Ref("a"), "priced", values["priced"]))
 	w.Advance(day)
@@ -75,8 +74,7 @@ func acceptOnce(w *pawltest.World, edition int, script, withTax, plan string) {
 	wantParked(w, run, `"audit"`)
 	var in struct{ Accept map[string][]string }
 	askConsole(w, v1, "/v1/invocations/"+run.ID(), &in)
-	isNoDifference := edition == 1 && withTax == "priced" // that edition lets a release remove a field of an event
-	if !isNoDifference && fmt.Sprint(in.Accept) != "map[abandons:[audit] "+plan+"]" {
+	if fmt.Sprint(in.Accept) != "map[abandons:[audit] "+plan+"]" {
 		w.Errorf("the plan is %v", in.Accept)
 	}
 	wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
@@ -86,18 +84,18 @@ func acceptOnce(w *pawltest.World, edition int, script, withTax, plan string) {
 
 func TestTheInputOfARunWithoutStepsIsAcceptedOnce(t *testing.T) {
 	for next, parked := range map[string]string{"pay go": "", "go": `"pay"`} { // the decision covers no later difference
-		inBothEditions(t, func(w *pawltest.World, edition int) {
+		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
-			old := taxing(edition, o, "pay go", untaxed{})
+			old := taxing(o, "pay go", untaxed{})
 			deploy(w, "v1", old).Drain()
-			deploy(w, "v2", taxing(edition, o, "pay go", taxed{})).Drain()
+			deploy(w, "v2", taxing(o, "pay go", taxed{})).Drain()
 			v1, client := deploy(w, "v1", old), deploy(w, "v2", func(*pawl.App) {})
 			run := pawl.Workflow[taxed, string]("flow").Start(client.App().Context(w.Context()), "a", taxed{Tax: 19})
 			wantParked(w, run, `"Tax"`)
 			wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
 			w.Advance(day)
 			v1.Drain()
-			deploy(w, "v1", taxing(edition, o, next, untaxed{}))
+			deploy(w, "v1", taxing(o, next, untaxed{}))
 			if offerTo(w, "a", "go"); parked != "" {
 				wantParked(w, run, parked)
 			} else {

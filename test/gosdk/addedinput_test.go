@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// A release adds a fee before the frontier. Its first try has no answer, and the next replay comes to it with another sum.
+// A release adds a fee before the frontier, and an operator accepts that. Its first try has no answer, and the next replay comes to it with another sum.
 func TestAnAddedActionInDoubtKeepsItsInput(t *testing.T) {
 	const flow pawl.Workflow[int, int] = "flow"
 	pawltest.Run(t, func(w *pawltest.World) {
@@ -38,12 +38,14 @@ func TestAnAddedActionInDoubtKeepsItsInput(t *testing.T) {
 					return 0, err
 				}
 				return 0, pawl.Sleep(ctx, "nap", day)
-			}, pawl.Checked())
+			})
 		})
-		flow.Start(w.Context(), "a", 0)
+		run := flow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		fee.Store(1)
 		w.Advance(day)
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
+		w.Advance(time.Hour)
 		fee.Store(2)
 		w.Advance(2 * day)
 		pending := w.Pending()

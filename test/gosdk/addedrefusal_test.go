@@ -11,6 +11,8 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
+// In these tests a release adds a step at a point that the run has passed, and an operator accepts that.
+
 // A release adds a discount before a recorded payment. The code continues after its refusal, and later asks for a retry.
 func TestARefusalOfAnAddedStepIsFinalOnceTheRunHasGoneOn(t *testing.T) {
 	t.Parallel()
@@ -29,12 +31,13 @@ func TestARefusalOfAnAddedStepIsFinalOnceTheRunHasGoneOn(t *testing.T) {
 					_, err = pawl.ActOn(ctx, "ship", o.request, "ship")
 				}
 				return "done", pawl.Retry(err)
-			}, pawl.Checked())
+			})
 		})
-		scripted.Start(w.Context(), "a", "")
+		run := scripted.Start(w.Context(), "a", "")
 		w.Advance(time.Hour)
 		o.change(func() { o.bug = true })
 		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "packed", ""))
+		acceptRelease(w, run)
 		wantScriptDone(w)
 		o.want(w, "pay ship", 0)
 	})
@@ -46,13 +49,15 @@ func TestARefusalOfAnAddedStepIsNotFinalBehindItsCleanUp(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		o := &outsideLog{declares: true, refusals: map[string]int{"audit": 1}}
 		script := "retry *lock -unlock pay ?paid ship"
-		w.Host(func(app *pawl.App) {
-			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) { return o.play(ctx, script) }, pawl.Checked())
+		host := w.Host(func(app *pawl.App) {
+			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) { return o.play(ctx, script) })
 		})
-		scripted.Start(w.Context(), "a", "")
+		run := scripted.Start(w.Context(), "a", "")
 		w.Advance(time.Hour)
 		script = "retry *lock -unlock audit pay ?paid ship"
+		host.Restart()
 		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "paid", "", pawl.Key("paid")))
+		acceptRelease(w, run)
 		w.Advance(time.Hour)
 		if slices.Index(o.effects, "unlock") == len(o.effects)-1 { // the crash has lost the refusal
 			o.want(w, "lock pay audit ship unlock", 0)
@@ -75,18 +80,21 @@ func TestARefusalOfAnAddedStepIsNotFinalBehindCodeThatLacksTheStep(t *testing.T)
 					_ = pawl.Sleep(ctx, "pause", pause) // the roll-back meets the run here
 				}
 				return done, pawl.Retry(err)
-			}, pawl.Checked())
+			})
 		})
-		scripted.Start(w.Context(), "a", "")
+		run := scripted.Start(w.Context(), "a", "")
 		w.Advance(time.Hour)
 		script = "audit " + script
 		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "paid", ""))
+		acceptRelease(w, run)
 		w.Advance(time.Hour)
 		script, pause = strings.TrimPrefix(script, "audit "), 0
 		w.Advance(day)
+		acceptRelease(w, run)
 		o.want(w, "pay mail", 0)
 		script = "audit " + script
 		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "packed", ""))
+		acceptRelease(w, run)
 		w.Advance(time.Hour)
 		o.want(w, "pay mail audit ship", 0)
 	})
@@ -114,18 +122,23 @@ func TestARefusalOfAnAddedStepGoesToNoOtherInput(t *testing.T) {
 							_, err = pawl.ActOn(ctx, "charge", o.request, "rest")
 						}
 						return "done", err
-					}, pawl.Checked())
+					})
 				})
-				scripted.Start(w.Context(), "a", "")
+				run := scripted.Start(w.Context(), "a", "")
 				w.Advance(time.Hour)
 				fee = "fee"
 				wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "paid", ""))
+				acceptRelease(w, run)
 				w.Advance(time.Hour)
 				fee = ""
 				w.Advance(day)
+				acceptRelease(w, run)
 				o.want(w, "pay mail", 0)
 				fee = c.laterFee
 				wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "packed", ""))
+				if fee != "" {
+					acceptRelease(w, run)
+				}
 				w.Advance(2 * day)
 				o.want(w, c.want, 0)
 			})
@@ -139,7 +152,6 @@ func TestTheNextTryOfARepeatedStepTakesNoLaterRecord(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outsideLog{declares: true, refusals: map[string]int{"window": 1}}
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
 			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) {
 				lock := func(what string) error {
 					_, err := pawl.ActOn(ctx, "lock", o.request, what, pawl.RepeatStep)

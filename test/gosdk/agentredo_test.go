@@ -25,7 +25,6 @@ type scriptedAgents struct {
 // a day, "begin" is a step of the workflow, and any other word is a tool. A plus marks the continuation of a run.
 func (a *scriptedAgents) deploy(w *pawltest.World, version, script string) *pawltest.Component {
 	return deploy(w, version, func(app *pawl.App) {
-		pawl.Edition(app, 2)
 		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) { return a.play(ctx, script) })
 	})
 }

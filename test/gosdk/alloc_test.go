@@ -44,12 +44,11 @@ func TestOrderAllocations(t *testing.T) {
 	t.Logf("%v allocations an order", n)
 }
 
-// TestRunAllocations is the same for a run of edition 2 with a struct as its input, and three actions of which one has an undo.
+// TestRunAllocations is the same for a run with a struct as its input, and three actions of which one has an undo.
 func TestRunAllocations(t *testing.T) {
 	const shop pawl.Workflow[payout, string] = "shop"
 	echo := func(_ context.Context, p payout) (string, error) { return "done", nil }
 	_, ctx := openIn(t, t.TempDir(), pawl.Config{}, func(app *pawl.App) {
-		pawl.Edition(app, 2)
 		pawl.RegisterUndo(app, aRefund, func(context.Context, payout, string, *string) error { return nil })
 		pawl.RegisterWorkflow(app, shop, func(ctx context.Context, p payout) (string, error) {
 			_, reserving := pawl.ActOn(ctx, "reserve", echo, p)

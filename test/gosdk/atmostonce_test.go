@@ -34,9 +34,9 @@ func (h *herald) Relay(ctx context.Context, _ int) (string, error) {
 }
 
 func TestTheCodeLearnsThatAPostIsUnconfirmed(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+		run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 			_, err := (&herald{o}).Post(ctx, 0)
 			return fmt.Sprint(pawl.OutcomeUnknown(err)), pawl.Sleep(ctx, "nap", time.Hour)
 		})
@@ -50,9 +50,9 @@ func TestTheCodeLearnsThatAPostIsUnconfirmed(t *testing.T) {
 func TestAnUnconfirmedPostWaitsForItsSettlement(t *testing.T) {
 	for _, way := range []string{"plain", "call", "retry", "mail"} {
 		for posts, finding := range map[string]*engine.Outcome{"post": {Value: []byte(`"receipt"`)}, "post post": nil} {
-			fromEdition2(t, func(w *pawltest.World, edition int) {
+			pawltest.Run(t, func(w *pawltest.World) {
 				o := &outside{}
-				run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+				run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 					if way == "call" {
 						return pawl.Call(ctx, aHerald, (*herald).Post, 0)
 					}
@@ -84,9 +84,9 @@ func TestAnUnconfirmedPostWaitsForItsSettlement(t *testing.T) {
 }
 
 func TestARepeatedCallFindsTheValueOfItsPost(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+		run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 			id, err := pawl.Call(ctx, aHerald, (*herald).Post, 4)
 			return id, pawl.Retry(err)
 		})
@@ -102,7 +102,7 @@ func TestARepeatedCallFindsTheValueOfItsPost(t *testing.T) {
 func TestAtMostOnceIsRefusedBelowAPlainCall(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		startAsTaught(w, 3, o, func(context.Context, int) (string, error) { return "", nil })
+		startAsTaught(w, o, func(context.Context, int) (string, error) { return "", nil })
 		if _, err := pawl.Call(w.Context(), aHerald, (*herald).Relay, 0); !errors.Is(err, pawl.ErrBadMethod) || pawl.OutcomeUnknown(err) {
 			w.Errorf("the call gives %v", err)
 		}
@@ -121,9 +121,9 @@ func (h *herald) PostAndPanic(ctx context.Context, _ int) (string, error) {
 }
 
 func TestAParkedCallIsNotRepeatedWhileItsPostStands(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+		run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 			id, err := pawl.Call(ctx, aHerald, (*herald).PostAndPanic, 0)
 			return id, pawl.RetryAfter(err, time.Hour)
 		})
@@ -137,10 +137,10 @@ func TestAParkedCallIsNotRepeatedWhileItsPostStands(t *testing.T) {
 
 func TestNoAcceptanceRepeatsAPost(t *testing.T) {
 	for _, name := range []string{"post", "publish"} {
-		fromEdition2(t, func(w *pawltest.World, edition int) {
+		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
 			posting := func(name, text string) func(*pawl.App) {
-				return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+				return withCode(func(ctx context.Context, _ int) (string, error) {
 					_, _ = pawl.ActOn(ctx, name, o.pay, text, pawl.AtMostOnce)
 					return "", pawl.Sleep(ctx, "nap", day)
 				})
@@ -155,9 +155,9 @@ func TestNoAcceptanceRepeatsAPost(t *testing.T) {
 }
 
 func TestARunGoesBackOverAPostInItsCleanUp(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+		run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 			defer func() {
 				_ = pawl.CleanUp(ctx, func(ctx context.Context) error { return o.act(ctx, "post", pawl.AtMostOnce) })
 			}()

@@ -71,7 +71,7 @@ func TestBatchesLoseNoEvent(t *testing.T) {
 			_, _ = pawl.Any(ctx, pawl.AskBatch[int](ctx, "note", b), pawl.Timer(ctx, "soon", pawl.After(time.Minute)))
 			_ = pawl.Sleep(ctx, "nap", day)
 			return pawl.TailSelf(ctx, aFlow.Run, 1)
-		}, pawl.Checked())
+		})
 		w.Advance(time.Hour)
 		answerFlow(w, "note", 1) // a batch of one event, which the first round does not receive
 		for _, note := range []any{2, "no number", 3, 4} {
@@ -115,7 +115,8 @@ func TestBatchIsOneStepWithOneReply(t *testing.T) {
 	})
 }
 
-// A release receives in batches what the former one has received one by one, or the other way round.
+// A release receives in batches what the former one has received one by one, or the other way round. The open
+// wait differs, so an operator accepts each release. No event is lost.
 func TestReleaseTurnsToBatches(t *testing.T) {
 	single := func(ctx context.Context, _ int) (string, error) {
 		first, err := pawl.Receive[int](ctx, "note")
@@ -134,15 +135,22 @@ func TestReleaseTurnsToBatches(t *testing.T) {
 			t.Parallel()
 			pawltest.Explore(t, func(w *pawltest.World) {
 				code := releases[0]
-				hostFlow(w, &code, pawl.Checked())
+				host := hostFlow(w, &code)
 				run := aFlow.Start(w.Context(), "a", 0)
 				w.Advance(day)
-				code = releases[1]
-				offer(w, "note", 1)
-				w.Advance(30 * time.Minute)
-				code = releases[len(releases)-1]
-				offer(w, "note", 2)
-				wantResult(w, run, 1, "[1 2]")
+				for note := 1; note <= 2; note++ {
+					if note < len(releases) {
+						host.Drain()
+						code = releases[note]
+						host.Restart()
+					}
+					offer(w, "note", note)
+					if w.Advance(15 * time.Minute); len(parkedNow(w)) > 0 { // an open batch wakes its run only when it is complete
+						acceptRelease(w, run)
+					}
+					w.Advance(15 * time.Minute)
+				}
+				wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "[1 2]")
 				wantEventReports(w)
 			}, pawltest.Failures(1))
 		})

@@ -2,7 +2,6 @@ package gosdk
 
 import (
 	"context"
-	"fmt"
 	"log/slog"
 	"strings"
 	"sync/atomic"
@@ -28,33 +27,30 @@ func callBeforePark(once *atomic.Pointer[func()]) pawltest.Option {
 
 // The code has stopped before the cancel, so it has had no chance to clean up. The run must end as if the cancel had found it parked.
 func TestACancelThatOvertakesAParkWakesTheRun(t *testing.T) {
-	for edition := 1; edition <= 3; edition++ {
-		for _, by := range []string{"client", "operator"} {
-			t.Run(fmt.Sprintf("edition %d, by the %s", edition, by), func(t *testing.T) {
-				var beforePark atomic.Pointer[func()]
-				pawltest.Run(t, func(w *pawltest.World) {
-					s := &site{}
-					code := s.rentUntilCanceled(func(ctx context.Context) error {
-						_, err := pawl.Act(ctx, "ship", func(context.Context) (string, error) { panic("a typo") })
-						return err
-					})
-					w.Host(func(app *pawl.App) {
-						pawl.Edition(app, edition)
-						pawl.RegisterUndo(app, takeBack, s.takeBack)
-						pawl.RegisterWorkflow(app, aFlow, code, pawl.Checked())
-					})
-					run := aFlow.Start(w.Context(), "a", 0)
-					beforePark.Store(new(func() {
-						waysToCancel[by](w, run)
-						time.Sleep(time.Second) //nolint:forbidigo // the clock of the test's world: the engine spreads the cancel meanwhile
-					}))
-					w.Advance(10 * day)
-					wantCanceled(w, run, 1)
-					s.want(w, "pay", "server", "delete", "-pay")
-					wantReports(w, `the action "ship" may have taken effect`)
-				}, callBeforePark(&beforePark))
-			})
-		}
+	for _, by := range []string{"client", "operator"} {
+		t.Run("by the "+by, func(t *testing.T) {
+			var beforePark atomic.Pointer[func()]
+			pawltest.Run(t, func(w *pawltest.World) {
+				s := &site{}
+				code := s.rentUntilCanceled(func(ctx context.Context) error {
+					_, err := pawl.Act(ctx, "ship", func(context.Context) (string, error) { panic("a typo") })
+					return err
+				})
+				w.Host(func(app *pawl.App) {
+					pawl.RegisterUndo(app, takeBack, s.takeBack)
+					pawl.RegisterWorkflow(app, aFlow, code)
+				})
+				run := aFlow.Start(w.Context(), "a", 0)
+				beforePark.Store(new(func() {
+					waysToCancel[by](w, run)
+					time.Sleep(time.Second) //nolint:forbidigo // the clock of the test's world: the engine spreads the cancel meanwhile
+				}))
+				w.Advance(10 * day)
+				wantCanceled(w, run, 1)
+				s.want(w, "pay", "server", "delete", "-pay")
+				wantReports(w, `the action "ship" may have taken effect`)
+			}, callBeforePark(&beforePark))
+		})
 	}
 }
 

@@ -28,8 +28,7 @@ func (c *downCarrier) Ship(ctx context.Context, what string) (string, error) {
 // startOrder returns when the outage has parked a part of the run.
 func (c *downCarrier) startOrder(w *pawltest.World, code func(context.Context, string) (string, error)) *pawl.Future[string] {
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, c.log.edition)
-		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Attempts: 2})
+		pawl.DefaultPolicy(app, pawl.Backoff{Attempts: 2})
 		pawl.RegisterFunc(app, func(string) *downCarrier { return &downCarrier{c.log} })
 		pawl.RegisterWorkflow(app, scripted, code)
 	})
@@ -39,11 +38,9 @@ func (c *downCarrier) startOrder(w *pawltest.World, code func(context.Context, s
 }
 
 func withDownCarrier(t *testing.T, name string, test func(*pawltest.World, *downCarrier)) {
-	for edition := 2; edition <= 3; edition++ {
-		t.Run(fmt.Sprint(name, " in edition ", edition), func(t *testing.T) {
-			pawltest.Run(t, func(w *pawltest.World) { test(w, &downCarrier{&outsideLog{edition: edition, bug: true}}) })
-		})
-	}
+	t.Run(name, func(t *testing.T) {
+		pawltest.Run(t, func(w *pawltest.World) { test(w, &downCarrier{&outsideLog{bug: true}}) })
+	})
 }
 
 // shipThree logs the error of each call, and passes on all errors but the first.

@@ -89,7 +89,7 @@ func TestACancelWakesARunForItsCleanUp(t *testing.T) {
 	}
 }
 
-func TestACleanUpThatACanceledRunCannotReachIsReported(t *testing.T) {
+func TestACleanUpThatACanceledRunCannotReachParksItUntilASkip(t *testing.T) {
 	for by, cancel := range waysToCancel {
 		t.Run(by, func(t *testing.T) {
 			runSite(t, func(w *pawltest.World, s *site) {
@@ -97,9 +97,12 @@ func TestACleanUpThatACanceledRunCannotReachIsReported(t *testing.T) {
 				run := s.startWithDeadline(w)
 				w.Advance(2 * day)
 				cancel(w, run)
-				wantCanceled(w, run, 1)
+				wantParked(w, run, "this error keeps it from reaching its cleanup code")
+				s.want(w, "pay", "server")
+				wantNoError(w, w.Admin().Skip(w.Context(), run.ID()))
+				w.Advance(day)
 				s.want(w, "pay", "server", "-pay")
-				wantReports(w, `(panic: a typo). Pawl runs its undos, but these steps have none: the action "server" took effect`)
+				wantReports(w)
 			})
 		})
 	}

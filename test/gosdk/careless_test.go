@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -14,24 +13,16 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// The tests of this file have the rules for careless releases that hold in edition 2 too.
-
-func fromEdition2(t *testing.T, scenario func(w *pawltest.World, edition int)) {
-	for edition := 2; edition <= 3; edition++ {
-		t.Run(fmt.Sprint("edition ", edition), func(t *testing.T) {
-			pawltest.Run(t, func(w *pawltest.World) { scenario(w, edition) })
-		})
-	}
-}
+// The tests of this file deploy releases that would reuse an approval or repeat an effect.
 
 // supportLoop returns a release whose loop asks its model again if it does not know the tool. Turns has the name of each round.
-func supportLoop(edition int, o *outside, tool, sum string, turns ...string) func(*pawl.App) {
+func supportLoop(o *outside, tool, sum string, turns ...string) func(*pawl.App) {
 	type toolCall struct{ Tool, Sum string }
 	model := func(ctx context.Context, _ int) (toolCall, error) {
 		_, err := o.pay(ctx, "model")
 		return toolCall{tool, sum}, err
 	}
-	return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+	return withCode(func(ctx context.Context, _ int) (string, error) {
 		for turn, name := range turns {
 			if call, err := pawl.ActOn(ctx, name, model, turn); err != nil || call.Tool == "" {
 				return "", err
@@ -45,10 +36,10 @@ func supportLoop(edition int, o *outside, tool, sum string, turns ...string) fun
 
 func TestAnApprovalDoesNotGoToAFurtherRound(t *testing.T) {
 	for _, turns := range [][]string{{"model", "model", "model"}, {"model 1", "model 2", "model 3"}} {
-		fromEdition2(t, func(w *pawltest.World, edition int) {
+		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
-			v1 := supportLoop(edition, o, "refund", "120", turns...)
-			run, verdict := replace(w, v1, supportLoop(edition, o, "pay_back", "1200", turns...))
+			v1 := supportLoop(o, "refund", "120", turns...)
+			run, verdict := replace(w, v1, supportLoop(o, "pay_back", "1200", turns...))
 			if offerTo(w, "a", "approval"); verdict.Forecast != "parks" {
 				w.Errorf("the rehearsal has said %+v", verdict)
 			}
@@ -61,10 +52,9 @@ func TestAnApprovalDoesNotGoToAFurtherRound(t *testing.T) {
 }
 
 func TestAnAcceptedRoundDoesNotGetTheOldApproval(t *testing.T) {
-	const edition = 3
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run, _ := replace(w, supportLoop(edition, o, "refund", "120", "model", "model", "model"), supportLoop(edition, o, "pay_back", "1200", "model", "model", "model"))
+		run, _ := replace(w, supportLoop(o, "refund", "120", "model", "model", "model"), supportLoop(o, "pay_back", "1200", "model", "model", "model"))
 		offerTo(w, "a", "approval")
 		wantParked(w, run, `the wait for the event "approval"`)
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
@@ -73,47 +63,26 @@ func TestAnAcceptedRoundDoesNotGetTheOldApproval(t *testing.T) {
 	})
 }
 
-// In its last round the loop ends with each placeholder, like code that no longer needs the approval.
+// The accepted round ends the loop with another sum, and comes to the approval of the old one.
 func TestAnApprovalDoesNotGoToTheLastRound(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run, _ := replace(w, supportLoop(2, o, "refund", "120", "model", "model"), supportLoop(2, o, "pay_back", "1200", "model", "model"))
+		run, _ := replace(w, supportLoop(o, "refund", "120", "model", "model"), supportLoop(o, "pay_back", "1200", "model", "model"))
 		offerTo(w, "a", "approval")
-		wantParked(w, run, "--accept new to wait for a new event")
+		wantParked(w, run, `the wait for the event "approval"`)
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
-		w.Advance(day)
+		wantParked(w, run, `--repeat for "approval" to wait for a new event`)
+		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{Repeat: []string{"approval"}}))
 		o.want(w, "model", "model")
 		offerTo(w, "a", "approval")
 		o.want(w, "model", "model", "1200")
 	})
 }
 
-func TestEdition2NamesAnOpenWaitThatIsPassedOver(t *testing.T) {
-	for _, c := range []struct{ old, next, named string }{
-		{"?go bill:x", "bill:x", `the wait for the event "go"`},
-		{"status:open ?go status:billed", "status:open status:billed", `the wait for the event "go"`},
-		{"?go bill:x", "", `the wait for the event "go"`},
-		{"sleep:a ?go", "sleep:b ?go", `the sleep "a"`},
-		{"race:past sleep:a ?go", "race:past ?go", `the sleep "a"`},
-		{"a:x ?go", "a:x b:y ?go", ""},
-		{"race:past,trial ?go", "race:past ?go", ""},
-	} {
-		pawltest.Run(t, func(w *pawltest.World) {
-			o := &outside{}
-			run, verdict := replace(w, inEdition(2, o, c.old), inEdition(2, o, c.next))
-			if !strings.Contains(verdict.Detail, c.named) || (c.named == "") != (verdict.Reason == "") {
-				w.Errorf("%q after %q gives %+v", c.next, c.old, verdict)
-			}
-			offerTo(w, "a", "go")
-			wantResult(w, run, 3, "done")
-		})
-	}
-}
-
 func TestTheAdviceForCodeThatIsNotDeterministic(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o, clock := &outside{}, atomic.Int32{}
-		v1 := deploy(w, "v1", withCode(edition, func(ctx context.Context, _ int) (string, error) {
+		v1 := deploy(w, "v1", withCode(func(ctx context.Context, _ int) (string, error) {
 			return releasedFlow(o, fmt.Sprintf("a:%d ?go sleep:a", clock.Add(1)))(ctx, 0)
 		}))
 		run := aFlow.Start(w.Context(), "a", 0)
@@ -122,7 +91,7 @@ func TestTheAdviceForCodeThatIsNotDeterministic(t *testing.T) {
 		wantParked(w, run, "the code is not deterministic, or changed without a new version")
 		wantParked(w, run, "and then resume the run with --accept recorded")
 		v1.Drain()
-		deploy(w, "v2", inEdition(edition, o, "a:now ?go sleep:a"))
+		deploy(w, "v2", releaseOf(o, "a:now ?go sleep:a"))
 		wantParked(w, run, "If the recorded input contains the machine's time")
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 2, "done")
@@ -132,9 +101,9 @@ func TestTheAdviceForCodeThatIsNotDeterministic(t *testing.T) {
 
 // The release that differs has come to a corrected undo first.
 func TestAReplayThatDiffersKeepsTheUndos(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run, _ := replace(w, inEdition(edition, o, "a:x/-x ?go:1"), inEdition(edition, o, "a:x/-y ask:other ?go:2"))
+		run, _ := replace(w, releaseOf(o, "a:x/-x ?go:1"), releaseOf(o, "a:x/-y ask:other ?go:2"))
 		offerTo(w, "a", "go")
 		wantParked(w, run, "nondeterministic replay")
 		wantNoError(w, w.Admin().Skip(w.Context(), run.ID()))
@@ -145,11 +114,11 @@ func TestAReplayThatDiffersKeepsTheUndos(t *testing.T) {
 
 // The release that differs has come to a renewed action with another input.
 func TestAReplayThatDiffersKeepsTheInputs(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o, declines := &outside{}, atomic.Bool{}
 		declines.Store(true)
 		charging := func(before, sum string) func(*pawl.App) {
-			return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+			return withCode(func(ctx context.Context, _ int) (string, error) {
 				_, _ = releasedFlow(o, before)(ctx, 0)
 				paid, err := pawl.ActOn(ctx, "charge", func(ctx context.Context, sum string) (string, error) {
 					if declines.Swap(false) {
@@ -175,11 +144,11 @@ func TestAnOlderReleaseErasesNoMember(t *testing.T) {
 	type bill = map[string]string
 	const refund pawl.UndoFunc[bill, string] = "refund"
 	for _, ending := range []string{"goes on under v3", "is canceled under v2"} {
-		fromEdition2(t, func(w *pawltest.World, edition int) {
+		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
 			billing := func(b bill) func(*pawl.App) {
 				return func(app *pawl.App) {
-					withCode(edition, func(ctx context.Context, _ int) (string, error) {
+					withCode(func(ctx context.Context, _ int) (string, error) {
 						dispatch.From(ctx).Run().Describe([]byte(`{"": true}`))
 						_, _ = pawl.ActOn(ctx, "charge", func(context.Context, bill) (string, error) { return "", nil }, b, refund.Undo())
 						return releasedFlow(o, "?first ?second")(ctx, 0)

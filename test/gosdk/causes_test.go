@@ -23,14 +23,14 @@ func TestVerdictsAreGroupedByCause(t *testing.T) {
 		}
 	}
 	pawltest.Run(t, func(w *pawltest.World) {
-		hostFlow(w, new(shipping("old")), pawl.Checked())
+		hostFlow(w, new(shipping("old")))
 		var names []string
 		for n := range 30 {
 			aFlow.Start(w.Context(), fmt.Sprint(n), n)
 			names = append(names, fmt.Sprint("flow.ship/sku", n))
 		}
 		w.Advance(time.Hour)
-		next := nextRelease(shipping("new"), pawl.Checked())
+		next := nextRelease(shipping("new"))
 		got := w.Rehearse(next, pawl.RehearseOptions{})
 		if len(got.Verdicts) != 1 || got.Verdicts[0].Count != 30 || got.Verdicts[0].Step != "ship/*" || !strings.Contains(got.Misfits[0], `"flow.ship/*"`) {
 			w.Errorf("the rehearsal gives %+v", got)
@@ -46,13 +46,13 @@ func TestAReportDoesNotFailTheCheck(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		code := rehearsedFlow(&outside{}, "a")
-		wantResult(w, startFlow(w, code, pawl.Checked()), 1, "done")
+		wantResult(w, startFlow(w, code), 1, "done")
 		wantNoError(w, pawl.Offer(w.Context(), aFlow.Ref("a"), "paid", "too late"))
 		w.Advance(time.Hour)
 		if reports := w.Pending(); len(reports) != 1 {
 			w.Fatalf("the late event has left %+v", reports)
 		}
-		wantNoError(w, w.Check(nextRelease(code, pawl.Checked())))
+		wantNoError(w, w.Check(nextRelease(code)))
 	})
 }
 
@@ -74,7 +74,7 @@ func TestAWrappedErrorEndsARunAsTheBareOne(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			pawltest.Run(t, func(w *pawltest.World) {
-				run := startFlow(w, func(context.Context, int) (string, error) { return "", c.err }, pawl.Checked())
+				run := startFlow(w, func(context.Context, int) (string, error) { return "", c.err })
 				w.Advance(time.Hour)
 				if in, err := run.Status(w.Context()); err != nil || in.Status != c.want || len(w.Pending()) > 0 == (c.want == pawl.StatusFailed) {
 					w.Errorf("the run is %s, %v, and %+v is pending; want it %s", in.Status, err, w.Pending(), c.want)

@@ -163,25 +163,11 @@ func TestCheckFindsTypesWithoutState(t *testing.T) {
 	}
 }
 
-func TestCheckRecommendsChecked(t *testing.T) {
-	var log strings.Builder
-	cfg := pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}
-	app, ctx := openIn(t, t.TempDir(), cfg, func(app *pawl.App) {
-		code := func(context.Context, int) (string, error) { return "", nil }
-		pawl.RegisterWorkflow(app, aFlow, code)
-		pawl.RegisterWorkflow(app, aChild, code, pawl.Checked())
-	})
-	must(t, errors.Join(app.Check(ctx), app.Close()))
-	if got := log.String(); strings.Count(got, "as checked") != 1 || !strings.Contains(got, "workflow=flow") {
-		t.Errorf("the log has %s", got)
-	}
-}
-
 func TestCheckCountsTheRunsThatItReplays(t *testing.T) {
 	dir := t.TempDir()
 	for i, want := range []string{`replayed 0 runs"`, `replayed 1 run"`, `replayed 2 runs"`} {
 		var log strings.Builder
-		app, ctx := openIn(t, dir, pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}, inEdition(2, nil, "?go"))
+		app, ctx := openIn(t, dir, pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}, releaseOf(nil, "?go"))
 		must(t, app.Check(ctx))
 		must(t, errors.Join(aFlow.Start(ctx, strconv.Itoa(i), 0).Err(), app.Close()))
 		if !strings.Contains(log.String(), want) {

@@ -39,7 +39,7 @@ func (f *family) start(w *pawltest.World, opts ...pawl.TypeOption) (*pawl.Future
 		pawl.Register[tally](app)
 		pawl.RegisterFunc(app, func(string) *depot { return &depot{f} })
 		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) { return f.parent(ctx, n) }, opts...)
-		pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, n int) (string, error) { return f.child(ctx, n) }, pawl.Checked())
+		pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, n int) (string, error) { return f.child(ctx, n) })
 	})
 	return aFlow.Start(w.Context(), "a", 0), host
 }
@@ -47,7 +47,7 @@ func (f *family) start(w *pawltest.World, opts ...pawl.TypeOption) (*pawl.Future
 func (f *family) ship(ctx context.Context) (string, error) {
 	return pawl.Act(ctx, "ship", func(ctx context.Context) (string, error) {
 		if !f.open.Load() {
-			return "", errors.New("closed")
+			return "", pawl.HoldsForKey(pawl.Final(errors.New("closed"))) // so that a crash leaves no doubt
 		}
 		return f.pay(ctx, "ship")
 	})
@@ -136,14 +136,14 @@ func TestAFailedDelegateIsRenewed(t *testing.T) {
 			return pawl.Delegate(ctx, "order", aDepot, (*depot).Order, 1)
 		},
 	} {
-		for _, by := range []string{"resume", "retry"} {
+		for _, by := range []string{"redo", "retry"} {
 			t.Run(name+" by a "+by, func(t *testing.T) {
 				exploreFamily(t, func(w *pawltest.World, f *family) {
 					f.child = func(ctx context.Context, n int) (string, error) {
 						if n == 2 {
 							return childRun(ctx, 1).Wait(ctx)
 						}
-						if err := cmp.Or(f.act(ctx, "reserve", undoBy("release")), f.act(ctx, "charge")); err != nil {
+						if err := cmp.Or(f.act(ctx, "reserve", undoBy("release")), f.act(ctx, "charge", pawl.KeepStep)); err != nil {
 							return "", err
 						}
 						return f.ship(ctx)
@@ -157,10 +157,10 @@ func TestAFailedDelegateIsRenewed(t *testing.T) {
 					}
 					run, _ := f.start(w)
 					w.Advance(time.Hour)
-					if f.open.Store(true); by == "resume" {
-						wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+					if f.open.Store(true); by == "redo" {
+						wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", nil))
 					}
-					wantResult(w, run, 2, "ship")
+					wantResult(w, aFlow.Attach(w.Context(), "a"), 2, "ship")
 					f.want(w, "reserve", "charge", "release", "reserve", "ship")
 				})
 			})
@@ -205,15 +205,15 @@ func TestARenewedDelegateWaitsForItsUndos(t *testing.T) {
 					run, _ := f.start(w)
 					w.Advance(time.Hour)
 					f.open.Store(true)
-					wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+					wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", nil))
 					w.Advance(time.Hour)
 					f.want(w, "reserve")
 					wantNoError(w, w.Admin().Unpause(w.Context(), "depot", "paused"))
 					if name == "a method" { // it has kept its error
 						w.Advance(3 * day)
-						wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+						wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", nil))
 					}
-					wantResult(w, run, 3, "ship")
+					wantResult(w, aFlow.Attach(w.Context(), "a"), 3, "ship")
 					f.want(w, "reserve", "release", "reserve", "ship")
 				})
 			})
@@ -221,7 +221,7 @@ func TestARenewedDelegateWaitsForItsUndos(t *testing.T) {
 	}
 }
 
-func TestAResumeRenewsTheSiblingsOfAFailedChild(t *testing.T) {
+func TestARedoRenewsTheSiblingsOfAFailedChild(t *testing.T) {
 	exploreFamily(t, func(w *pawltest.World, f *family) {
 		f.child = func(ctx context.Context, n int) (string, error) {
 			if _, err := napDays(ctx, n); n == 1 && err == nil {
@@ -242,8 +242,8 @@ func TestAResumeRenewsTheSiblingsOfAFailedChild(t *testing.T) {
 		run, _ := f.start(w)
 		w.Advance(2 * day)
 		f.open.Store(true)
-		wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
-		wantResult(w, run, 4, "5 ship")
+		wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", nil))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 4, "5 ship")
 		f.want(w, "charge", "ship")
 	})
 }
@@ -271,13 +271,13 @@ func TestADelegateKeepsItsError(t *testing.T) {
 					if err != nil && f.open.Load() && strings.Contains(err.Error(), "closed") {
 						return "still closed", nil
 					}
-					return got, err
+					return "", fmt.Errorf("the child gives %q, %s", got, fmt.Sprint(err)) // undeclared, so it parks the run
 				}
 				run, _ := f.start(w)
 				w.Advance(c.after)
 				f.open.Store(true)
-				wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
-				wantResult(w, run, 1, "still closed")
+				resumeRun(w, run)
+				wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "still closed")
 				f.want(w, c.want...)
 			})
 		})
@@ -386,7 +386,7 @@ func TestAnErasureRemovesTheRecordOfAFailedDelegate(t *testing.T) {
 		w.Advance(time.Hour)
 		_, err := w.Admin().Erase(w.Context(), "depot", "d")
 		f.open.Store(true)
-		wantNoError(w, cmp.Or(err, w.Admin().Resume(w.Context(), run.ID())))
+		wantNoError(w, cmp.Or(err, w.Admin().Redo(w.Context(), run.ID(), "", nil)))
 		w.Advance(time.Hour)
 		f.want(w)
 	})
@@ -407,7 +407,7 @@ func TestARenewedChildGetsItsReportedEvents(t *testing.T) {
 		wantNoError(w, pawl.Offer(w.Context(), aChild.Ref("1"), "paid", "early"))
 		w.Advance(2 * day)
 		f.open.Store(true)
-		wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+		wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", nil))
 		wantResult(w, run, 1, "early")
 	})
 }

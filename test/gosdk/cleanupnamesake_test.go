@@ -2,7 +2,6 @@ package gosdk
 
 import (
 	"context"
-	"fmt"
 	"strings"
 	"testing"
 
@@ -11,47 +10,43 @@ import (
 )
 
 func TestARetryTakesItsLockAgainIfTheRefusedStepHasTheNameOfTheCleanUp(t *testing.T) {
-	for _, edition := range []int{2, 3} {
-		t.Run(fmt.Sprint(edition), func(t *testing.T) {
-			pawltest.Run(t, func(w *pawltest.World) {
-				var statements []string
-				execute := func(_ context.Context, statement string) (string, error) {
-					if statements = append(statements, statement); len(statements) == 2 {
-						return "", errTokenExpired
-					}
-					return "", nil
-				}
-				run := startAsTaught(w, edition, &outside{}, func(ctx context.Context, _ int) (string, error) {
-					defer pawl.CleanUp(ctx, func(ctx context.Context) error {
-						_, err := pawl.ActOn(ctx, "sql", execute, "unlock")
-						return err
-					})
-					if _, err := pawl.ActOn(ctx, "lock", execute, "lock", pawl.RepeatStep); err != nil {
-						return "", err
-					}
-					if _, err := pawl.ActOn(ctx, "sql", execute, "migrate"); err != nil {
-						return "", pawl.Retry(err)
-					}
-					return "", nil
-				})
-				wantEnd(w, run, pawl.StatusDone)
-				if got, want := strings.Join(statements, " "), "lock migrate unlock lock migrate unlock"; got != want {
-					w.Errorf("got %q, want %q", got, want)
-				}
+	pawltest.Run(t, func(w *pawltest.World) {
+		var statements []string
+		execute := func(_ context.Context, statement string) (string, error) {
+			if statements = append(statements, statement); len(statements) == 2 {
+				return "", errTokenExpired
+			}
+			return "", nil
+		}
+		run := startAsTaught(w, &outside{}, func(ctx context.Context, _ int) (string, error) {
+			defer pawl.CleanUp(ctx, func(ctx context.Context) error {
+				_, err := pawl.ActOn(ctx, "sql", execute, "unlock")
+				return err
 			})
+			if _, err := pawl.ActOn(ctx, "lock", execute, "lock", pawl.RepeatStep); err != nil {
+				return "", err
+			}
+			if _, err := pawl.ActOn(ctx, "sql", execute, "migrate"); err != nil {
+				return "", pawl.Retry(err)
+			}
+			return "", nil
 		})
-	}
+		wantEnd(w, run, pawl.StatusDone)
+		if got, want := strings.Join(statements, " "), "lock migrate unlock lock migrate unlock"; got != want {
+			w.Errorf("got %q, want %q", got, want)
+		}
+	})
 }
 
 func TestACorrectedRunTakesItsLockAgainIfTheNewStepHasTheNameOfTheCleanUp(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		var statements []string
 		execute := func(_ context.Context, statement string) (string, error) {
 			statements = append(statements, statement)
 			return "", nil
 		}
 		release := func(hasBug bool) func(*pawl.App) {
-			return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+			return withCode(func(ctx context.Context, _ int) (string, error) {
 				defer pawl.CleanUp(ctx, func(ctx context.Context) error {
 					_, err := pawl.ActOn(ctx, "sql", execute, "unlock")
 					return err

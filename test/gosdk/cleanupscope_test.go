@@ -122,9 +122,11 @@ func TestDropUndosThatAReleaseAddsLeavesAFinallyToTheNext(t *testing.T) {
 			err = cmp.Or(err, s.do(ctx, "pay1", takeBack.Undo()), nap(ctx, 2), s.do(ctx, "work"), nap(ctx, 2), pawl.DropUndos(ctx), s.do(ctx, "pay2", takeBack.Undo()))
 			return "", cmp.Or(err, errNoRoom)
 		}
-		s.start(w)
+		run := s.start(w)
 		w.Advance(day)
 		drops = true
+		w.Advance(day)
+		acceptRelease(w, run)
 		w.Advance(10 * day)
 		s.want(w, "lock", "pay0", "pay1", "work", "-lock", "pay2", "-pay2")
 	})
@@ -153,7 +155,7 @@ func TestDropUndosSparesAChildWhoseResultIsNotTaken(t *testing.T) {
 	exploreFamily(t, func(w *pawltest.World, f *family) {
 		f.parent = func(ctx context.Context, _ int) (string, error) {
 			childRun(ctx, 1, undoBy("release"))
-			return "", cmp.Or(pawl.Sleep(ctx, "nap", 2*day), pawl.DropUndos(ctx), errors.New("no"))
+			return "", cmp.Or(pawl.Sleep(ctx, "nap", 2*day), pawl.DropUndos(ctx), pawl.Final(errors.New("no")))
 		}
 		f.start(w)
 		w.Advance(3 * day)

@@ -79,31 +79,28 @@ func (gobs) Marshal(v any) ([]byte, error) {
 
 func (gobs) Unmarshal(b []byte, v any) error { return gob.NewDecoder(bytes.NewReader(b)).Decode(v) }
 
-// withCodecs plays a scenario for each edition and each codec that shows its members. Release replaces the deployed code.
-func withCodecs(t *testing.T, scenario func(w *pawltest.World, edition int, release func(register func(*pawl.App)))) {
+// withCodecs plays a scenario for each codec that shows its members. Release replaces the deployed code.
+func withCodecs(t *testing.T, scenario func(w *pawltest.World, release func(register func(*pawl.App)))) {
 	for name, codec := range map[string]pawl.Codec{"sealing": newSealing(), "untyped": untyped{newSealing()}, "plain": plainJSON{}} {
-		for edition := 1; edition <= 3; edition++ {
-			t.Run(fmt.Sprint(name, " in edition ", edition), func(t *testing.T) {
-				pawltest.Run(t, func(w *pawltest.World) {
-					var last *pawltest.Component
-					releases := 0
-					scenario(w, edition, func(register func(*pawl.App)) {
-						if releases++; last != nil {
-							last.Drain()
+		t.Run(name, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				var last *pawltest.Component
+				releases := 0
+				scenario(w, func(register func(*pawl.App)) {
+					if releases++; last != nil {
+						last.Drain()
+					}
+					last = w.Component(func(ctx context.Context, engine string) (*pawl.App, error) {
+						app, err := pawl.Open(ctx, engine, pawl.Config{App: "test", Version: fmt.Sprint("v", releases), Codec: codec, Logger: slog.New(slog.DiscardHandler)})
+						if err != nil {
+							return nil, err
 						}
-						last = w.Component(func(ctx context.Context, engine string) (*pawl.App, error) {
-							app, err := pawl.Open(ctx, engine, pawl.Config{App: "test", Version: fmt.Sprint("v", releases), Codec: codec, Logger: slog.New(slog.DiscardHandler)})
-							if err != nil {
-								return nil, err
-							}
-							pawl.Edition(app, edition)
-							register(app)
-							return app, app.Start(ctx)
-						})
+						register(app)
+						return app, app.Start(ctx)
 					})
-				}, pawltest.Config(pawl.Config{Codec: codec}))
-			})
-		}
+				})
+			}, pawltest.Config(pawl.Config{Codec: codec}))
+		})
 	}
 }
 
@@ -123,12 +120,12 @@ func sleepingOrder(o *outside, note string) func(*pawl.App) {
 			_, child := pawl.Delegate(ctx, "child", aChild.Ref(fmt.Sprint(n)), aChild.Run, n).Wait(ctx)
 			asked := pawl.Ask[bool](ctx, "approve", invoiceWithNote{n, strings.Repeat("y", 5000)}).Err()
 			return "done", errors.Join(charged, large, closure, called, told, child, asked, nap(ctx, 1), nap(ctx, 1))
-		}, pawl.Checked())
+		})
 	}
 }
 
 func TestSleepingOrdersGoOnUnderAnyCodec(t *testing.T) {
-	withCodecs(t, func(w *pawltest.World, _ int, release func(func(*pawl.App))) {
+	withCodecs(t, func(w *pawltest.World, release func(func(*pawl.App))) {
 		o := &outside{}
 		release(sleepingOrder(o, "gift"))
 		var charges []string
@@ -147,7 +144,7 @@ func TestSleepingOrdersGoOnUnderAnyCodec(t *testing.T) {
 }
 
 func TestAChangedInputDiffersUnderAnyCodec(t *testing.T) {
-	withCodecs(t, func(w *pawltest.World, _ int, release func(func(*pawl.App))) {
+	withCodecs(t, func(w *pawltest.World, release func(func(*pawl.App))) {
 		o := &outside{}
 		release(sleepingOrder(o, "gift"))
 		run := aFlow.Start(w.Context(), "a", 7)
@@ -209,7 +206,7 @@ func payAfterRelease(w *pawltest.World, release func(func(*pawl.App)), o *outsid
 func TestARenamedFieldPaysNothingUnderAnyCodec(t *testing.T) {
 	for _, from := range []string{"input", "event", "result"} {
 		t.Run(from, func(t *testing.T) {
-			withCodecs(t, func(w *pawltest.World, _ int, release func(func(*pawl.App))) {
+			withCodecs(t, func(w *pawltest.World, release func(func(*pawl.App))) {
 				o := &outside{}
 				run := payAfterRelease(w, release, o, from, paying(o, from, inAmount{}, func(p inAmount) int { return p.Amount }))
 				o.want(w)
@@ -219,18 +216,14 @@ func TestARenamedFieldPaysNothingUnderAnyCodec(t *testing.T) {
 	}
 }
 
-// Programs of the editions 1 and 2 with a codec of their own have had right results after the removal of a field.
-func TestARemovedFieldParksOnlyEdition3UnderAnotherCodec(t *testing.T) {
+func TestARemovedFieldParksUnderAnotherCodec(t *testing.T) {
 	for _, from := range []string{"input", "event", "result"} {
 		t.Run(from, func(t *testing.T) {
-			withCodecs(t, func(w *pawltest.World, edition int, release func(func(*pawl.App))) {
+			withCodecs(t, func(w *pawltest.World, release func(func(*pawl.App))) {
 				o := &outside{}
 				run := payAfterRelease(w, release, o, from, paying(o, from, onlyCents{}, func(p onlyCents) int { return p.Cents }))
-				if edition == 3 {
-					wantParked(w, run, `"Tax"`)
-				} else {
-					o.want(w, "500")
-				}
+				wantParked(w, run, `"Tax"`)
+				o.want(w)
 			})
 		})
 	}

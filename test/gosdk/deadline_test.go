@@ -27,7 +27,7 @@ func auction(ctx context.Context, best Bid) (Bid, error) {
 func TestATimerBeforeALoopIsAFixedDeadline(t *testing.T) {
 	const flow pawl.Workflow[Bid, Bid] = "auction"
 	pawltest.Run(t, func(w *pawltest.World) {
-		w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, flow, auction, pawl.Checked()) })
+		w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, flow, auction) })
 		run := flow.Start(w.Context(), "a", Bid{})
 		for cents := 1; cents <= 5; cents++ {
 			w.Advance(2 * day)

@@ -15,10 +15,9 @@ import (
 
 // The tests of this file deploy careless releases under open runs. releasedFlow explains the scripts.
 
-// withCode returns a release of an edition.
-func withCode(edition int, code flowCode) func(*pawl.App) {
+// withCode returns a release with one workflow.
+func withCode(code flowCode) func(*pawl.App) {
 	return func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterWorkflow(app, aFlow, code)
 	}
 }
@@ -57,7 +56,7 @@ func TestAnExactReplayDiffers(t *testing.T) {
 				t.Parallel()
 				pawltest.Run(t, func(w *pawltest.World) {
 					o, world := &outside{}, c.world
-					run, verdict := replace(w, inEdition(3, o, c.old), inEdition(3, o, c.next))
+					run, verdict := replace(w, releaseOf(o, c.old), releaseOf(o, c.next))
 					if offerTo(w, "a", "go"); (verdict.Forecast == "parks") != (c.parked != "") || !strings.Contains(verdict.Detail, c.parked) {
 						w.Errorf("the rehearsal has said %+v", verdict)
 					}
@@ -66,7 +65,7 @@ func TestAnExactReplayDiffers(t *testing.T) {
 							world = c.accepted
 							wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
 						} else {
-							deploy(w, "v1", inEdition(3, o, c.old))
+							deploy(w, "v1", releaseOf(o, c.old))
 						}
 					}
 					wantResult(w, aFlow.Attach(w.Context(), "a"), 2, "done")
@@ -77,32 +76,11 @@ func TestAnExactReplayDiffers(t *testing.T) {
 	}
 }
 
-func TestARunIsExactFromItsBeginningOrItsTailCall(t *testing.T) {
-	pawltest.Run(t, func(w *pawltest.World) {
-		o := &outside{}
-		loop := func(edition int, script string) func(*pawl.App) {
-			return withCode(edition, func(ctx context.Context, n int) (string, error) {
-				if _, err := releasedFlow(o, script)(ctx, n); err != nil {
-					return "", err
-				}
-				return pawl.TailCall(ctx, aFlow.Ref("a"), aFlow.Run, n+1)
-			})
-		}
-		run, _ := replace(w, loop(2, "a:x ?go"), loop(3, "b:y a:x ?go"))
-		offerTo(w, "a", "go")
-		o.want(w, "x", "y", "y", "x")
-		wantNoError(w, w.Admin().Bar(w.Context(), "v2"))
-		deploy(w, "v3", loop(2, "c:z b:y a:x ?go"))
-		offerTo(w, "a", "go")
-		wantParked(w, run, `expected step "b", got "c"`)
-	})
-}
-
-// A record without steps must not look like that of a run of format 42, which is never exact.
+// A record with a label and no step must not look like that of a run without a trail.
 func TestARunIsExactAfterACrashBehindItsFirstLabel(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		crashing := deploy(w, "v1", withCode(3, func(ctx context.Context, _ int) (string, error) {
+		crashing := deploy(w, "v1", withCode(func(ctx context.Context, _ int) (string, error) {
 			err := pawl.SetLabel(ctx, "customer", "ada")
 			<-ctx.Done()
 			return "", err
@@ -110,10 +88,10 @@ func TestARunIsExactAfterACrashBehindItsFirstLabel(t *testing.T) {
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Second)
 		crashing.Kill()
-		old := deploy(w, "v1", inEdition(3, o, "a:x ?go"))
+		old := deploy(w, "v1", releaseOf(o, "a:x ?go"))
 		w.Advance(time.Hour)
 		old.Drain()
-		deploy(w, "v2", inEdition(3, o, "b:y a:x ?go"))
+		deploy(w, "v2", releaseOf(o, "b:y a:x ?go"))
 		offerTo(w, "a", "go")
 		wantParked(w, run, `expected step "a", got "b"`)
 		o.want(w, "x")
@@ -125,7 +103,7 @@ func TestACorrectedBranchGoesOnBesideTheOthers(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
 		batch := func(first string) func(*pawl.App) {
-			return withCode(3, func(ctx context.Context, _ int) (string, error) {
+			return withCode(func(ctx context.Context, _ int) (string, error) {
 				g, bug := pawl.Branches[string](ctx, 0), error(nil)
 				for _, script := range []string{first, "nap:a b:y nap:b"} {
 					g.Go(func(ctx context.Context) (string, error) {
@@ -151,7 +129,7 @@ func TestAnExactReplayOnPlainGoroutines(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
 			threaded := func(first string) func(*pawl.App) {
-				return withCode(3, func(ctx context.Context, _ int) (string, error) {
+				return withCode(func(ctx context.Context, _ int) (string, error) {
 					var wg sync.WaitGroup
 					for _, script := range []string{first, "nap:a sleep:b"} {
 						wg.Go(func() { _, _ = releasedFlow(o, script)(ctx, 0) })
@@ -190,7 +168,7 @@ func TestAReplayThatDiffersRepeatsNoRefusedCall(t *testing.T) {
 		calling := func(before, sum string) func(*pawl.App) {
 			return func(app *pawl.App) {
 				pawl.RegisterFunc(app, func(string) *moody { return &moody{o, called} })
-				withCode(3, func(ctx context.Context, _ int) (string, error) {
+				withCode(func(ctx context.Context, _ int) (string, error) {
 					_, _ = releasedFlow(o, before)(ctx, 0)
 					if _, err := pawl.Call(ctx, pawl.Actor[*moody]("1"), (*moody).Pay, sum); err != nil {
 						return "", pawl.RetryAfter(err, day)

@@ -82,9 +82,6 @@ func (d *checkoutDesk) Checkout(ctx context.Context, script string) (_ string, e
 func hostCheckout(w *pawltest.World, o *outsideLog) {
 	desks := map[string]*checkoutDesk{"c": {log: o}, "below": {log: o}}
 	w.Host(func(app *pawl.App) {
-		if o.edition != 0 {
-			pawl.Edition(app, o.edition)
-		}
 		pawl.Register[debitedWallet](app)
 		pawl.RegisterFunc(app, func(string) *outsideDesk { return &outsideDesk{o} })
 		pawl.RegisterFunc(app, func(id string) *checkoutDesk { return desks[id] })
@@ -97,16 +94,19 @@ func checkOut(ctx context.Context, script string) (string, error) {
 
 func TestFailedCallKeepsWhatItHasDone(t *testing.T) {
 	t.Parallel()
-	for script, want := range map[string]struct{ debited, reports int }{
-		"debit book":      {1, 0},
-		"below":           {1, 0},
-		"debit +vm book":  {1, 0},
-		"look unready":    {0, 0}, // a call without an effect is simply made again
-		"=debit unready":  {1, 0},
-		"debit unready":   {3, 1},
-		"+vm debit book":  {3, 1}, // the call may belong to the undone step
-		"more book":       {6, 1},
-		"look debit book": {1, 0},
+	for script, want := range map[string]struct {
+		debited int
+		parks   bool // instead of a second debit
+	}{
+		"debit book":      {1, false},
+		"below":           {1, false},
+		"debit +vm book":  {1, false},
+		"look unready":    {0, false}, // a call without an effect is simply made again
+		"=debit unready":  {1, false},
+		"debit unready":   {1, true},
+		"+vm debit book":  {1, true}, // the call may belong to the undone step
+		"more book":       {1, true},
+		"look debit book": {1, false},
 	} {
 		t.Run(script, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
@@ -117,10 +117,14 @@ func TestFailedCallKeepsWhatItHasDone(t *testing.T) {
 						return "", pawl.Retry(err)
 					}
 					return result, nil
-				}, pawl.Checked())
-				wantResult(w, run, 1, "done")
+				})
+				if want.parks {
+					wantParked(w, run, "undeclared_steps")
+				} else {
+					wantResult(w, run, 1, "done")
+				}
 				debited, err := pawl.Call(w.Context(), theWallet, (*debitedWallet).Total, pawl.None{})
-				if parked := parkedNow(w); err != nil || debited != want.debited || len(parked) != want.reports {
+				if parked := parkedNow(w); err != nil || debited != want.debited || (len(parked) > 0) != want.parks {
 					w.Errorf("%d is debited (%v), and parked are %+v; want %+v", debited, err, parked, want)
 				}
 			})
@@ -148,9 +152,9 @@ func TestCallWithAStandingEffectMakesARefusalFinal(t *testing.T) {
 					}
 				}
 				return "done", nil
-			}, pawl.Checked())
+			})
 			if w.Advance(time.Minute); !retries {
-				wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+				wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", nil))
 			}
 			wantResult(w, aFlow.Start(w.Context(), "a", 0), 1, "done")
 			o.want(w, "charge/1 book/1 charge/2 book/2", 0)
@@ -164,19 +168,23 @@ func TestRenewedChildFollowsItsDeclarations(t *testing.T) {
 		child    string
 		declares bool
 		effects  string
-		reports  int
+		parks    bool
 	}{
-		{"+vm,*firewall,=mail,~price,boot", true, "vm firewall mail price unvm vm firewall boot", 0},
-		{"+vm,*firewall,boot", false, "vm firewall unvm vm boot", 1},
-		{"firewall,+vm,boot", false, "firewall vm unvm vm boot", 0},
-		{"*lock,-unlock,boot", true, "lock unlock lock boot unlock", 0},
-		{"*lock,-unlock,+vm,boot", true, "lock vm unlock unvm lock vm boot unlock", 0},
+		{"+vm,*firewall,=mail,~price,boot", true, "vm firewall mail price unvm vm firewall boot", false},
+		{"+vm,*firewall,boot", false, "vm firewall unvm", true},
+		{"firewall,+vm,boot", false, "firewall vm unvm vm boot", false},
+		{"*lock,-unlock,boot", true, "lock unlock lock boot unlock", false},
+		{"*lock,-unlock,+vm,boot", true, "lock vm unlock unvm lock vm boot unlock", false},
 	} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outsideLog{declares: c.declares, refusals: map[string]int{"boot": 1}}
-			o.start(w, "retry @"+c.child)
+			if run := o.start(w, "retry @"+c.child); c.parks {
+				wantParkedFor(w, run, `must run again: ["firewall"]`)
+				o.want(w, c.effects, 1)
+				return
+			}
 			wantScriptDone(w)
-			o.want(w, c.effects, c.reports)
+			o.want(w, c.effects, 0)
 		})
 	}
 }

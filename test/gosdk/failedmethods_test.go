@@ -70,12 +70,11 @@ var annsPurse, bobsPurse = pawl.Actor[*purse]("ann"), pawl.Actor[*purse]("bob")
 
 const purseOrder pawl.Workflow[string, int] = "purse-order"
 
-func withPurses(t *testing.T, edition int, scenario func(w *purses), opts ...pawl.TypeOption) {
+func withPurses(t *testing.T, scenario func(w *purses), opts ...pawl.TypeOption) {
 	t.Helper()
 	pawltest.Run(t, func(world *pawltest.World) {
 		w := &purses{World: world, scripts: map[string]func(context.Context, *purse) error{}}
 		w.host = w.Host(func(app *pawl.App) {
-			pawl.Edition(app, edition)
 			pawl.RegisterFunc(app, func(string) *purse { return &purse{purses: w} }, append(opts, pawl.ReadOnly((*purse).Peek))...)
 			pawl.RegisterWorkflow(app, purseOrder, func(ctx context.Context, script string) (int, error) {
 				n, err := pawl.Call(ctx, annsPurse, (*purse).Do, script)
@@ -134,22 +133,20 @@ func (w *purses) wantReports(texts ...string) {
 func decline(context.Context, *purse) error { return errPurseDeclined }
 
 func TestTheWritesOfActivateGoWithTheirInstance(t *testing.T) {
-	for edition := 1; edition <= 3; edition++ {
-		withPurses(t, edition, func(w *purses) {
-			w.deactivate = func() { <-time.After(time.Second) }
-			w.activate = func(ctx context.Context, p *purse) error {
-				if _, isConverted := p.balance.Lookup(ctx); !isConverted {
-					p.balance.Set(ctx, 5000)
-				}
-				return nil
+	withPurses(t, func(w *purses) {
+		w.deactivate = func() { <-time.After(time.Second) }
+		w.activate = func(ctx context.Context, p *purse) error {
+			if _, isConverted := p.balance.Lookup(ctx); !isConverted {
+				p.balance.Set(ctx, 5000)
 			}
-			w.fails(decline)
-			w.wantBalance(5000)
-			if want := []string{"activate", "deactivate", "activate"}; !slices.Equal(w.seen, want) {
-				w.Errorf("the hooks: %v, want %v", w.seen, want)
-			}
-		})
-	}
+			return nil
+		}
+		w.fails(decline)
+		w.wantBalance(5000)
+		if want := []string{"activate", "deactivate", "activate"}; !slices.Equal(w.seen, want) {
+			w.Errorf("the hooks: %v, want %v", w.seen, want)
+		}
+	})
 }
 
 func TestOnlyAnErrorWithoutWritesKeepsTheInstance(t *testing.T) {
@@ -162,7 +159,7 @@ func TestOnlyAnErrorWithoutWritesKeepsTheInstance(t *testing.T) {
 			return pawl.Schedule(ctx, annsPurse, "soon", (*purse).Do, "", pawl.After(time.Hour))
 		},
 	} {
-		withPurses(t, 3, func(w *purses) {
+		withPurses(t, func(w *purses) {
 			w.scripts["one"] = func(ctx context.Context, p *purse) error { p.add(ctx, 1); return nil }
 			_, _ = w.call("one")
 			w.fails(func(ctx context.Context, p *purse) error { return errors.Join(write(ctx, p), errPurseDeclined) })
@@ -180,7 +177,7 @@ func TestDeactivateEndsBeforeTheNextActivateWithinABound(t *testing.T) {
 		3 * time.Second: {"activate", "deactivate", "activate"},
 		time.Minute:     {"activate", "activate"},
 	} {
-		withPurses(t, 3, func(w *purses) {
+		withPurses(t, func(w *purses) {
 			begun := make(chan struct{}, 2)
 			w.deactivate = func() { begun <- struct{}{}; <-time.After(takes) }
 			w.wantBalance(0)
@@ -197,7 +194,7 @@ func TestDeactivateEndsBeforeTheNextActivateWithinABound(t *testing.T) {
 
 func TestTellsWaitInOrderForAnActivateThatFails(t *testing.T) {
 	for _, how := range []string{"error", "panic"} {
-		withPurses(t, 3, func(w *purses) {
+		withPurses(t, func(w *purses) {
 			isDown := true
 			w.activate = func(context.Context, *purse) error {
 				switch {
@@ -227,11 +224,10 @@ func TestTellsWaitInOrderForAnActivateThatFails(t *testing.T) {
 
 func TestAnActivateThatKeepsFailingParksItsTellsTogether(t *testing.T) {
 	for _, x := range []struct {
-		edition int
-		err     error
-		after   time.Duration
-	}{{3, errors.New("no connection"), 6 * time.Minute}, {3, errPurseDeclined, 0}, {2, errors.New("no connection"), 0}} {
-		withPurses(t, x.edition, func(w *purses) {
+		err   error
+		after time.Duration
+	}{{errors.New("no connection"), 6 * time.Minute}, {errPurseDeclined, 0}} {
+		withPurses(t, func(w *purses) {
 			w.activate = func(context.Context, *purse) error { return x.err }
 			for range 10 {
 				_ = pawl.Tell(w.Context(), annsPurse, (*purse).Do, "")

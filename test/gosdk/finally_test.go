@@ -16,7 +16,7 @@ import (
 
 const takeBack pawl.UndoFunc[string, string] = "take back"
 
-var errNoRoom = errors.New("no room")
+var errNoRoom = pawl.Final(errors.New("no room"))
 
 // site is a family whose undo function notes "-INPUT", or "-INPUT?" without a result.
 type site struct {
@@ -31,7 +31,7 @@ func (s *site) start(w *pawltest.World, opts ...pawl.TypeOption) *pawl.Future[st
 	w.Host(func(app *pawl.App) {
 		pawl.RegisterUndo(app, takeBack, s.takeBack, pawl.Backoff{First: time.Second, Max: time.Second})
 	})
-	run, _ := s.family.start(w, append(opts, pawl.Checked())...)
+	run, _ := s.family.start(w, opts...)
 	return run
 }
 
@@ -43,7 +43,7 @@ func (s *site) takeBack(ctx context.Context, what, key string, result *string) e
 	case time.Since(*s.since.Load()) < s.slow[what]: //nolint:forbidigo // the clock of the test's world
 		return pawl.Retry(errBusy)
 	case what == s.refuse:
-		return errors.New("403")
+		return pawl.Final(errors.New("403"))
 	case result == nil:
 		what += "?"
 	}

@@ -21,7 +21,6 @@ type outsideLog struct {
 	refusals map[string]int // how often a request is still refused
 	bug      bool
 	declares bool // the code passes its declarations
-	edition  int  // 0 for none
 }
 
 func (o *outsideLog) request(ctx context.Context, what string) (string, error) {
@@ -116,11 +115,8 @@ const scripted pawl.Workflow[string, string] = "scripted"
 
 func (o *outsideLog) start(w *pawltest.World, script string, opts ...pawl.TellOption) *pawl.Future[string] {
 	w.Host(func(app *pawl.App) {
-		if o.edition != 0 {
-			pawl.Edition(app, o.edition)
-		}
 		pawl.RegisterFunc(app, func(string) *outsideDesk { return &outsideDesk{o} })
-		pawl.RegisterWorkflow(app, scripted, o.play, pawl.Checked())
+		pawl.RegisterWorkflow(app, scripted, o.play)
 	})
 	run := scripted.Start(w.Context(), "a", script, opts...)
 	w.Advance(time.Hour)
@@ -165,7 +161,7 @@ func TestRunTakesItsLockAgainAfterABug(t *testing.T) {
 
 func TestRunAsksUnlessItsLockIsDeclared(t *testing.T) {
 	t.Parallel()
-	for declares, effects := range map[bool]string{true: "lock unlock lock work unlock", false: "lock unlock work"} {
+	for _, declares := range []bool{true, false} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outsideLog{bug: true}
 			run := o.start(w, "*lock -unlock bug work")
@@ -175,8 +171,13 @@ func TestRunAsksUnlessItsLockIsDeclared(t *testing.T) {
 			o.want(w, "lock unlock", 1)
 			o.change(func() { o.declares = declares })
 			wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+			if !declares {
+				wantParkedFor(w, run, "has cleaned up")
+				o.want(w, "lock unlock", 1)
+				return
+			}
 			wantScriptDone(w)
-			o.want(w, effects, map[bool]int{false: 1}[declares])
+			o.want(w, "lock unlock lock work unlock", 0)
 		})
 	}
 }
@@ -197,9 +198,9 @@ func TestRetryAsksUnlessItsLockIsDeclared(t *testing.T) {
 		o := &outsideLog{refusals: map[string]int{"work": 1}}
 		run := o.start(w, "retry *lock -unlock work")
 		wantParkedFor(w, run, "has cleaned up")
-		wantNoError(w, w.Admin().Resume(w.Context(), run.ID()))
+		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{Repeat: []string{"lock"}}))
 		wantScriptDone(w)
-		o.want(w, "lock unlock work", 1)
+		o.want(w, "lock unlock lock work unlock", 0)
 	})
 }
 
@@ -208,9 +209,10 @@ func TestARedoWithinACleanUpLeavesTheEarlierCleanUpsUnwound(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outsideLog{refusals: map[string]int{"work": 1}}
 		run := o.start(w, "retry lock -sweep -unlock work")
-		plan, err := w.Admin().PlanRedo(w.Context(), run.ID(), "sweep")
-		wantNoError(w, errors.Join(err, w.Admin().Redo(w.Context(), run.ID(), "sweep", plan)))
-		wantParkedFor(w, run, `has cleaned up with the action "unlock", and would continue with the action "work"`)
+		if err := redoWith(w, run, "sweep", pawl.RedoChoices{Repeat: []string{"sweep"}}); err == nil || !strings.Contains(err.Error(), `["lock"]`) {
+			w.Errorf("the redo gives %v, want a question about the lock", err)
+		}
+		o.want(w, "lock unlock sweep", 1)
 	})
 }
 

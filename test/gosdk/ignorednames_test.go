@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// Release 0.9 ignores the tag was= inside a value, so a released program may have tags that cannot work.
+// These types have tags was= that cannot work.
 
 type takenName struct {
 	Amount int `pawl:",was=Cents"`

@@ -60,7 +60,7 @@ func (d *farmDesk) Stop(ctx context.Context, _ int) (string, error) {
 func hostFarm(w *pawltest.World, firstJob error, code func(context.Context, *renderFarm) (string, error)) *renderFarm {
 	f := &renderFarm{keys: map[string]bool{}, firstJob: firstJob}
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, 2)
+		pawl.DefaultPolicy(app, pawl.Backoff{Attempts: 10})
 		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) { return code(ctx, f) })
 		pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, _ int) (string, error) { return pawl.Act(ctx, "stop", f.stop) })
 		pawl.RegisterFunc(app, func(string) *farmDesk { return &farmDesk{f} })

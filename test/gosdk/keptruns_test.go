@@ -135,7 +135,7 @@ func TestStepsOfAWorkflow(t *testing.T) {
 						return 0, fmt.Errorf("no address for %d", n)
 					}
 					return n, nil
-				}, n)
+				}, n, pawl.Backoff{Attempts: 1})
 				return "done", err
 			})
 		})
@@ -190,7 +190,7 @@ func TestRunIsAtTheStepThatHasStoppedIt(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				run := startFlow(w, code, pawl.Checked())
+				run := startFlow(w, code)
 				w.Advance(time.Hour)
 				if in, err := run.Status(w.Context()); err != nil || !slices.Equal(in.At, []string{"ship"}) {
 					w.Errorf("the run is %s at %q (%v), want ship", in.Status, in.At, err)

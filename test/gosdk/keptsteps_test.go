@@ -36,7 +36,7 @@ func (o *outsideLog) playPatched(ctx context.Context, script string) (string, er
 // redoUnderPatches lets a run fail at its shipment, releases the patches, and redoes the run from its quote.
 func redoUnderPatches(w *pawltest.World, script string) (*outsideLog, *pawl.Future[string]) {
 	o := &outsideLog{refusals: map[string]int{"ship": 1}}
-	w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, scripted, o.playPatched, pawl.Checked()) })
+	w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, scripted, o.playPatched) })
 	run := scripted.Start(w.Context(), "a", script)
 	w.Advance(time.Hour)
 	o.change(func() { o.bug = true })

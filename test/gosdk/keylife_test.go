@@ -33,9 +33,9 @@ func (b *silentBank) charge(ctx context.Context) (string, error) {
 	return "", syscall.ECONNRESET
 }
 
-func (b *silentBank) release(edition int, policy pawl.Backoff) func(*pawl.App) {
+func (b *silentBank) release(policy pawl.Backoff) func(*pawl.App) {
 	policy.First, policy.Max = 10*time.Hour, 10*time.Hour
-	return withCode(edition, func(ctx context.Context, _ int) (string, error) {
+	return withCode(func(ctx context.Context, _ int) (string, error) {
 		if err := pawl.Sleep(ctx, "pause", time.Second); err != nil {
 			return "", err
 		}
@@ -45,36 +45,33 @@ func (b *silentBank) release(edition int, policy pawl.Backoff) func(*pawl.App) {
 
 func TestTheLifeOfAKeyOutlastsItsRelease(t *testing.T) {
 	t.Parallel()
-	patient, impatient := pawl.Backoff{Patient: true}, pawl.Backoff{}
 	for name, c := range map[string]struct {
 		bank     *silentBank
-		edition  int
 		releases []pawl.Backoff // each is up for a minute, and the next follows after gap
 		gap      time.Duration
 		tries    int32
 	}{
-		"parked for its old key":      {&silentBank{}, 2, []pawl.Backoff{patient, patient, impatient}, day, 0},
-		"still retrying":              {&silentBank{}, 2, []pawl.Backoff{patient, impatient}, day, 0},
-		"begun without patience":      {&silentBank{}, 2, []pawl.Backoff{impatient, patient, impatient}, day, 0},
-		"killed in its first try":     {&silentBank{hangs: true}, 3, []pawl.Backoff{{KeyLife: time.Hour}, {}}, 11 * time.Hour, 0},
-		"a stated life with progress": {&silentBank{savesProgress: true}, 3, []pawl.Backoff{{KeyLife: time.Hour}, {}}, day, 0},
-		"a long life with progress":   {&silentBank{savesProgress: true}, 3, []pawl.Backoff{{KeyLife: 2 * day}, {}}, 3 * day, 0},
-		"a long life is taken back":   {&silentBank{}, 3, []pawl.Backoff{{KeyLife: 7 * day}, {}}, day, 0},
+		"parked for its old key":      {&silentBank{}, []pawl.Backoff{{}, {}, {}}, day, 0},
+		"still retrying":              {&silentBank{}, []pawl.Backoff{{}, {}}, day, 0},
+		"killed in its first try":     {&silentBank{hangs: true}, []pawl.Backoff{{KeyLife: time.Hour}, {}}, 11 * time.Hour, 0},
+		"a stated life with progress": {&silentBank{savesProgress: true}, []pawl.Backoff{{KeyLife: time.Hour}, {}}, day, 0},
+		"a long life with progress":   {&silentBank{savesProgress: true}, []pawl.Backoff{{KeyLife: 2 * day}, {}}, 3 * day, 0},
+		"a long life is taken back":   {&silentBank{}, []pawl.Backoff{{KeyLife: 7 * day}, {}}, day, 0},
 
-		"a young key":                  {&silentBank{}, 2, []pawl.Backoff{patient, impatient}, 11 * time.Hour, 1},
-		"the usual life with progress": {&silentBank{savesProgress: true}, 3, []pawl.Backoff{{}, {}}, day, 1},
-		"a longer life is stated":      {&silentBank{}, 3, []pawl.Backoff{{}, {}, {KeyLife: 7 * day}}, day, 1},
+		"a young key":                  {&silentBank{}, []pawl.Backoff{{}, {}}, 11 * time.Hour, 1},
+		"the usual life with progress": {&silentBank{savesProgress: true}, []pawl.Backoff{{}, {}}, day, 1},
+		"a longer life is stated":      {&silentBank{}, []pawl.Backoff{{}, {}, {KeyLife: 7 * day}}, day, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				host := deploy(w, "v0", c.bank.release(c.edition, c.releases[0]))
+				host := deploy(w, "v0", c.bank.release(c.releases[0]))
 				id := aFlow.Start(w.Context(), "a", 0).ID()
 				for i, policy := range c.releases[1:] {
 					w.Advance(time.Minute)
 					host.Kill()
 					w.Advance(c.gap)
 					c.bank.isUp.Store(true)
-					host = deploy(w, fmt.Sprint("v", i+1), c.bank.release(c.edition, policy))
+					host = deploy(w, fmt.Sprint("v", i+1), c.bank.release(policy))
 				}
 				w.Advance(time.Minute)
 				w.Crash()

@@ -22,7 +22,7 @@ func TestAFiringIsJudgedByTheStateOfItsRunWhenItIsDue(t *testing.T) {
 	} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
-			startAsTaught(w, 3, o, func(ctx context.Context, _ int) (string, error) {
+			startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 				return pawl.Act(ctx, "charge", o.slowly("charge"), slowRefund.Undo())
 			})
 			cancelIf := func(cancels bool) {

@@ -9,7 +9,8 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// A release adds a fee before a DropUndos that the run has passed. A cancel then takes back only the step behind that DropUndos.
+// A release adds a fee before a DropUndos that the run has passed, and an operator accepts it. A cancel then takes back only the step
+// behind that DropUndos.
 func TestARecordedDropUndosHoldsForAnAddedStep(t *testing.T) {
 	t.Parallel()
 	undo := pawl.Undo(pawl.Actor[*outsideDesk]("d"), (*outsideDesk).TakeBack, "fee")
@@ -22,8 +23,7 @@ func TestARecordedDropUndosHoldsForAnAddedStep(t *testing.T) {
 		t.Run(kind, func(t *testing.T) {
 			pawltest.Explore(t, func(w *pawltest.World) {
 				o, released := &outsideLog{}, false
-				w.Host(func(app *pawl.App) {
-					pawl.Edition(app, 2)
+				host := w.Host(func(app *pawl.App) {
 					pawl.RegisterFunc(app, func(string) *outsideDesk { return &outsideDesk{o} })
 					pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
 						if released && script != "fee" {
@@ -37,7 +37,9 @@ func TestARecordedDropUndosHoldsForAnAddedStep(t *testing.T) {
 				run := scripted.Start(w.Context(), "a", "+pay final +reserve ?paid ?packed")
 				w.Advance(time.Hour)
 				released = true
+				host.Restart()
 				wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "paid", "", pawl.Key("paid")))
+				acceptRelease(w, run)
 				w.Advance(time.Hour)
 				wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), "withdrawn"))
 				w.Advance(time.Hour)
@@ -53,7 +55,6 @@ func TestARecordedDropUndosHoldsForARepeatedStep(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outsideLog{bug: true, declares: true}
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
 			pawl.RegisterFunc(app, func(string) *outsideDesk { return &outsideDesk{o} })
 			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
 				undo := pawl.Undo(pawl.Actor[*outsideDesk]("d"), (*outsideDesk).TakeBack, "hold")

@@ -101,7 +101,7 @@ var storiesOfLoans = map[string]func(d *desk){
 func TestAPlaceIsLentToOneDescendant(t *testing.T) {
 	for name, story := range storiesOfLoans {
 		t.Run(name, func(t *testing.T) {
-			pawltest.Run(t, func(w *pawltest.World) { story(&desk{World: w, lends: true}) })
+			pawltest.Run(t, func(w *pawltest.World) { story(&desk{World: w}) })
 		})
 	}
 }

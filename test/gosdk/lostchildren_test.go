@@ -80,9 +80,8 @@ func (m *mirror) pass(ctx context.Context, how string) (string, error) {
 }
 
 // host runs a wait for the first of some children and a timer of a minute.
-func (m *mirror) host(w *pawltest.World, edition int, children []string) *pawl.Future[string] {
+func (m *mirror) host(w *pawltest.World, children []string) *pawl.Future[string] {
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Hour})
 		pawl.RegisterWorkflow(app, mirrorPass, m.pass)
 		pawl.RegisterUndo(app, mirrorUnlock, func(context.Context, string, string, *string) error {
@@ -116,29 +115,27 @@ func (m *mirror) host(w *pawltest.World, edition int, children []string) *pawl.F
 
 func TestAnyWaitsForItsLostChildren(t *testing.T) {
 	for _, c := range []struct {
-		edition        int
 		children, want string
 		minutes        time.Duration
 		reports        int
 	}{
-		{3, "copies", "stopped, first 0", 7, 0},
-		{3, "succeeds", "stopped, first 0", 7, 0},
-		{3, "locks", "stopped, unlocked, first 0", 12, 0},
-		{3, "has an undo", "stopped, first 0, unlocked", 12, 0},
-		{3, "delegates", "stopped, first 0", 7, 0},
-		{3, "copies, wins", "stopped, first 2", 7, 0},
-		{3, "copies, fails", "stopped, first 2", 7, 0},
-		{3, "leaves alone, leaves alone", "stopped, stopped, first 0", 7, 0},
-		{3, "has no host", "first 0", 2, 0},
-		{3, "abandons", "stopped, first 0", 7, 0},
-		{3, "undeclared", "stopped, first 0", 7, 1},
-		{3, "cleans up", "stopped, first 0", 7, 1},
-		{2, "copies", "first 0, stopped", 7, 1},
+		{"copies", "stopped, first 0", 7, 0},
+		{"succeeds", "stopped, first 0", 7, 0},
+		{"locks", "stopped, unlocked, first 0", 12, 0},
+		{"has an undo", "stopped, first 0, unlocked", 12, 0},
+		{"delegates", "stopped, first 0", 7, 0},
+		{"copies, wins", "stopped, first 2", 7, 0},
+		{"copies, fails", "stopped, first 2", 7, 0},
+		{"leaves alone, leaves alone", "stopped, stopped, first 0", 7, 0},
+		{"has no host", "first 0", 2, 0},
+		{"abandons", "stopped, first 0", 7, 0},
+		{"undeclared", "stopped, first 0", 7, 1},
+		{"cleans up", "stopped, first 0", 7, 1},
 	} {
-		t.Run(fmt.Sprint(c.children, c.edition), func(t *testing.T) {
+		t.Run(c.children, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
 				m := &mirror{}
-				m.host(w, c.edition, strings.Split(c.children, ", "))
+				m.host(w, strings.Split(c.children, ", "))
 				w.Advance(c.minutes * time.Minute)
 				if got, left := strings.Join(m.events, ", "), w.Pending(); got != c.want || len(left) != c.reports {
 					w.Errorf("got %q, want %q and %d reports; left: %+v", got, c.want, c.reports, left)
@@ -152,7 +149,7 @@ func TestTheWaitForLostChildrenOutlastsACrash(t *testing.T) {
 	for children, want := range map[string]string{"locks": "first 0", "locks, wins": "first 2", "locks, fails": "first 2"} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			m := &mirror{}
-			m.host(w, 3, strings.Split(children, ", "))
+			m.host(w, strings.Split(children, ", "))
 			for range 3 {
 				w.Advance(2 * time.Minute)
 				w.Crash()
@@ -167,7 +164,7 @@ func TestTheWaitForLostChildrenOutlastsACrash(t *testing.T) {
 
 func TestACancelEndsTheWaitForTheFinallyOfALostChild(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
-		run := (&mirror{}).host(w, 3, []string{"locks"})
+		run := (&mirror{}).host(w, []string{"locks"})
 		w.Advance(7 * time.Minute)
 		_, err := mirrorOwner.Cancel(w.Context(), "ann", "closed")
 		wantNoError(w, err)
@@ -181,7 +178,7 @@ func TestACancelEndsTheWaitForTheFinallyOfALostChild(t *testing.T) {
 
 func TestAnAbandonedRepeatStepLeavesNoReport(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
-		(&mirror{}).host(w, 3, nil)
+		(&mirror{}).host(w, nil)
 		run := mirrorPass.Start(w.Context(), "bo", "abandons")
 		w.Advance(time.Hour)
 		if wantEnd(w, run, pawl.StatusDone); len(w.Pending()) > 0 {

@@ -33,8 +33,6 @@ var mistakesOfRegistration = map[string]func(*pawl.App){
 		pawl.RegisterWorkflow(app, "order", func(_ context.Context, o secretOrder) (int, error) { return o.cents, nil })
 	},
 	"an actor gets the option Keep":         func(app *pawl.App) { pawl.Register[Till](app, pawl.Keep(time.Hour)) },
-	"the edition does not exist":            func(app *pawl.App) { pawl.Edition(app, 9) },
-	"DefaultPolicy comes without Edition":   func(app *pawl.App) { pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Second}) },
 	"an option names another type's method": func(app *pawl.App) { pawl.Register[Till](app, pawl.ReadOnly((*counter).Get)) },
 	"the app calls an actor": func(app *pawl.App) {
 		panic(onlyError(pawl.Call(app.Context(context.Background()), barTill, (*Till).Add, 1)))

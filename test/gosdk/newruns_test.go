@@ -119,7 +119,7 @@ func TestNewRunWaitsForUndosAndGetsOnlyLaterEvents(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		var d lockedDigest
 		d.jammed.Store(true)
-		d.host(w, 2)
+		d.host(w)
 		wantBegan(w, true, 0)
 		offerNote(w, 1)
 		w.Advance(day)
@@ -141,28 +141,26 @@ func TestNewRunWaitsForUndosAndGetsOnlyLaterEvents(t *testing.T) {
 
 func TestCancelWithdrawsTheStartOfANewRun(t *testing.T) {
 	t.Parallel()
-	for edition := 1; edition <= 2; edition++ {
-		pawltest.Run(t, func(w *pawltest.World) {
-			var d lockedDigest
-			d.host(w, edition)
-			sendNote(w, 1)
-			w.Advance(90 * time.Minute)
-			leaveStart(w, 2, "k")
-			offerNote(w, 3)
-			wantCancel(w, true)
-			w.Advance(day)
-			wantStartError(w.Context(), w, pawl.ErrCanceled, 2, "k")
-			d.want(w, "lock", "mail 1", "unlock")
-			wantEventReports(w, "2", "3")
-		})
-	}
+	pawltest.Run(t, func(w *pawltest.World) {
+		var d lockedDigest
+		d.host(w)
+		sendNote(w, 1)
+		w.Advance(90 * time.Minute)
+		leaveStart(w, 2, "k")
+		offerNote(w, 3)
+		wantCancel(w, true)
+		w.Advance(day)
+		wantStartError(w.Context(), w, pawl.ErrCanceled, 2, "k")
+		d.want(w, "lock", "mail 1", "unlock")
+		wantEventReports(w, "2", "3")
+	})
 }
 
 func TestNewRunReportsTheFailedRun(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		var d lockedDigest
-		d.host(w, 2)
+		d.host(w)
 		sendNote(w, 13)
 		w.Advance(day)
 		wantBegan(w, true, 0, pawl.NewRun("k"), pawl.Within(time.Minute))
@@ -192,7 +190,7 @@ func TestNewRunMeetsAWaitingCancelADelayAndAnErasure(t *testing.T) {
 	})
 }
 
-func TestWorkflowAsksForANewRunAndGetsNoAnswer(t *testing.T) {
+func TestWorkflowAsksForANewRunAndGetsNoResult(t *testing.T) {
 	t.Parallel()
 	const upgrade pawl.Workflow[int, bool] = "upgrade"
 	pawltest.Run(t, func(w *pawltest.World) {
@@ -200,9 +198,9 @@ func TestWorkflowAsksForANewRunAndGetsNoAnswer(t *testing.T) {
 		w.Host(func(app *pawl.App) {
 			pawl.RegisterWorkflow(app, upgrade, func(ctx context.Context, n int) (bool, error) {
 				f := aFlow.Start(ctx, "a", n, pawl.NewRun("k"))
-				_, noAnswer := f.Began()
+				began, _ := f.Began()
 				_, noResult := f.Wait(ctx)
-				return errors.Is(noAnswer, pawl.ErrBadMethod) && errors.Is(noResult, pawl.ErrBadMethod), pawl.Sleep(ctx, "beyond the key", 20*day)
+				return began && errors.Is(noResult, pawl.ErrBadMethod), pawl.Sleep(ctx, "beyond the key", 20*day)
 			})
 		})
 		wantBegan(w, true, 1)
@@ -210,7 +208,7 @@ func TestWorkflowAsksForANewRunAndGetsNoAnswer(t *testing.T) {
 		f := upgrade.Start(w.Context(), "u", 2)
 		w.Advance(21 * day)
 		if refused, err := f.Wait(w.Context()); !refused || err != nil {
-			w.Errorf("the workflow has got an answer, or the error %v", err)
+			w.Errorf("the workflow has begun no run, or has got its result, or the error %v", err)
 		}
 		o.want(w, "plan 1", "plan 2")
 	})

@@ -21,9 +21,8 @@ type lockedDigest struct {
 	jammed atomic.Bool // the unlock is refused
 }
 
-func (d *lockedDigest) host(w *pawltest.World, edition int, opts ...pawl.TypeOption) {
+func (d *lockedDigest) host(w *pawltest.World, opts ...pawl.TypeOption) {
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterWorkflow(app, aFlow, d.run, opts...)
 		var due atomic.Bool
 		pawl.RegisterUndo(app, unlockDigest, func(ctx context.Context, _ pawl.None, _ string, _ *pawl.None) error {
@@ -51,7 +50,7 @@ func (d *lockedDigest) run(ctx context.Context, _ int) (string, error) {
 	case err != nil:
 		return "", err
 	case n == 13:
-		return "", errors.New("no such address")
+		return "", pawl.Final(errors.New("no such address"))
 	}
 	return "", d.act(ctx, fmt.Sprint("mail ", n), pawl.KeepStep)
 }
@@ -66,15 +65,13 @@ func sendNotes(w *pawltest.World, notes ...int) {
 func TestNextRunWaitsForTheUndosOfTheLastRun(t *testing.T) {
 	t.Parallel()
 	for _, keep := range []time.Duration{day, time.Second} {
-		for edition := 1; edition <= 2; edition++ {
-			pawltest.Run(t, func(w *pawltest.World) {
-				var d lockedDigest
-				d.host(w, edition, pawl.Keep(keep))
-				sendNotes(w, 1, 2)
-				w.Advance(day / 2)
-				d.want(w, "lock", "mail 1", "unlock", "lock", "mail 2", "unlock")
-			})
-		}
+		pawltest.Run(t, func(w *pawltest.World) {
+			var d lockedDigest
+			d.host(w, pawl.Keep(keep))
+			sendNotes(w, 1, 2)
+			w.Advance(day / 2)
+			d.want(w, "lock", "mail 1", "unlock", "lock", "mail 2", "unlock")
+		})
 	}
 }
 
@@ -83,7 +80,7 @@ func TestRunKeepsItsIDUntilItsParkedUndoHasEnded(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		var d lockedDigest
 		d.jammed.Store(true)
-		d.host(w, 2, pawl.Keep(time.Second))
+		d.host(w, pawl.Keep(time.Second))
 		sendNote(w, 1)
 		w.Advance(day)
 		sendNote(w, 2)
@@ -118,7 +115,7 @@ func TestOffersFromBeforeACancelStartNoRun(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
 				var d lockedDigest
-				d.host(w, 2)
+				d.host(w)
 				sendNotes(w, 1, 2, 3)
 				w.Advance(c.after)
 				c.cancel(w)
@@ -131,29 +128,24 @@ func TestOffersFromBeforeACancelStartNoRun(t *testing.T) {
 	}
 }
 
-func TestOffersStartTheNextRunAfterADeadlineAndInEdition1(t *testing.T) {
+func TestOffersStartTheNextRunAfterADeadline(t *testing.T) {
 	t.Parallel()
-	for edition := 1; edition <= 2; edition++ {
-		pawltest.Run(t, func(w *pawltest.World) {
-			var d lockedDigest
-			d.host(w, edition)
-			aFlow.Start(w.Context(), "a", 0, pawl.Within(30*time.Minute))
-			sendNotes(w, 1, 2)
-			if w.Advance(time.Minute); edition == 1 {
-				wantCancel(w, true)
-			}
-			w.Advance(day)
-			d.want(w, "lock", "unlock", "lock", "mail 2", "unlock")
-			wantEventReports(w)
-		})
-	}
+	pawltest.Run(t, func(w *pawltest.World) {
+		var d lockedDigest
+		d.host(w)
+		aFlow.Start(w.Context(), "a", 0, pawl.Within(30*time.Minute))
+		sendNotes(w, 1, 2)
+		w.Advance(day)
+		d.want(w, "lock", "unlock", "lock", "mail 2", "unlock")
+		wantEventReports(w)
+	})
 }
 
 func TestNextRunReportsTheFailedRunThatItReplaces(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		var d lockedDigest
-		d.host(w, 2)
+		d.host(w)
 		sendNotes(w, 13, 2, 3)
 		w.Advance(day)
 		d.want(w, "lock", "unlock", "lock", "mail 2", "unlock", "lock", "mail 3", "unlock")

@@ -24,7 +24,7 @@ func TestAnOldAnswerStopsTheRunBeforeItsUse(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
 				o := &outside{}
 				release := func(script string) func(*pawl.App) {
-					return withCode(3, func(ctx context.Context, round int) (string, error) {
+					return withCode(func(ctx context.Context, round int) (string, error) {
 						if round > 0 {
 							return "done", nil
 						}

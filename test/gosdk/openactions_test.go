@@ -63,7 +63,7 @@ func TestAStepEndsAfterItsOpenActions(t *testing.T) {
 		want []string
 	}{
 		"error":   {func() error { return errSoldOut }, []string{"charge", "refund", "next"}},
-		"panic":   {func() error { panic("a bug") }, []string{"charge", "refund", "next"}},
+		"panic":   {func() error { panic("a bug") }, []string{"charge", "next"}}, // it is parked, and keeps its undo
 		"success": {func() error { return nil }, []string{"charge", "next"}},
 	} {
 		t.Run(name, func(t *testing.T) {

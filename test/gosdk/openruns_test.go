@@ -27,7 +27,6 @@ type desk struct {
 	open   []string
 	most   int // that have been open at once
 	mended bool
-	lends  bool // the code has edition 3
 }
 
 func (d *desk) set(id string, open bool) (pawl.None, error) {
@@ -84,10 +83,6 @@ func (d *desk) handle(ctx context.Context, id string) (string, error) {
 
 func (d *desk) host(opts ...pawl.TypeOption) *pawltest.Component {
 	return d.Host(func(app *pawl.App) {
-		if d.lends {
-		} else {
-			pawl.Edition(app, 2)
-		}
 		pawl.RegisterWorkflow(app, aCase, d.handle, opts...)
 		pawl.RegisterWorkflow(app, closeCase, func(ctx context.Context, id string) (pawl.None, error) {
 			if err := pawl.Sleep(ctx, "wait", time.Hour); err != nil {
@@ -197,16 +192,6 @@ var storiesOfPlaces = map[string]func(d *desk){
 		d.must(d.Admin().Purge(d.Context(), "case", "a1"))
 		d.Advance(time.Hour)
 		d.has("a3")
-	},
-	"in edition 2 a child does not wait for its ancestor": func(d *desk) {
-		d.host(places(0, 2))
-		d.start("a1")
-		d.decide("a1", "delegate")
-		d.has("a1 a1:child")
-		d.decide("a1:child", "delegate")
-		if _, err := aCase.Attach(d.Context(), "a1").Wait(d.Context()); !errors.Is(err, pawl.ErrDeadlock) || !strings.Contains(err.Error(), "cases") {
-			d.Errorf("the run gives %v", err)
-		}
 	},
 	"a run does not wait for a run that needs its place": func(d *desk) {
 		d.host(places(1, 0))

@@ -69,7 +69,6 @@ func onJammedEngine(t *testing.T, jam string, code func(context.Context, int) (s
 	if err != nil {
 		t.Fatal(err)
 	}
-	pawl.Edition(app, 2)
 	pawl.RegisterWorkflow(app, aFlow, code)
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)

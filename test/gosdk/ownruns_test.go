@@ -13,9 +13,9 @@ import (
 )
 
 // withParcels returns a release whose workflow aChild takes as many hours as its input says.
-func withParcels(edition int, order flowCode) func(*pawl.App) {
+func withParcels(order flowCode) func(*pawl.App) {
 	return func(app *pawl.App) {
-		withCode(edition, order)(app)
+		withCode(order)(app)
 		pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, hours int) (string, error) {
 			return fmt.Sprint(hours), pawl.Sleep(ctx, "on the road", time.Duration(hours)*time.Hour)
 		})
@@ -42,55 +42,49 @@ func wantDroppedStarts(w *pawltest.World, why ...string) {
 
 func TestAWaitForAStartOutlastsTheBugOfItsRun(t *testing.T) {
 	t.Parallel()
-	for _, edition := range []int{2, 3} {
-		pawltest.Run(t, func(w *pawltest.World) {
-			release := func(hasBug bool) func(*pawl.App) {
-				return func(app *pawl.App) {
-					withCode(edition, func(ctx context.Context, _ int) (string, error) {
-						parcel, err := aChild.Start(ctx, "c", 0).Wait(ctx)
-						if err != nil {
-							return "", err
-						}
-						return parcel, pawl.Sleep(ctx, "replay", day)
-					})(app)
-					pawl.RegisterWorkflow(app, aChild, func(context.Context, int) (string, error) {
-						if hasBug {
-							panic("a bug")
-						}
-						return "shipped", nil
-					})
-				}
+	pawltest.Run(t, func(w *pawltest.World) {
+		release := func(hasBug bool) func(*pawl.App) {
+			return func(app *pawl.App) {
+				withCode(func(ctx context.Context, _ int) (string, error) {
+					parcel, err := aChild.Start(ctx, "c", 0).Wait(ctx)
+					if err != nil {
+						return "", err
+					}
+					return parcel, pawl.Sleep(ctx, "replay", day)
+				})(app)
+				pawl.RegisterWorkflow(app, aChild, func(context.Context, int) (string, error) {
+					if hasBug {
+						panic("a bug")
+					}
+					return "shipped", nil
+				})
 			}
-			v1 := deploy(w, "v1", release(true))
-			order := aFlow.Start(w.Context(), "a", 0)
-			w.Advance(time.Hour)
-			if in, _ := order.Status(w.Context()); edition == 3 && (in.Status != pawl.StatusWaiting || in.Why != "waits for child/c, which is parked") {
-				w.Errorf("the order is %s: %q", in.Status, in.Why)
-			}
-			v1.Drain()
-			if deploy(w, "v2", release(false)); edition == 2 {
-				resumeRun(w, aChild.Attach(w.Context(), "c"))
-				resumeRun(w, order)
-			}
-			wantResult(w, order, 2, "shipped")
-		})
-	}
+		}
+		v1 := deploy(w, "v1", release(true))
+		order := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		if in, _ := order.Status(w.Context()); in.Status != pawl.StatusWaiting || in.Why != "waits for child/c, which is parked" {
+			w.Errorf("the order is %s: %q", in.Status, in.Why)
+		}
+		v1.Drain()
+		deploy(w, "v2", release(false))
+		wantResult(w, order, 2, "shipped")
+	})
 }
 
 func TestAnUnaskedStartThatIsDroppedLeavesAReport(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		edition, first, second int
-		why                    []string
+		first, second int
+		why           []string
 	}{
-		"an ended run":                    {3, 0, 0, []string{"had already ended"}},
-		"another input":                   {3, 5, 6, []string{"a different input"}},
-		"an open run with the same input": {3, 5, 5, nil},
-		"edition 2":                       {2, 0, 1, nil},
+		"an ended run":                    {0, 0, []string{"had already ended"}},
+		"another input":                   {5, 6, []string{"a different input"}},
+		"an open run with the same input": {5, 5, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				deploy(w, "v1", withParcels(c.edition, startsParcel))
+				deploy(w, "v1", withParcels(startsParcel))
 				aFlow.Start(w.Context(), "a", c.first)
 				wantDroppedStarts(w)
 				second := aFlow.Start(w.Context(), "a", c.second, pawl.NewRun("again"))
@@ -106,7 +100,7 @@ func TestAWorkflowLearnsWhetherItsStartHasBegunHoweverLate(t *testing.T) {
 	t.Parallel()
 	for _, asksNewRun := range []bool{false, true} {
 		pawltest.Run(t, func(w *pawltest.World) {
-			deploy(w, "v1", withParcels(3, func(ctx context.Context, days int) (string, error) {
+			deploy(w, "v1", withParcels(func(ctx context.Context, days int) (string, error) {
 				var opts []pawl.TellOption
 				if asksNewRun {
 					opts = append(opts, pawl.NewRun(fmt.Sprint(days)))
@@ -137,7 +131,7 @@ func TestAHandleBelongsToItsOwnRun(t *testing.T) {
 	t.Parallel()
 	for _, hoursOfLater := range []int{0, 1000} {
 		pawltest.Run(t, func(w *pawltest.World) {
-			deploy(w, "v1", withParcels(3, startsParcel))
+			deploy(w, "v1", withParcels(startsParcel))
 			start := func(hours int, opts ...pawl.TellOption) *pawl.Future[string] {
 				return aChild.Start(w.Context(), "c", hours, opts...)
 			}
@@ -166,54 +160,46 @@ func TestAHandleBelongsToItsOwnRun(t *testing.T) {
 
 func TestTheKeyOfAStartComesWithAnotherInput(t *testing.T) {
 	t.Parallel()
-	for edition, want := range map[int]error{2: nil, 3: pawl.ErrKeyReused} {
-		for _, key := range []pawl.TellOption{pawl.NewRun("k"), pawl.Key("k")} {
-			pawltest.Run(t, func(w *pawltest.World) {
-				deploy(w, "v1", withParcels(edition, startsParcel))
-				for range 2 { // the run is open, and then it has ended
-					if began, err := aChild.Start(w.Context(), "c", 1, key).Began(); !began {
-						w.Errorf("edition %d: the same input has not begun: %v", edition, err)
-					}
-					if err := aChild.Start(w.Context(), "c", 2, key).Err(); !errors.Is(err, want) {
-						w.Errorf("edition %d: another input gives %v, want %v", edition, err, want)
-					}
-					w.Advance(day)
+	for _, key := range []pawl.TellOption{pawl.NewRun("k"), pawl.Key("k")} {
+		pawltest.Run(t, func(w *pawltest.World) {
+			deploy(w, "v1", withParcels(startsParcel))
+			for range 2 { // the run is open, and then it has ended
+				if began, err := aChild.Start(w.Context(), "c", 1, key).Began(); !began {
+					w.Errorf("the same input has not begun: %v", err)
 				}
-			})
-		}
+				if err := aChild.Start(w.Context(), "c", 2, key).Err(); !errors.Is(err, pawl.ErrKeyReused) {
+					w.Errorf("another input gives %v", err)
+				}
+				w.Advance(day)
+			}
+		})
 	}
 }
 
 type packer struct{}
 
 // Pack starts one id for each line of an order.
-func (*packer) Pack(ctx context.Context, immediately bool) (pawl.None, error) {
-	var opts []pawl.TellOption
-	if immediately {
-		opts = append(opts, pawl.Immediately()) //nolint:staticcheck // released programs use it
-	}
-	return pawl.None{}, errors.Join(aChild.Start(ctx, "c", 5, opts...).Err(), aChild.Start(ctx, "c", 6, opts...).Err())
+func (*packer) Pack(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	return pawl.None{}, errors.Join(aChild.Start(ctx, "c", 5).Err(), aChild.Start(ctx, "c", 6).Err())
 }
 
 func TestAMethodStartsOneIDTwice(t *testing.T) {
 	t.Parallel()
-	for _, immediately := range []bool{false, true} {
-		pawltest.Run(t, func(w *pawltest.World) {
-			deploy(w, "v1", func(app *pawl.App) {
-				withParcels(3, startsParcel)(app)
-				pawl.Register[packer](app)
-			})
-			wantNoError(w, pawl.Tell(w.Context(), pawl.Actor[*packer]("p"), (*packer).Pack, immediately))
-			wantDroppedStarts(w, "a different input")
-			wantResult(w, aChild.Attach(w.Context(), "c"), 1, "5")
+	pawltest.Run(t, func(w *pawltest.World) {
+		deploy(w, "v1", func(app *pawl.App) {
+			withParcels(startsParcel)(app)
+			pawl.Register[packer](app)
 		})
-	}
+		wantNoError(w, pawl.Tell(w.Context(), pawl.Actor[*packer]("p"), (*packer).Pack, pawl.None{}))
+		wantDroppedStarts(w, "a different input")
+		wantResult(w, aChild.Attach(w.Context(), "c"), 1, "5")
+	})
 }
 
 func TestAQuestionTakesBackOnlyTheReportOfItsOwnStart(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		deploy(w, "v1", withParcels(3, func(ctx context.Context, hours int) (string, error) {
+		deploy(w, "v1", withParcels(func(ctx context.Context, hours int) (string, error) {
 			parcel := aChild.Start(ctx, "c", hours, pawl.NewRun("shared"))
 			if hours == 6 {
 				return "", nil
@@ -229,35 +215,10 @@ func TestAQuestionTakesBackOnlyTheReportOfItsOwnStart(t *testing.T) {
 	})
 }
 
-func TestAQuestionAboutAStartOfEdition2(t *testing.T) {
-	t.Parallel()
-	pawltest.Run(t, func(w *pawltest.World) {
-		order := func(ctx context.Context, days int) (string, error) {
-			parcel := aChild.Start(ctx, "c", 0)
-			if err := pawl.Sleep(ctx, "before", time.Duration(days)*day); err != nil {
-				return "", err
-			}
-			began, err := parcel.Began()
-			return fmt.Sprint(began), err
-		}
-		v1 := deploy(w, "v1", withParcels(2, order))
-		first := aFlow.Start(w.Context(), "first", 1)
-		w.Advance(time.Minute)
-		second, late := aFlow.Start(w.Context(), "second", 1), aFlow.Start(w.Context(), "late", 5)
-		w.Advance(time.Hour)
-		v1.Drain()
-		deploy(w, "v2", withParcels(3, order))
-		wantResult(w, first, 2, "true")
-		wantResult(w, second, 0, "false")
-		aChild.Start(w.Context(), "c", 0, pawl.NewRun("later"))
-		wantParked(w, late, "it is unknown whether")
-	})
-}
-
 func TestAFiringThatMissesItsDeadlineIsReported(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		deploy(w, "v1", withParcels(3, startsParcel))
+		deploy(w, "v1", withParcels(startsParcel))
 		wantNoError(w, pawl.Schedule(w.Context(), aChild.Ref("c"), "daily", aChild.Run, 5, pawl.Every(day).Within(time.Hour)))
 		w.Advance(3 * day)
 		if all := parkedNow(w); len(all) != 1 || !strings.Contains(all[0].Why, "failed_firing") || !strings.Contains(all[0].Why, "deadline") {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"strings"
 	"testing"
 	"time"
@@ -66,7 +65,7 @@ func TestAnActionWhoseMethodDiscardsWritesIsReported(t *testing.T) {
 		}, []string{"the call of Do succeeded"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withPurses(t, 3, func(w *purses) {
+			withPurses(t, func(w *purses) {
 				w.fails(x.script, pawl.Within(time.Minute))
 				w.Settle()
 				w.wantBalance(0)
@@ -79,7 +78,7 @@ func TestAnActionWhoseMethodDiscardsWritesIsReported(t *testing.T) {
 }
 
 func TestReportsOfOneMethodAndCauseAreOneProblem(t *testing.T) {
-	withPurses(t, 3, func(w *purses) {
+	withPurses(t, func(w *purses) {
 		w.scripts["pay"], w.scripts["late"] = debitWireAnd(decline), debitWireAnd(hangingMail)
 		var ids []string
 		for _, name := range []string{"ann", "bob", "cleo"} {
@@ -103,7 +102,7 @@ func TestReportsOfOneMethodAndCauseAreOneProblem(t *testing.T) {
 
 func TestAParkedTellIsReportedWhenItIsSkipped(t *testing.T) {
 	for _, resumes := range []bool{false, true} {
-		withPurses(t, 3, func(w *purses) {
+		withPurses(t, func(w *purses) {
 			w.scripts["pay"] = debitWireAnd(decline)
 			_ = pawl.Tell(w.Context(), annsPurse, (*purse).Do, "pay")
 			w.Settle()
@@ -126,7 +125,7 @@ func TestAnEndWithoutAHostIsReported(t *testing.T) {
 		wireIsReported: debitWireAnd(hangingMail),
 		"its first action, if it has one, may have taken effect": func(ctx context.Context, p *purse) error { p.add(ctx, -100); return hangingAction(ctx) },
 	} {
-		withPurses(t, 3, func(w *purses) {
+		withPurses(t, func(w *purses) {
 			w.scripts["pay"] = script
 			call := pawl.Go(w.Context(), annsPurse, (*purse).Do, "pay")
 			w.Advance(time.Second)
@@ -164,7 +163,7 @@ func TestAChainThatStopsBetweenTwoActorsIsReported(t *testing.T) {
 		}, decline, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withPurses(t, 3, func(w *purses) {
+			withPurses(t, func(w *purses) {
 				w.scripts["transfer"], w.scripts["credit"], w.scripts["decline"] = x.first, x.credit, decline
 				transfer := pawl.Go(w.Context(), annsPurse, (*purse).Do, "transfer")
 				w.Advance(time.Second)
@@ -183,7 +182,7 @@ func (*purse) Ended(context.Context, pawl.Result[pawl.None]) (int, error) { retu
 
 func TestACanceledEndlessLoopLeavesNoReport(t *testing.T) {
 	for _, ring := range [][]pawl.Ref[*purse]{{annsPurse}, {annsPurse, bobsPurse}} {
-		withPurses(t, 3, func(w *purses) {
+		withPurses(t, func(w *purses) {
 			rounds := 0
 			w.scripts["loop"] = func(ctx context.Context, p *purse) (err error) {
 				if p.add(ctx, 1); rounds == 5 {
@@ -213,7 +212,7 @@ func TestWritesThatACallBackHasHadRecordedAreReported(t *testing.T) {
 		"read-only": {(*purse).Peek, []error{errPurseDeclined}, 0, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
-			withPurses(t, 3, func(w *purses) {
+			withPurses(t, func(w *purses) {
 				w.scripts["shop"] = func(ctx context.Context, _ *purse) error {
 					_, err := pawl.Call(ctx, annsPurse, x.callBack, "")
 					return err
@@ -243,7 +242,7 @@ func TestARepetitionThatSucceedsWithdrawsTheReport(t *testing.T) {
 			return transferByTailCall
 		},
 	} {
-		withPurses(t, 3, func(w *purses) {
+		withPurses(t, func(w *purses) {
 			refusal := errPurseDeclined
 			mail := func(context.Context, *purse) error { return refusal }
 			w.scripts["pay"], w.scripts["credit"] = script(mail), mail
@@ -259,38 +258,5 @@ func TestARepetitionThatSucceedsWithdrawsTheReport(t *testing.T) {
 			w.Crash()
 			w.wantReports()
 		})
-	}
-}
-
-func TestEditions1And2OnlyLogAMethodThatIsPartlyDone(t *testing.T) {
-	for edition := 1; edition <= 2; edition++ {
-		lines := make(chan string, 100)
-		log := slog.New(slog.NewTextHandler(lineFunc(func(line string) { lines <- line }), &slog.HandlerOptions{Level: slog.LevelWarn}))
-		app, err := pawl.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", pawl.Config{App: "test", Logger: log})
-		if err != nil {
-			t.Fatal(err)
-		}
-		w := &purses{scripts: map[string]func(context.Context, *purse) error{"pay": debitWireAnd(decline)}}
-		pawl.Edition(app, edition)
-		pawl.RegisterFunc(app, func(string) *purse { return &purse{purses: w} })
-		if err := app.Start(t.Context()); err != nil {
-			t.Fatal(err)
-		}
-		ctx := app.Context(t.Context())
-		_, _ = pawl.Call(ctx, annsPurse, (*purse).Do, "pay")
-		for x := range app.Admin().Invocations(ctx, pawl.Query{Status: pawl.StatusParked}) {
-			t.Errorf("edition %d parks %+v", edition, x)
-		}
-		if err := app.Close(); err != nil {
-			t.Fatal(err)
-		}
-		close(lines)
-		var all string
-		for line := range lines {
-			all += line
-		}
-		if !strings.Contains(all, "a method is partly done") || !strings.Contains(all, `wire\" took effect`) {
-			t.Errorf("edition %d logs %q", edition, all)
-		}
 	}
 }

@@ -79,6 +79,7 @@ func TestACancelPassesOverAnAddedActionThatItCutsOff(t *testing.T) {
 		w.Advance(2 * day)
 		released.Store(true)
 		w.Advance(9 * day)
+		acceptRelease(w, run)
 		wantNoError(w, run.Cancel(w.Context(), "enough"))
 		w.Advance(2 * day)
 		wantCanceled(w, run, 1)
@@ -100,9 +101,8 @@ func TestALoopThatIsPassedOverEnds(t *testing.T) {
 		w.Advance(2 * day)
 		released.Store(true)
 		wantNoError(w, run.Cancel(w.Context(), "enough"))
-		wantCanceled(w, run, 1)
+		wantParked(w, run, "this error keeps it from reaching its cleanup code")
 		s.want(w, "lock")
-		wantReports(w, `the action "lock" took effect`)
 	})
 }
 
@@ -126,8 +126,11 @@ func TestAnOutcomeFromAnEmptyResultDoesNotCount(t *testing.T) {
 				w.Advance(2 * day)
 				released.Store(true)
 				wantNoError(w, run.Cancel(w.Context(), "enough"))
-				wantCanceled(w, run, 1)
-				wantReports(w, `the action "server" took effect`)
+				wantParked(w, run, "empty result")
+				wantNoError(w, w.Admin().Skip(w.Context(), run.ID()))
+				w.Advance(day)
+				s.want(w, "server")
+				wantReports(w)
 			})
 		})
 	}

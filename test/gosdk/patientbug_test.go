@@ -20,8 +20,6 @@ func TestACorrectionResumesARunWhoseCleanUpHasOnlyWaited(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outsideLog{bug: true}
 			w.Host(func(app *pawl.App) {
-				pawl.Edition(app, 2)
-				pawl.DefaultPolicy(app, pawl.Backoff{Patient: true})
 				pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
 					if err := pawl.CleanUp(ctx, func(ctx context.Context) error { return pawl.Sleep(ctx, "pause", pause) }); err != nil {
 						return "", err
@@ -43,9 +41,9 @@ func TestACorrectionResumesARunWhoseCleanUpHasOnlyWaited(t *testing.T) {
 func TestAnOldReleaseThatDiffersDoesNotHideABug(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		old := deploy(w, "v1", inEdition(3, o, "?go"))
+		old := deploy(w, "v1", releaseOf(o, "?go"))
 		old.Drain()
-		deploy(w, "v2", withCode(3, func(ctx context.Context, _ int) (string, error) {
+		deploy(w, "v2", withCode(func(ctx context.Context, _ int) (string, error) {
 			_, _ = releasedFlow(o, "a:x ?go")(ctx, 0)
 			panic("a typo")
 		}))
@@ -54,7 +52,7 @@ func TestAnOldReleaseThatDiffersDoesNotHideABug(t *testing.T) {
 		old.Restart()
 		offerTo(w, "a", "go")
 		wantParked(w, run, "a typo")
-		deploy(w, "v3", inEdition(3, o, "a:x ?go"))
+		deploy(w, "v3", releaseOf(o, "a:x ?go"))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
 	})
 }
@@ -65,7 +63,7 @@ func TestAdviceNamesNoReleaseOfAFrontEnd(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
 			web := deploy(w, "web7", func(*pawl.App) {})
-			old := deploy(w, "v1", inEdition(3, o, "?go"))
+			old := deploy(w, "v1", releaseOf(o, "?go"))
 			if !beginsOnV1 {
 				old.Drain()
 			}
@@ -73,7 +71,7 @@ func TestAdviceNamesNoReleaseOfAFrontEnd(t *testing.T) {
 			if w.Advance(time.Hour); beginsOnV1 {
 				old.Drain()
 			}
-			faulty := deploy(w, "v2", withCode(3, func(ctx context.Context, _ int) (string, error) {
+			faulty := deploy(w, "v2", withCode(func(ctx context.Context, _ int) (string, error) {
 				_, _ = releasedFlow(o, "?go a:x")(ctx, 0)
 				panic("a typo")
 			}))

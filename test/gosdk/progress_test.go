@@ -49,7 +49,7 @@ func troubleAt(trouble func(context.Context) error) *importer {
 }
 
 func serveImport(w *pawltest.World, code func(context.Context, int) (int, error)) {
-	w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, importFlow, code, pawl.Checked()) })
+	w.Host(func(app *pawl.App) { pawl.RegisterWorkflow(app, importFlow, code) })
 }
 
 func hang(ctx context.Context) error {
@@ -67,7 +67,7 @@ func TestAnActionGoesOnFromItsProgress(t *testing.T) {
 		"a failed try and a crash": {trouble: func(context.Context) error { return pawl.RetryAfter(errors.New("busy"), time.Hour) }, crashes: true},
 		"a crash":                  {trouble: hang, crashes: true},
 		"a try without progress":   {trouble: hang, policy: pawl.Backoff{ProgressTimeout: time.Hour}},
-		"a refusal and a retry":    {trouble: func(context.Context) error { return errors.New("a bad row") }},
+		"a refusal and a retry":    {trouble: func(context.Context) error { return pawl.Final(errors.New("a bad row")) }},
 		"tries that are spent":     {trouble: func(context.Context) error { return pawl.Retry(errors.New("busy")) }, policy: pawl.Backoff{Attempts: 1}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -164,7 +164,7 @@ func TestARepeatedCallGoesOnFromItsProgress(t *testing.T) {
 					}
 					switch meetings++; meetings {
 					case 1, 3:
-						return errors.New("a bad row")
+						return pawl.Final(errors.New("a bad row"))
 					case 2: // the repetition is cut off before it has saved anything
 						return hang(ctx)
 					}

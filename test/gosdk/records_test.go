@@ -25,8 +25,7 @@ func placeOrder(ctx context.Context) (receipt string, err error) {
 func TestRecordsOfAnOrder(t *testing.T) {
 	testRecordsOfAnOrder(t, func(*pawl.App) {})
 	testRecordsOfAnOrder(t, func(app *pawl.App) {
-		pawl.Edition(app, 2)
-		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: time.Minute})
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Minute})
 	})
 }
 

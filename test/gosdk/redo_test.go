@@ -20,6 +20,7 @@ type webShop struct {
 	mu       sync.Mutex
 	standing map[string]string // the effects by their keys
 	bug      string
+	policy   pawl.Backoff
 }
 
 type webShopTill struct{ shop *webShop }
@@ -50,7 +51,7 @@ func (s *webShop) release(bug string) {
 
 func (s *webShop) do(ctx context.Context, effect string) (string, error) {
 	if s.has("refuses " + effect) {
-		return "", errors.New("refused")
+		return "", pawl.Final(errors.New("refused"))
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
@@ -77,7 +78,7 @@ func (s *webShop) steps(ctx context.Context, script string) (string, error) {
 		var err error
 		switch name := step[1:]; {
 		case step[0] == '+':
-			result, err = pawl.ActOn(ctx, name, s.do, name, refundOf(name))
+			result, err = pawl.ActOn(ctx, name, s.do, name, refundOf(name), s.policy)
 		case step[0] == '?':
 			result, err = pawl.Receive[string](ctx, name)
 		case step == "nap":
@@ -85,11 +86,11 @@ func (s *webShop) steps(ctx context.Context, script string) (string, error) {
 		case step == "child":
 			result, err = pawl.Delegate(ctx, step, aFlow.Ref("b"), aFlow.Run, 1).Wait(ctx)
 		case step == "check" && slices.Contains(results, "garbage"):
-			err = errors.New("garbage")
+			err = pawl.Final(errors.New("garbage"))
 		case step == "check":
 			continue
 		default:
-			result, err = pawl.ActOn(ctx, step, s.do, step)
+			result, err = pawl.ActOn(ctx, step, s.do, step, s.policy)
 		}
 		if results = append(results, result); err != nil {
 			return "", err
@@ -130,7 +131,12 @@ func planText(p *pawl.RedoPlan) string {
 
 func redo(w *pawltest.World, run *pawl.Future[string], from, want string) *pawl.RedoPlan {
 	w.Helper()
-	plan, err := w.Admin().PlanRedo(w.Context(), run.ID(), from)
+	return redoChoosing(w, run, from, want, pawl.RedoChoices{})
+}
+
+func redoChoosing(w *pawltest.World, run *pawl.Future[string], from, want string, choices pawl.RedoChoices) *pawl.RedoPlan {
+	w.Helper()
+	plan, err := w.Admin().PlanRedoWith(w.Context(), run.ID(), from, choices)
 	if wantNoError(w, err); planText(plan) != want {
 		w.Errorf("the plan is %q, want %q", planText(plan), want)
 	}
@@ -142,25 +148,23 @@ func redo(w *pawltest.World, run *pawl.Future[string], from, want string) *pawl.
 func TestRedo(t *testing.T) {
 	for name, c := range map[string]struct {
 		script, bug, from, plan, effects string
-		checked                          bool
-		reports                          int
+		keep, repeat                     string
 	}{
 		"a refusal":                  {script: "pack ship", bug: "refuses ship", from: "ship", plan: "ship:again", effects: "pack ship"},
 		"no step is named":           {script: "pack ship", bug: "refuses ship", plan: "ship:again", effects: "pack ship"},
 		"a refunded charge":          {script: "pack +pay ship", bug: "refuses ship", from: "ship", plan: "pay:was_undone ship:again", effects: "pack pay ship"},
-		"a panic that fails":         {script: "+pay ship", bug: "panics after ship", from: "ship", plan: "pay:was_undone ship:same_key", effects: "pay ship"},
-		"a panic that parks":         {script: "+pay ship", bug: "panics after ship", from: "ship", plan: "ship:same_key", effects: "pay ship", checked: true},
-		"an action that retries":     {script: "+pay ship", bug: "loses ship", from: "pay", plan: "pay:undo ship:same_key", effects: "pay ship", checked: true},
-		"a wrong result":             {script: "+pay +ship nap", bug: "garbles ship", from: "ship", plan: "ship:undo nap:again", effects: "pay ship", checked: true},
-		"an effect without undo":     {script: "mail nap", bug: "garbles mail", from: "mail", plan: "mail:report nap:again", effects: "mail mail", reports: 1},
-		"an answer":                  {script: "+pay ?ok ship", bug: "refuses ship", from: "ship", plan: "pay:was_undone ok:keeps_answer ship:again", effects: "pay ship", reports: 1},
+		"a panic that parks":         {script: "+pay ship", bug: "panics after ship", from: "ship", plan: "ship:same_key", effects: "pay ship"},
+		"an action that retries":     {script: "+pay ship", bug: "loses ship", from: "pay", plan: "pay:undo ship:same_key", effects: "pay ship"},
+		"a wrong result":             {script: "+pay +ship nap", bug: "garbles ship", from: "ship", plan: "ship:undo nap:again", effects: "pay ship"},
+		"an effect without undo":     {script: "mail nap", bug: "garbles mail", from: "mail", repeat: "mail", plan: "mail:repeat nap:again", effects: "mail mail"},
+		"an answer":                  {script: "+pay ?ok ship", bug: "refuses ship", from: "ship", keep: "ok", plan: "pay:was_undone ok:keeps_answer ship:again", effects: "pay ship"},
 		"an event after the failure": {script: "+pay ship ?ok", bug: "refuses ship", from: "ship", plan: "pay:was_undone ship:again", effects: "pay ship"},
 		"a child that has failed": {
-			script: "pack child", bug: "garbles label", from: "label", plan: "child:goes_on (label:was_undone)", effects: "box label pack", checked: true,
+			script: "pack child", bug: "garbles label", from: "label", plan: "child:goes_on (label:was_undone)", effects: "box label pack",
 		},
-		"a child that is parked": {script: "+pay child", bug: "panics after label", plan: "(label:same_key)", effects: "box label pay", checked: true},
+		"a child that is parked": {script: "+pay child", bug: "panics after label", plan: "(label:same_key)", effects: "box label pay"},
 		"a child that has succeeded": {
-			script: "child nap", from: "child", plan: "child:report nap:again", effects: "box box label label", reports: 1, checked: true,
+			script: "child nap", from: "child", repeat: "child", plan: "child:repeat nap:again", effects: "box box label label",
 		},
 	} {
 		for _, suspendAfter := range []string{"0", "1000h"} {
@@ -168,17 +172,20 @@ func TestRedo(t *testing.T) {
 				t.Setenv("PAWL_SUSPEND_AFTER", suspendAfter)
 				pawltest.Run(t, func(w *pawltest.World) {
 					s := &webShop{bug: c.bug}
-					run := s.open(w, &c.script, map[bool][]pawl.TypeOption{true: {pawl.Checked()}}[c.checked]...)
+					if strings.HasPrefix(c.bug, "panics") {
+						s.policy.Attempts = 1
+					}
+					run := s.open(w, &c.script)
 					if strings.Contains(c.script, "?ok") {
 						offer(w, "ok", "ok")
 					}
 					w.Advance(time.Hour)
 					s.release("")
-					redo(w, run, c.from, c.plan)
+					redoChoosing(w, run, c.from, c.plan, pawl.RedoChoices{Keep: strings.Fields(c.keep), Repeat: strings.Fields(c.repeat)})
 					wantResult(w, aFlow.Start(w.Context(), "a", 0), 3, strings.NewReplacer("+", "", "?", "", "child", "box label").Replace(c.script))
 					s.want(w, c.effects)
-					if parked := parkedNow(w); len(parked) != c.reports {
-						w.Errorf("parked: %+v; want %d reports", parked, c.reports)
+					if parked := parkedNow(w); len(parked) > 0 {
+						w.Errorf("parked: %+v", parked)
 					}
 				})
 			})
@@ -213,7 +220,7 @@ func TestRedoWaitsForItsUndos(t *testing.T) {
 func TestReplayKeepsTheWait(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		s, script := &webShop{}, "+pay nap ?review ship"
-		run := s.open(w, &script, pawl.Checked())
+		run := s.open(w, &script)
 		w.Advance(day)
 		redo(w, run, "", "")
 		wantWhy(w, run, pawl.StatusWaiting, "sleeps until")
@@ -221,7 +228,9 @@ func TestReplayKeepsTheWait(t *testing.T) {
 		wantWhy(w, run, pawl.StatusWaiting, "waits for review")
 		script = "+pay nap ship" // the release is rolled back
 		redo(w, run, "", "")
-		wantResult(w, run, 0, "pay nap ship")
+		wantParked(w, run, `the wait for the event "review"`)
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 0, "pay nap ship")
 		s.want(w, "pay ship")
 	})
 }

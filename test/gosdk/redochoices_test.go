@@ -18,31 +18,29 @@ func TestRedoFollowsDeclarationsAndChoices(t *testing.T) {
 		script, from, keep, repeat string
 		undeclared                 bool
 		asks, effects              string
-		reports                    int
 	}{
 		"declared steps": {
 			script: "+vm *firewall =payout ~price ship", from: "ship", effects: "vm firewall payout price unvm vm firewall price ship",
 		},
 		"no declaration and no choice": {
-			script: "+vm *firewall =payout ship", from: "ship", undeclared: true, asks: "firewall payout", reports: 2,
-			effects: "vm firewall payout unvm vm firewall payout ship",
+			script: "+vm *firewall =payout ship", from: "ship", undeclared: true, asks: "firewall payout", effects: "vm firewall payout unvm",
 		},
 		"choices": {
 			script: "+vm *firewall =payout ship", from: "ship", undeclared: true, keep: "pay*", repeat: "firewall", effects: "vm firewall payout unvm vm firewall ship",
 		},
 		"a choice against a declaration": {script: "+vm =mail ship", from: "ship", repeat: "mail", effects: "vm mail unvm vm mail ship"},
-		"a named step that is kept":      {script: "=mail ship", from: "mail", effects: "mail mail ship", reports: 1},
+		"a named step that is kept":      {script: "=mail ship", from: "mail", asks: "mail", effects: "mail"},
 		"a name of several kept steps":   {script: "=mail =mail ship", from: "mail", effects: "mail mail ship"},
 		"a freed lock":                   {script: "*lock -unlock =mail ship", from: "ship", effects: "lock mail unlock lock ship unlock"},
 		"a freed lock, without a step":   {script: "*lock -unlock =mail ship", effects: "lock mail unlock lock ship unlock"},
 		"a freed lock that is undeclared": {
-			script: "*lock -unlock ship", from: "ship", undeclared: true, asks: "lock", reports: 1, effects: "lock unlock ship unlock",
+			script: "*lock -unlock ship", from: "ship", undeclared: true, asks: "lock", effects: "lock unlock",
 		},
 		"a freed lock that is chosen": {script: "*lock -unlock ship", undeclared: true, repeat: "lock", effects: "lock unlock lock ship unlock"},
 		"a child that only mails":     {script: "+pay @=mail ship", from: "ship", effects: "pay mail unpay pay ship"},
 		"a child that only reads":     {script: "+pay @~poll ship", from: "ship", effects: "pay poll unpay pay poll ship"},
 		"a child that does both": {
-			script: "+pay @=mail,*dns ship", from: "ship", asks: "@=mail,*dns", reports: 1, effects: "pay mail dns unpay pay mail dns ship",
+			script: "+pay @=mail,*dns ship", from: "ship", asks: "@=mail,*dns", effects: "pay mail dns unpay",
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -53,9 +51,13 @@ func TestRedoFollowsDeclarationsAndChoices(t *testing.T) {
 				if wantNoError(w, err); openChoices(plan) != c.asks {
 					w.Errorf("the plan asks for %q, want %q", openChoices(plan), c.asks)
 				}
-				wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), c.from, plan))
-				wantScriptDone(w)
-				o.want(w, c.effects, c.reports)
+				if err := w.Admin().Redo(w.Context(), run.ID(), c.from, plan); (err != nil) != (c.asks != "") {
+					w.Errorf("with the open choices %q the redo gives %v", c.asks, err)
+				}
+				if c.asks == "" {
+					wantScriptDone(w)
+				}
+				o.want(w, c.effects, 0)
 			})
 		})
 	}
@@ -114,7 +116,7 @@ func TestRedoAsksAgainIfTheSubjectHasChanged(t *testing.T) {
 			}
 			answer, err := pawl.Ask[string](ctx, "approve", sum).Wait(ctx)
 			return fmt.Sprint(sum, answer), errors.Join(err, nap(ctx, 10))
-		}, pawl.Checked())
+		})
 		offer(w, "approve", "first")
 		w.Advance(day)
 		price = 1200
@@ -147,7 +149,7 @@ func TestRedoKeepsTheChildrenThatHaveSucceeded(t *testing.T) {
 				failures = append(failures, err)
 			}
 			return "done", errors.Join(failures...)
-		}, pawl.Checked())
+		})
 		w.Advance(time.Hour)
 		o.change(func() { o.effects = nil })
 		wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "ship", nil))
@@ -161,9 +163,9 @@ func TestRedoStaysBehindDropUndos(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outsideLog{}
 		run := o.start(w, "+pay ship final +pay ship ?more")
-		redo(w, run, "ship", "ship#2:report more:again")
-		o.want(w, "pay ship pay ship ship", 1)
-		redo(w, run, "pay#1", "pay:report ship:report pay#2:undo ship#3:report more:again")
+		redoChoosing(w, run, "ship", "ship#2:repeat more:again", pawl.RedoChoices{Repeat: []string{"ship"}})
+		o.want(w, "pay ship pay ship ship", 0)
+		redoChoosing(w, run, "pay#1", "pay:repeat ship:repeat pay#2:undo ship#3:repeat more:again", pawl.RedoChoices{Repeat: []string{"pay#1", "ship"}})
 	})
 	pawltest.Run(t, func(w *pawltest.World) {
 		run := new(outsideLog).start(w, "+pay final +pay final ?more")
@@ -228,7 +230,7 @@ func TestRedoHasANewClock(t *testing.T) {
 					}
 				}
 				return "done", nap(ctx, 10)
-			}, pawl.Checked())
+			})
 			w.Advance(day)
 			wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), from, nil))
 			if wantResult(w, run, 11, "done"); ages[from] > time.Minute {

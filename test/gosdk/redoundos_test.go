@@ -23,7 +23,7 @@ func TestDropUndosSparesTheLaterStepsThatARedoKeeps(t *testing.T) {
 					return "", pawl.RetryAfter(errors.New("no answer"), 3*day)
 				}
 				return "", nil
-			}, undoBy("release"))
+			}, undoBy("release"), pawl.Backoff{KeyLife: 7 * day})
 		},
 	} {
 		t.Run(plan, func(t *testing.T) {
@@ -34,7 +34,7 @@ func TestDropUndosSparesTheLaterStepsThatARedoKeeps(t *testing.T) {
 						return "", err
 					}
 					_, err := step(ctx, f)
-					return "", cmp.Or(err, errors.New("sold out"))
+					return "", cmp.Or(err, pawl.Final(errors.New("sold out")))
 				}
 				run, _ := f.start(w)
 				w.Advance(2*day + time.Hour)
@@ -49,7 +49,7 @@ func TestDropUndosSparesTheLaterStepsThatARedoKeeps(t *testing.T) {
 
 func TestARepeatedStepIsUndoneByARunOfItsOwn(t *testing.T) {
 	t.Parallel()
-	for _, how := range []string{"redo", "resume of the parent"} {
+	for _, how := range []string{"redo", "redo of the parent"} {
 		t.Run(how, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
 				f := &family{parent: func(ctx context.Context, _ int) (string, error) { return childRun(ctx, 1).Wait(ctx) }}
@@ -59,7 +59,7 @@ func TestARepeatedStepIsUndoneByARunOfItsOwn(t *testing.T) {
 					}
 					return f.ship(ctx)
 				}
-				repeat := func(id string) error { return w.Admin().Resume(w.Context(), id) }
+				repeat := func(id string) error { return w.Admin().Redo(w.Context(), id, "", nil) }
 				if how == "redo" {
 					f.parent, repeat = f.child, func(id string) error { return w.Admin().Redo(w.Context(), id, "ship", nil) }
 				}

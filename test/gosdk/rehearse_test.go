@@ -59,10 +59,9 @@ func rehearsedFlow(o *outside, script string) flowCode {
 }
 
 func TestRehearsal(t *testing.T) {
-	const needsResult = ": the later steps are not rehearsed, since the code needs a real result"
+	const newStep = ": the code has a new step before it, or in its place"
 	for name, c := range map[string]struct {
 		old, next, want string
-		unchecked       bool
 	}{
 		"the same code":           {old: "a 1 sum tell nap b", next: "a 1 sum tell nap b", want: "continues"},
 		"an open question":        {old: "a ask b", next: "a ask c", want: "continues"},
@@ -70,36 +69,31 @@ func TestRehearsal(t *testing.T) {
 		"swapped calls":           {old: "1 2 nap", next: "2 1 nap", want: "continues"},
 		"a patch":                 {old: "a nap", next: "patch a nap", want: "continues"},
 		"plain goroutines":        {old: "a,nap&mail,ask", next: "a,nap&mail,ask", want: "continues"},
-		"a step of a goroutine":   {old: "a,nap&mail,ask", next: "audit,a,nap&mail,ask", want: `would run the new step "audit"` + needsResult},
-		"a step before the wait":  {old: "a nap", next: "a audit nap", want: `would run the new step "audit"`},
-		"several steps":           {old: "a nap", next: "audit tell sum a nap", want: `would run the new steps "audit", "tally.Add", "tally.Sum"`},
-		"a call of the same name": {old: "100 nap", next: "2 100 nap", want: `would run the new step "tally.Add"`},
-		"a new question":          {old: "a nap", next: "ask a nap", want: `would run the new step "ok"` + needsResult},
-		"a new loop":              {old: "a nap", next: "poll a nap", want: `would run the new step "poll"`},
+		"a step of a goroutine":   {old: "a,nap&mail,ask", next: "audit,a,nap&mail,ask", want: `would park at "pay"` + newStep},
+		"a step before the wait":  {old: "a nap", next: "a audit nap", want: `would park at "nap"` + newStep},
+		"several steps":           {old: "a nap", next: "audit tell sum a nap", want: `would park at "pay"` + newStep},
+		"a call of the same name": {old: "100 nap", next: "2 100 nap", want: `would park at "tally.Add"` + newStep},
+		"a new question":          {old: "a nap", next: "ask a nap", want: `would park at "pay"` + newStep},
+		"a new loop":              {old: "a nap", next: "poll a nap", want: `would park at "pay"` + newStep},
 		"another input":           {old: "a nap", next: "c nap", want: `would park at "pay": the input differs`},
-		"an input behind a step":  {old: "a nap", next: "audit c nap", want: `would park at "pay": the input differs`},
-		"a renamed step":          {old: "mail nap", next: "audit nap", want: `would park at "mail": the code has a step with another name in its place`},
+		"an input behind a step":  {old: "a nap", next: "audit c nap", want: `would park at "pay"` + newStep},
+		"a renamed step":          {old: "mail nap", next: "audit nap", want: `would park at "mail"` + newStep},
 		"a removed step":          {old: "a nap", next: "nap", want: `would park at "pay": the code no longer reaches it`},
 		"an early end":            {old: "a mail nap", next: "a", want: `would park at "mail": the code no longer reaches it`},
 		"a renamed field":         {old: "cents nap", next: "amount nap", want: `would park at "quote": the code ends with an error`},
 		"an error":                {old: "a nap", next: "a fail", want: `would park at "pay": the code ends with an error`},
 		"a panic":                 {old: "a nap", next: "panic", want: "would park before the first step: the code ends with an error"},
 		"code that hangs":         {old: "a nap", next: "a hang", want: `would stall at "pay": the code has made no step for 30s`},
-		"a read without a record": {old: "a nap", next: "a list nap", want: `cannot be followed at "pay": the code reads data that is not in the run's record`},
-		"unchecked, an input":     {old: "1 nap", next: "2 nap", unchecked: true, want: `would continue with a difference at "tally.Add": the input differs`},
-		"unchecked, a removal":    {old: "a nap", next: "nap", unchecked: true, want: `would continue with a difference at "pay": the code no longer reaches it`},
+		"a read without a record": {old: "a nap", next: "a list nap", want: `would park at "pay": the code ends with an error`},
+		"another argument":        {old: "1 nap", next: "2 nap", want: `would park at "tally.Add": the input differs`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			pawltest.Run(t, func(w *pawltest.World) {
-				var opts []pawl.TypeOption
-				if !c.unchecked {
-					opts = append(opts, pawl.Checked())
-				}
-				startFlow(w, rehearsedFlow(&outside{}, c.old), opts...)
+				startFlow(w, rehearsedFlow(&outside{}, c.old))
 				w.Advance(time.Hour)
 				untouched, before := &outside{}, fmt.Sprint(w.Timeline(), pawltest.State(w, aTally))
-				got := w.Rehearse(nextRelease(rehearsedFlow(untouched, c.next), opts...), pawl.RehearseOptions{})
+				got := w.Rehearse(nextRelease(rehearsedFlow(untouched, c.next)), pawl.RehearseOptions{})
 				if got.Summary != "flow: 1 "+c.want || (len(got.Misfits) == 0) != (c.want == "continues") {
 					w.Errorf("the rehearsal gives %+v, want %s", got, c.want)
 				}
@@ -120,14 +114,14 @@ func TestCheckRehearses(t *testing.T) {
 			aFlow.Start(w.Context(), fmt.Sprint(n), n)
 		}
 		w.Advance(time.Hour)
-		next := nextRelease(rehearsedFlow(&outside{}, "audit b nap"))
+		next := nextRelease(rehearsedFlow(&outside{}, "b nap"))
 		const want = `of the runs of flow, 50 would park at "pay": the input differs ` +
 			`(flow/0: the action "pay" has a different input than the recorded one). ` +
 			`Keep the old code for these runs under pawl.Patched. To deploy anyway and let them park, add "flow.pay" to the arguments of app.Check`
-		if err, _ := errors.AsType[*pawl.MisfitError](w.Check(next, "flow.audit")); err == nil || strings.Join(err.Misfits, "\n") != want {
+		if err, _ := errors.AsType[*pawl.MisfitError](w.Check(next, "flow.other")); err == nil || strings.Join(err.Misfits, "\n") != want {
 			w.Errorf("the check gives %v", err)
 		}
-		wantNoError(w, errors.Join(w.Check(next, "flow.audit", "flow.pay"), w.Check(next, "flow")))
+		wantNoError(w, errors.Join(w.Check(next, "flow.other", "flow.pay"), w.Check(next, "flow")))
 		if got := w.Rehearse(next, pawl.RehearseOptions{Sample: 7}); got.Verdicts[0].Count != 7 || got.Omitted != 43 {
 			w.Errorf("a sample gives %+v", got)
 		}
@@ -137,17 +131,17 @@ func TestCheckRehearses(t *testing.T) {
 func TestRehearsalOfACorrection(t *testing.T) {
 	for name, c := range map[string]struct{ bad, corrected, again string }{
 		"a panic":   {"a panic", "a b", `would park at "pay" after a resume: the code ends with an error`},
-		"an error":  {"a fail", "a b", `would fail at "pay" after a resume: the code ends with an error`},
+		"an error":  {"a fail", "a b", `would park at "pay" after a resume: the code ends with an error`},
 		"a refusal": {"a 13", "a 12", "would continue after a resume"}, // a resume repeats the call
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			pawltest.Run(t, func(w *pawltest.World) {
 				o := &outside{}
-				run := startFlow(w, rehearsedFlow(o, c.bad), pawl.Checked())
+				run := startFlow(w, rehearsedFlow(o, c.bad))
 				wantParked(w, run, "")
 				for script, want := range map[string]string{c.bad: c.again, c.corrected: "would continue after a resume"} {
-					got := w.Rehearse(nextRelease(rehearsedFlow(o, script), pawl.Checked()), pawl.RehearseOptions{})
+					got := w.Rehearse(nextRelease(rehearsedFlow(o, script)), pawl.RehearseOptions{})
 					if got.Summary != "flow: 1 parked "+want || len(got.Misfits) > 0 {
 						w.Errorf("%q gives %+v, want %s", script, got, want)
 					}
@@ -164,9 +158,9 @@ func TestRehearsalOfASavedRun(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		for _, file := range []string{"testdata/savedrun.json", "testdata/savedrun42.json"} {
-			for script, want := range map[string]string{"mail 1 sum tell ask": "goes_on", "mail audit 1 sum tell ask": "new_step", "mail 1 fail": "parks"} {
+			for script, want := range map[string]string{"mail 1 sum tell ask": "goes_on", "mail audit 1 sum tell ask": "parks", "mail 1 fail": "parks"} {
 				o := &outside{}
-				got := w.Rehearse(nextRelease(rehearsedFlow(o, script), pawl.Checked()), pawl.RehearseOptions{File: file})
+				got := w.Rehearse(nextRelease(rehearsedFlow(o, script)), pawl.RehearseOptions{File: file})
 				if o.want(w); got.Verdicts[0].Forecast != want {
 					w.Errorf("%s on %q gives %+v, want %s", file, script, got, want)
 				}

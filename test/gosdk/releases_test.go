@@ -99,7 +99,7 @@ func releasedFlow(o *outside, script string) flowCode {
 			case "race":
 				err = quitOrPay(ctx, o, strings.Split(what, ","))
 			case "fail":
-				return "", errors.New("no")
+				return "", pawl.Final(errors.New("no"))
 			default:
 				err = askOrPay(ctx, o, name, what, undo)
 			}
@@ -159,7 +159,7 @@ func deploy(w *pawltest.World, version string, register func(*pawl.App)) *pawlte
 
 func releaseOf(o *outside, script string, opts ...pawl.TypeOption) func(*pawl.App) {
 	return func(app *pawl.App) {
-		pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, script), append(opts, pawl.Checked())...)
+		pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, script), opts...)
 		pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, _ int) (string, error) { return "", o.act(ctx, "child") })
 		pawl.RegisterFunc(app, func(string) *clerk { return &clerk{o} })
 		if strings.Contains(script, "withdraw") {
@@ -187,20 +187,20 @@ func TestARunMeetsARelease(t *testing.T) {
 		parked    string
 		world     string
 	}{
-		"a step is added":                  {old: "a:x ?go", next: "b:y a:x ?go", world: "x y"},
-		"its result is read":               {old: "a:x ?go", next: "screen a:x ?go", world: "x screen"},
-		"a child is added":                 {old: "a:x ?go", next: "child:c a:x ?go", world: "x child"},
+		"a step is added":                  {old: "a:x ?go", next: "b:y a:x ?go", parked: `expected step "a", got "b"`, world: "x"},
+		"its result is read":               {old: "a:x ?go", next: "screen a:x ?go", parked: `expected step "a", got "screen"`, world: "x"},
+		"a child is added":                 {old: "a:x ?go", next: "child:c a:x ?go", parked: `expected step "a", got "c"`, world: "x"},
 		"a step is renamed":                {old: "a:x ?go", next: "b:x ?go", parked: `expected step "a", got "b"`, world: "x"},
-		"and moved":                        {old: "m:y a:x ?go", next: "b:x m:y ?go", parked: `expected step "a", got "b"`, world: "y x"},
-		"behind a step that is read":       {old: "a:x ?go", next: "screen b:x ?go", parked: `expected step "a", got "b"`, world: "x screen"},
+		"and moved":                        {old: "m:y a:x ?go", next: "b:x m:y ?go", parked: `expected step "m", got "b"`, world: "y x"},
+		"behind a step that is read":       {old: "a:x ?go", next: "screen b:x ?go", parked: `expected step "a", got "screen"`, world: "x"},
 		"a child is renamed":               {old: "child:c ?go", next: "child:d ?go", parked: `the new step "d"`, world: "child"},
 		"the id of a callee changes":       {old: "debit:1 ?go", next: "debit:2 ?go", parked: "The id of the actor or child workflow", world: "debit"},
 		"a former name is declared":        {old: "a:x ?go a:y", next: "b:x ?go b:y", opts: []pawl.TypeOption{pawl.FormerStep("a", "b")}, world: "x y"},
 		"for names with ids":               {old: "a1:x ?go", next: "b1:x ?go", opts: []pawl.TypeOption{pawl.FormerStep("a*", "b*")}, world: "x"},
 		"a method is renamed":              {old: "debit:1 ?go", next: "withdraw:1 ?go", world: "debit"},
-		"a step is added, and an input":    {old: "a:x ?go", next: "b:y a:z ?go", parked: `has the input "z"`, world: "x"},
-		"a typo under a clean-up":          {old: "a:x b:y ?go", next: "a:x typo b:y ?go", parked: "a typo", world: "x y"},
-		"a typo before the open wait":      {old: "a:x ?go", next: "a:x typo ?go", parked: "a typo", world: "x"},
+		"a step is added, and an input":    {old: "a:x ?go", next: "b:y a:z ?go", parked: `expected step "a", got "b"`, world: "x"},
+		"a typo under a clean-up":          {old: "a:x b:y ?go", next: "a:x typo b:y ?go", parked: `expected step "b", got "refund"`, world: "x y"},
+		"a typo before the open wait":      {old: "a:x ?go", next: "a:x typo ?go", parked: `got the new step "refund"`, world: "x"},
 		"a patch moves a step behind":      {old: "a:x ?go", next: "-a:x ?go +a:x", world: "x"},
 		"a patch moves a step ahead":       {old: "?go a:x", next: "+a:x ?go -a:x", world: "x"},
 		"an approved sum changes":          {old: "?pay:120 ?go a:120", next: "?pay:1200 ?go a:1200", before: "pay", parked: `subject "1200"`, world: "120"},
@@ -210,7 +210,7 @@ func TestARunMeetsARelease(t *testing.T) {
 		"an undo is added":                 {old: "a:x b:y/-y ?go fail", next: "a:x/-x b:y/-y ?go fail", world: "x y -y -x"},
 		"an undo is corrected":             {old: "a:x/wrong ?go fail", next: "a:x/-x ?go fail", world: "x -x"},
 		"a release that differs has other": {old: "a:x/-x b:y ?go fail", next: "a:x/wrong b:z ?go fail", parked: `"z"`, world: "x y -x"},
-		"a race gains a part":              {old: "race:trial ?go", next: "race:trial,past ?go", before: "quit"},
+		"a race gains a part":              {old: "race:trial ?go", next: "race:trial,past ?go", before: "quit", parked: `got the new step "past"`},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -232,9 +232,7 @@ func TestARunMeetsARelease(t *testing.T) {
 					w.Advance(time.Hour)
 				}
 				o.want(w, strings.Fields(c.world)...)
-				if in, _ := run.Status(w.Context()); (in.Status == pawl.StatusParked) != strings.Contains(c.world, "x screen") && c.parked != "" {
-					w.Errorf("the run is %s: %s", in.Status, in.Why)
-				} else if c.parked == "" && in.Status != pawl.StatusDone && in.Status != pawl.StatusFailed {
+				if in, _ := run.Status(w.Context()); in.Status != pawl.StatusDone && in.Status != pawl.StatusFailed {
 					w.Errorf("the run is %s: %s", in.Status, in.Why)
 				}
 			})
@@ -244,9 +242,9 @@ func TestARunMeetsARelease(t *testing.T) {
 
 // The only worker of v2 restarts beside those of v1, or v2 is rolled back, after the run has taken the patch.
 func TestAPatchedRunWaitsForItsRelease(t *testing.T) {
-	for name, c := range map[string]struct{ old, next, world string }{
-		"a new bank": {"old:x ?go", "+new:y -old:x ?go", "y"},
-		"no fee":     {"fee:x ?go", "-fee:x ?go", ""},
+	for name, c := range map[string]struct{ old, next, parked, world string }{
+		"a new bank": {"old:x ?go", "+new:y -old:x ?go", `expected step "new", got "old"`, "y"},
+		"no fee":     {"fee:x ?go", "-fee:x ?go", `got the new step "fee"`, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -260,7 +258,7 @@ func TestAPatchedRunWaitsForItsRelease(t *testing.T) {
 				w.Crash() // the order of the releases outlasts the engine
 				deploy(w, "v1", releaseOf(o, c.old))
 				offerTo(w, "a", "go")
-				wantParked(w, run, `the release v2 recorded the patch "patch"`)
+				wantParked(w, run, c.parked)
 				deploy(w, "v2", releaseOf(o, c.next))
 				wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
 				o.want(w, strings.Fields(c.world)...)
@@ -363,7 +361,7 @@ func TestOldCodeDoesNotLoseAMemberOfAnInput(t *testing.T) {
 	})
 }
 
-// Released programs have the time in their subjects, and undos with values that are not recorded.
+// The subject has the time, so it differs in each replay of the same code.
 func TestOneReleaseWithAnotherSubject(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
@@ -371,18 +369,12 @@ func TestOneReleaseWithAnotherSubject(t *testing.T) {
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				_, err := pawl.Ask[bool](ctx, "ok", time.Now()).Wait(ctx) //nolint:forbidigo // the clock of the test's world
 				return "done", errors.Join(err, askOrPay(ctx, nil, "?go", "", ""))
-			}, pawl.Checked())
+			})
 		}
-		v1 := deploy(w, "v1", code)
+		deploy(w, "v1", code)
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		offerTo(w, "a", "ok")
-		v1.Drain()
-		deploy(w, "v2", code)
-		offerTo(w, "a", "go")
-		wantResult(w, run, 1, "done")
-		if left := w.Pending(); len(left) != 1 || !strings.Contains(left[0].Why, "was asked with the subject") {
-			w.Errorf("the reports are %+v", left)
-		}
+		wantParked(w, run, "with the subject")
 	})
 }

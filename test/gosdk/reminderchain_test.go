@@ -43,9 +43,8 @@ func (m *meter) Stop(ctx context.Context, _ pawl.None) (pawl.None, error) {
 
 func (m *meter) Ticks(ctx context.Context, _ pawl.None) (int, error) { return m.ticks.Get(ctx), nil }
 
-func meterRelease(edition int, code meterCode) func(*pawl.App) {
+func meterRelease(code meterCode) func(*pawl.App) {
 	return func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterFunc(app, func(string) *meter { return &meter{code: code} })
 	}
 }
@@ -94,40 +93,38 @@ func TestAFixedReleaseResumesAChainOfReminders(t *testing.T) {
 	t.Parallel()
 	nothing := func(*pawltest.World) {}
 	for name, c := range map[string]struct {
-		edition   int
 		bug       meterCode
 		meanwhile func(*pawltest.World)
 		ticks     int
 	}{
-		"a panic":         {3, panics, nothing, 3},
-		"a restart":       {3, panics, (*pawltest.World).Crash, 3},
-		"a later request": {3, panics, func(w *pawltest.World) { callMeter(w, (*meter).Ticks, pawl.None{}) }, 3},
-		"a second bad release": {3, panics, func(w *pawltest.World) {
-			worse := deploy(w, "v1.1", meterRelease(3, panics))
+		"a panic":         {panics, nothing, 3},
+		"a restart":       {panics, (*pawltest.World).Crash, 3},
+		"a later request": {panics, func(w *pawltest.World) { callMeter(w, (*meter).Ticks, pawl.None{}) }, 3},
+		"a second bad release": {panics, func(w *pawltest.World) {
+			worse := deploy(w, "v1.1", meterRelease(panics))
 			w.Advance(day)
 			worse.Drain()
 		}, 3},
 
-		"edition 2":        {2, panics, nothing, 0},
-		"a returned error": {3, func(context.Context) error { return errors.New("no quota") }, nothing, 0},
-		"a call that would be repeated": {3, func(ctx context.Context) error {
+		"a returned error": {func(context.Context) error { return errors.New("no quota") }, nothing, 0},
+		"a call that would be repeated": {func(ctx context.Context) error {
 			_, err := pawl.Call(ctx, pawl.Actor[*meter]("other"), (*meter).Ticks, pawl.None{})
 			panic(err)
 		}, nothing, 0},
-		"removed by a method": {3, panics, func(w *pawltest.World) {
+		"removed by a method": {panics, func(w *pawltest.World) {
 			callMeter(w, (*meter).Stop, pawl.None{})
 			w.Crash()
 		}, 0},
-		"removed by a client": {3, panics, func(w *pawltest.World) { _ = pawl.Unschedule(w.Context(), theMeter, "tick") }, 0},
-		"set again":           {3, panics, func(w *pawltest.World) { callMeter(w, (*meter).Arm, 2*time.Hour) }, 1},
-		"purged":              {3, panics, func(w *pawltest.World) { _ = w.Admin().Purge(w.Context(), "meter", "m") }, 0},
+		"removed by a client": {panics, func(w *pawltest.World) { _ = pawl.Unschedule(w.Context(), theMeter, "tick") }, 0},
+		"set again":           {panics, func(w *pawltest.World) { callMeter(w, (*meter).Arm, 2*time.Hour) }, 1},
+		"purged":              {panics, func(w *pawltest.World) { _ = w.Admin().Purge(w.Context(), "meter", "m") }, 0},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				bad := breakChain(w, "v1", meterRelease(c.edition, c.bug))
+				bad := breakChain(w, "v1", meterRelease(c.bug))
 				c.meanwhile(w)
 				bad.Drain()
-				deploy(w, "v2", meterRelease(c.edition, works))
+				deploy(w, "v2", meterRelease(works))
 				wantTicks(w, c.ticks)
 			})
 		})
@@ -140,9 +137,9 @@ func TestAChainMovesToTheFixBesideTheBadRelease(t *testing.T) {
 	for versions, mostTries := range map[[2]string]int32{{"v1", "v2"}: 1, {"", ""}: 3} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			var tries atomic.Int32
-			breakChain(w, versions[0], meterRelease(3, func(context.Context) error { panic(tries.Add(1)) }))
+			breakChain(w, versions[0], meterRelease(func(context.Context) error { panic(tries.Add(1)) }))
 			callMeter(w, (*meter).Ticks, pawl.None{}) // the actor is in the memory of the bad release
-			deploy(w, versions[1], meterRelease(3, works))
+			deploy(w, versions[1], meterRelease(works))
 			if wantTicks(w, 3); tries.Load() > mostTries {
 				w.Errorf("the bad release has had %d firings", tries.Load())
 			}
@@ -154,9 +151,9 @@ func TestAChainMovesToTheFixBesideTheBadRelease(t *testing.T) {
 func TestAChainMovesToTheFixBesideASecondBadRelease(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		breakChain(w, "v1", meterRelease(3, panics)).Drain()
+		breakChain(w, "v1", meterRelease(panics)).Drain()
 		var tries atomic.Int32
-		deploy(w, "v2", meterRelease(3, func(context.Context) error {
+		deploy(w, "v2", meterRelease(func(context.Context) error {
 			if tries.Add(1) < 20 {
 				panic("another typo")
 			}
@@ -164,7 +161,7 @@ func TestAChainMovesToTheFixBesideASecondBadRelease(t *testing.T) {
 		}))
 		w.Advance(day)
 		callMeter(w, (*meter).Ticks, pawl.None{}) // the actor is in the memory of the second bad release
-		deploy(w, "v3", meterRelease(3, works))
+		deploy(w, "v3", meterRelease(works))
 		if wantTicks(w, 3); tries.Load() != 1 {
 			w.Errorf("the second bad release has had %d tries", tries.Load())
 		}
@@ -181,9 +178,9 @@ func TestAChainWaitsForTheEndOfARollback(t *testing.T) {
 		func(w *pawltest.World, _ *pawltest.Component) { _ = w.Admin().Bar(w.Context(), "v2") },
 	} {
 		pawltest.Run(t, func(w *pawltest.World) {
-			deploy(w, "v1", meterRelease(3, works)).Drain()
-			bad := breakChain(w, "v2", meterRelease(3, panics))
-			deploy(w, "v1", meterRelease(3, works))
+			deploy(w, "v1", meterRelease(works)).Drain()
+			bad := breakChain(w, "v2", meterRelease(panics))
+			deploy(w, "v1", meterRelease(works))
 			if w.Advance(day); callMeter(w, (*meter).Ticks, pawl.None{}) != 0 {
 				w.Error("the actor has gone back to the older release")
 			}
@@ -200,12 +197,12 @@ func TestAFiringWithAnActionIsResumedOnlyIfNothingHasPassedIt(t *testing.T) {
 		for isPassed, ticks := range map[bool]int{false: 3, true: 0} {
 			pawltest.Run(t, func(w *pawltest.World) {
 				var tries atomic.Int32
-				bad := breakChain(w, "v1", meterRelease(3, bills(&tries, panics, opts...)))
+				bad := breakChain(w, "v1", meterRelease(bills(&tries, panics, opts...)))
 				if isPassed {
 					callMeter(w, (*meter).Ticks, pawl.None{})
 				}
 				bad.Drain()
-				deploy(w, "v2", meterRelease(3, bills(&tries, works, opts...)))
+				deploy(w, "v2", meterRelease(bills(&tries, works, opts...)))
 				if wantTicks(w, ticks); int(tries.Load()) != max(1, ticks) {
 					w.Errorf("%d ticks have billed %d times", ticks, tries.Load())
 				}
@@ -217,11 +214,11 @@ func TestAFiringWithAnActionIsResumedOnlyIfNothingHasPassedIt(t *testing.T) {
 func TestARequestAheadOfTheResumedFiringRemovesIt(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		breakChain(w, "v1", meterRelease(3, panics)).Drain()
+		breakChain(w, "v1", meterRelease(panics)).Drain()
 		if err := errors.Join(w.Admin().Pause(w.Context(), "meter", "m"), pawl.Tell(w.Context(), theMeter, (*meter).Stop, pawl.None{})); err != nil {
 			w.Fatal(err)
 		}
-		deploy(w, "v2", meterRelease(3, works))
+		deploy(w, "v2", meterRelease(works))
 		w.Advance(time.Minute)
 		if err := w.Admin().Unpause(w.Context(), "meter", "m"); err != nil {
 			w.Fatal(err)
@@ -234,13 +231,13 @@ func TestARequestAheadOfTheResumedFiringRemovesIt(t *testing.T) {
 func TestTheFailedFiringsOfARepeatingReminderStayParked(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		bad := deploy(w, "v1", meterRelease(3, panics))
+		bad := deploy(w, "v1", meterRelease(panics))
 		if err := pawl.Schedule(w.Context(), theMeter, "daily", (*meter).Tick, pawl.None{}, pawl.Every(day)); err != nil {
 			w.Fatal(err)
 		}
 		w.Advance(3*day + time.Hour)
 		bad.Drain()
-		deploy(w, "v2", meterRelease(3, works))
+		deploy(w, "v2", meterRelease(works))
 		wantTicks(w, 0)
 	})
 }
@@ -256,7 +253,7 @@ func TestAFixedReleaseResumesManyChains(t *testing.T) {
 	release := func(version string, then meterCode) (*pawl.App, context.Context, <-chan struct{}) {
 		var firings atomic.Int32
 		all := make(chan struct{})
-		app, ctx := openIn(t, dir, pawl.Config{Version: version, Logger: slog.New(slog.DiscardHandler)}, meterRelease(3, func(ctx context.Context) error {
+		app, ctx := openIn(t, dir, pawl.Config{Version: version, Logger: slog.New(slog.DiscardHandler)}, meterRelease(func(ctx context.Context) error {
 			if firings.Add(1) == chains {
 				close(all)
 			}
@@ -290,12 +287,12 @@ func (m *meter) Work(_ context.Context, d time.Duration) (pawl.None, error) {
 func TestAChainMovesWhenItsActorIsIdleAgain(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		breakChain(w, "v1", meterRelease(3, panics))
+		breakChain(w, "v1", meterRelease(panics))
 		if err := pawl.Tell(w.Context(), theMeter, (*meter).Work, time.Minute); err != nil {
 			w.Fatal(err)
 		}
 		w.Advance(time.Second)
-		deploy(w, "v2", meterRelease(3, works))
+		deploy(w, "v2", meterRelease(works))
 		wantTicks(w, 3)
 	})
 }

@@ -23,10 +23,9 @@ func TestARepeatedMethodStopsBeforeAnUndeclaredCall(t *testing.T) {
 	for script, isMended := range map[string]bool{"?debit unready": true, "+vm ?debit book": true, "more book": false} {
 		t.Run(script, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				o := &outsideLog{edition: 2, refusals: map[string]int{"book": 2}}
+				o := &outsideLog{refusals: map[string]int{"book": 2}}
 				hostCheckout(w, o)
 				w.Host(func(app *pawl.App) {
-					pawl.Edition(app, 2)
 					pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
 						call := pawl.Go(ctx, pawl.Actor[*checkoutDesk]("c"), (*checkoutDesk).Checkout, script)
 						_, _ = o.play(ctx, "mail") // it is recorded behind the call, and has not followed its error
@@ -52,27 +51,26 @@ func TestARepeatedMethodStopsBeforeAnUndeclaredCall(t *testing.T) {
 	}
 }
 
-// The child fails since its call is parked. An operator resumes that call, and then the parent.
+// The child fails since its call is parked. An operator resumes that call, and then redoes the parent.
 func TestARenewedChildGetsTheResultOfItsResumedCall(t *testing.T) {
 	t.Parallel()
-	inBothEditions(t, func(w *pawltest.World, edition int) {
-		o := &outsideLog{edition: edition, bug: true}
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outsideLog{bug: true}
 		hostCheckout(w, o)
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
 				if script != "" {
 					if result, err := checkOut(ctx, script); err == nil {
 						return result, nil
 					}
-					return "", errors.New("no checkout")
+					return "", pawl.Final(errors.New("no checkout"))
 				}
 				result, err := pawl.Delegate(ctx, "child", scripted.Ref("child"), scripted.Run, "bug tell").Wait(ctx)
 				if err != nil {
 					panic("the child has failed")
 				}
 				return result, nil
-			}, pawl.Checked())
+			})
 		})
 		run := scripted.Start(w.Context(), "a", "")
 		wantParkedFor(w, run, "the child has failed")
@@ -83,10 +81,7 @@ func TestARenewedChildGetsTheResultOfItsResumedCall(t *testing.T) {
 			}
 		}
 		wantDebited(w, 1)
-		if resumeRun(w, run); edition == 2 { // the first resume renews no refusal
-			wantParkedFor(w, run, "the next resume also repeats the steps that failed with declared errors")
-			resumeRun(w, run)
-		}
+		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{}))
 		wantScriptDone(w)
 		wantDebited(w, 1)
 		wantReports(w)

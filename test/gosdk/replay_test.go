@@ -105,7 +105,7 @@ func TestCanceledBranchStaysCanceled(t *testing.T) {
 			g.Go(func(ctx context.Context) (string, error) { return "", errors.Join(nap(ctx, 1), errors.New("declined")) })
 			_, err := g.Wait()
 			return err.Error(), nap(ctx, 3)
-		}, pawl.Checked())
+		})
 		wantResult(w, run, 5, "declined")
 		o.want(w)
 	})
@@ -246,7 +246,7 @@ func TestErrorOfAnActionKeepsItsTypes(t *testing.T) {
 	withDeaths(t, func(w *pawltest.World, _ *outside) {
 		run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
 			_, err := pawl.Act(ctx, "charge", func(context.Context) (int, error) {
-				return 0, fmt.Errorf("charge: %w", &cardError{"stolen", sql.ErrNoRows})
+				return 0, pawl.HoldsForKey(pawl.Final(fmt.Errorf("charge: %w", &cardError{"stolen", sql.ErrNoRows})))
 			})
 			card, is := errors.AsType[*cardError](err)
 			if !is || !errors.Is(err, sql.ErrNoRows) || errors.Is(err, fs.ErrNotExist) {
@@ -270,7 +270,7 @@ func TestRecordedClockAndChance(t *testing.T) {
 				}
 			}
 			return fmt.Sprint(len(slices.Compact(ids))), nil
-		}, pawl.Checked())
+		})
 		wantResult(w, run, 4, "3")
 	})
 }
@@ -305,11 +305,11 @@ func TestHooksSeeEachStepOnce(t *testing.T) {
 	})
 }
 
-func TestResumeRenewsARefusalBesideAPayment(t *testing.T) {
+func TestARedoRenewsARefusalBesideAPayment(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		var o outside
-		refusal := errors.New("declined")
+		refusal := pawl.Final(errors.New("declined"))
 		run := startFlow(w, func(ctx context.Context, _ int) (_ string, all error) {
 			g := pawl.Branches[string](ctx, 0)
 			g.Go(func(ctx context.Context) (string, error) {
@@ -321,10 +321,10 @@ func TestResumeRenewsARefusalBesideAPayment(t *testing.T) {
 			}
 			return "both", all
 		})
-		wantParked(w, run, "declined")
+		wantEnd(w, run, pawl.StatusFailed)
 		refusal = nil
-		resumeRun(w, run)
-		wantResult(w, run, 1, "both")
+		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{}))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "both")
 		o.want(w, "bob")
 	})
 }

@@ -23,7 +23,7 @@ func TestResumeBehindALostQuestion(t *testing.T) {
 				return "", err
 			}
 			return scriptedFlow(o, &rest)(ctx, 0)
-		}, pawl.Checked())
+		})
 		wantParked(w, run, "a bug")
 		rest = "nap"
 		resumeRun(w, run)

@@ -43,6 +43,14 @@ func resumeRun(w *pawltest.World, run *pawl.Future[string]) {
 	}
 }
 
+// acceptRelease lets a run meet changed code, which must park it, and resumes it with --accept new.
+func acceptRelease(w *pawltest.World, run *pawl.Future[string]) {
+	w.Helper()
+	w.Advance(time.Minute)
+	wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
+	w.Advance(time.Minute)
+}
+
 // scriptedFlow returns a workflow with a step for each word. A number is added to the tally, and has an undo.
 func scriptedFlow(o *outside, script *string) flowCode {
 	return func(ctx context.Context, _ int) (_ string, err error) {
@@ -74,38 +82,37 @@ func scriptedFlow(o *outside, script *string) flowCode {
 func TestReplayAfterARelease(t *testing.T) {
 	for name, c := range map[string]struct {
 		old, next string
-		checked   bool
 		parked    string // then the old code comes back, and the run is resumed
 		sum       int
 		paid      string
 	}{
-		"adds a call":            {old: "100 nap", next: "2 100 nap", sum: 102},
-		"swaps calls":            {old: "1 2 nap", next: "2 1 nap 4", checked: true, sum: 7},
-		"adds an action":         {old: "a nap b", next: "c a nap b", paid: "a c b"},
-		"adds a patch to a loop": {old: "a nap b nap", next: "patch a nap patch b nap", checked: true, paid: "a patch b"},
-		"has the order of a map": {old: "1 nap 2 nap", next: "2 nap 1 nap", checked: true, parked: "has the input 2, and is recorded with the input 1", sum: 3},
+		"adds a call":            {old: "100 nap", next: "2 100 nap", parked: `got the new step "tally.Add"`, sum: 100},
+		"swaps calls":            {old: "1 2 nap", next: "2 1 nap 4", sum: 7},
+		"adds an action":         {old: "a nap b", next: "c a nap b", parked: `got "pay"`, paid: "a b"},
+		"adds a patch to a loop": {old: "a nap b nap", next: "patch a nap patch b nap", paid: "a patch b"},
+		"has the order of a map": {old: "1 nap 2 nap", next: "2 nap 1 nap", parked: "has the input 2, and is recorded with the input 1", sum: 3},
 		"changes an input":       {old: "a nap b", next: "c nap b", parked: `"pay" has the input "c"`, paid: "a b"},
-		"removes a call":         {old: "1 nap 2", next: "nap 2", parked: "has the input 2", sum: 3},
-		"removes an action":      {old: "a nap 2", next: "nap 2", checked: true, parked: "no longer reaches", sum: 2, paid: "a"},
+		"removes a call":         {old: "1 nap 2", next: "nap 2", parked: "no longer reaches", sum: 3},
+		"removes an action":      {old: "a nap 2", next: "nap 2", parked: "no longer reaches", sum: 2, paid: "a"},
 		"renames a field":        {old: "1 cents nap", next: "1 amount nap", parked: `the field "Cents"`, sum: 1},
 		"fails in the replay":    {old: "1 nap", next: "1 fail nap", parked: `before the sleep "nap"`, sum: 1},
-		"panics":                 {old: "1 nap", next: "1 nap panic", checked: true, parked: "a bug", sum: 1},
+		"panics":                 {old: "1 nap", next: "1 nap panic", parked: "a bug", sum: 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			withDeaths(t, func(w *pawltest.World, o *outside) {
-				var opts []pawl.TypeOption
-				if c.checked {
-					opts = append(opts, pawl.Checked())
-				}
 				script := c.old
-				run := startFlow(w, scriptedFlow(o, &script), opts...)
-				w.Advance(time.Hour)
-				if script = c.next; c.parked != "" {
-					wantParked(w, run, c.parked)
-					script = c.old
-					resumeRun(w, run)
+				host := hostFlow(w, new(scriptedFlow(o, &script)))
+				release := func(next string) {
+					script = next
+					host.Restart()
 				}
-				wantResult(w, run, 3, "done")
+				run := aFlow.Start(w.Context(), "a", 0)
+				w.Advance(time.Hour)
+				if release(c.next); c.parked != "" {
+					wantParked(w, run, c.parked)
+					release(c.old)
+				}
+				wantResult(w, aFlow.Attach(w.Context(), "a"), 3, "done")
 				wantSum(w, c.sum)
 				if o.want(w, strings.Fields(c.paid)...); len(w.Pending()) > 0 {
 					w.Errorf("%+v is left", w.Pending())
@@ -155,7 +162,7 @@ func TestDoubtOutlastsASuspension(t *testing.T) {
 					released = true
 					<-ctx.Done()
 				}
-				return 0, errors.New("declined")
+				return 0, pawl.Final(errors.New("declined"))
 			})
 			return fmt.Sprint(pawl.OutcomeUnknown(err)), nil
 		})

@@ -44,7 +44,7 @@ func TestEveryRequestGetsOneReply(t *testing.T) {
 	t.Parallel()
 	pawltest.Explore(t, func(w *pawltest.World) {
 		code := replySums
-		hostFlow(w, &code, pawl.Checked())
+		hostFlow(w, &code)
 		wantReply(w, 1, 101, nil, aFlow.OrStart(100))
 		w.Advance(day)
 		wantReply(w, 2, 103, nil)
@@ -72,8 +72,8 @@ func TestRequestOutlastsItsSender(t *testing.T) {
 		aFlow.Start(w.Context(), "a", 10)
 		w.Advance(6 * day)
 		wantReply(w, 1, 11, nil)
-		w.Advance(2 * day) // the key and its reply lapse
-		wantReply(w, 1, 12, nil)
+		w.Advance(2 * day) // the key and its reply last for as long as the run is open
+		wantReply(w, 1, 11, nil)
 	})
 }
 
@@ -114,7 +114,7 @@ func TestRequestToAParkedRunStaysOpen(t *testing.T) {
 					_, _ = pawl.Receive[int](ctx, "add")
 					return "", bug()
 				})
-				hostFlow(w, &code, pawl.Checked())
+				hostFlow(w, &code)
 				run := aFlow.Start(w.Context(), "a", 0)
 				wantReply(w, 1, 0, pawl.ErrParked)
 				wantReply(w, 2, 0, pawl.ErrParked)
@@ -129,7 +129,7 @@ func TestRequestToAParkedRunStaysOpen(t *testing.T) {
 	}
 }
 
-// A release adds a reply before steps that the run has recorded. The dry pass lets it run, once.
+// A release adds a reply before steps that the run has recorded. An operator lets it run, once.
 func TestReleaseAddsAReply(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
@@ -142,9 +142,11 @@ func TestReleaseAddsAReply(t *testing.T) {
 				err = q.Reply(ctx, n+1)
 			}
 			return "done", errors.Join(err, world.act(ctx, "pay"), pawl.Sleep(ctx, "nap", day), pawl.Sleep(ctx, "nap", day))
-		}, pawl.Checked())
+		})
 		wantReply(w, 1, 0, pawl.ErrOutcomeUnknown)
 		replies = true
+		w.Advance(day)
+		acceptRelease(w, run)
 		wantResult(w, run, 3, "done")
 		wantReply(w, 1, 2, nil)
 		world.want(w, "pay")

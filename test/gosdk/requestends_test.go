@@ -13,9 +13,8 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-func hostInEdition2(w *pawltest.World, code flowCode) {
+func hostRequests(w *pawltest.World, code flowCode) {
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, 2)
 		pawl.RegisterWorkflow(app, aFlow, code)
 	})
 }
@@ -33,7 +32,7 @@ func wantRejection(w *pawltest.World, value any, key string, want error, reason 
 func TestRequestOfAnotherShapeFailsAtOnce(t *testing.T) {
 	t.Parallel()
 	pawltest.Explore(t, func(w *pawltest.World) {
-		hostInEdition2(w, replySums)
+		hostRequests(w, replySums)
 		aFlow.Start(w.Context(), "a", 0)
 		if _, err := pawl.Request[int](w.Context(), aFlow.Ref("a"), "add", "one", pawl.Key("1")); !errors.Is(err, pawl.ErrBadPayload) {
 			w.Errorf("the request gets %v", err)
@@ -56,7 +55,7 @@ func (n *oddNumber) UnmarshalJSON(data []byte) error {
 func TestSenderLearnsWhyAValidatorRejectsItsRequest(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		hostInEdition2(w, func(ctx context.Context, _ int) (string, error) {
+		hostRequests(w, func(ctx context.Context, _ int) (string, error) {
 			for {
 				q := pawl.Ask[oddNumber](ctx, "add", nil)
 				if n, err := q.Wait(ctx); err == nil {
@@ -99,7 +98,7 @@ func TestTailCallWithoutAReplyEndsTheRequest(t *testing.T) {
 func TestKeyLastsAsLongAsItsRun(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		hostInEdition2(w, sumsByTailCalls)
+		hostRequests(w, sumsByTailCalls)
 		wantReply(w, 1, 1, nil, aFlow.OrStart(0))
 		offer(w, "add", 10)
 		for range 3 {
@@ -150,7 +149,7 @@ func TestRunRefusesRequests(t *testing.T) {
 func TestOperatorsSeeARequestThatNothingTakes(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		hostInEdition2(w, signsOnce)
+		hostRequests(w, signsOnce)
 		run := aFlow.Start(w.Context(), "a", 0)
 		wantReply(w, 1, 1, nil)
 		wantReply(w, 2, 0, pawl.ErrOutcomeUnknown)
@@ -172,7 +171,7 @@ func TestRunThatHasNeverBegunGivesWay(t *testing.T) {
 	t.Parallel()
 	mistaken := pawl.Workflow[string, string](aFlow)
 	pawltest.Run(t, func(w *pawltest.World) {
-		hostInEdition2(w, replySums)
+		hostRequests(w, replySums)
 		for _, input := range []string{"seven", "seven", "eight"} {
 			wantFailure(w, mistaken.Start(w.Context(), "a", input), pawl.ErrBadPayload)
 		}
@@ -186,7 +185,7 @@ func TestRunThatHasNeverBegunGivesWay(t *testing.T) {
 		}
 	})
 	pawltest.Explore(t, func(w *pawltest.World) {
-		hostInEdition2(w, func(_ context.Context, n int) (string, error) { return fmt.Sprint(n), nil })
+		hostRequests(w, func(_ context.Context, n int) (string, error) { return fmt.Sprint(n), nil })
 		first := mistaken.Start(w.Context(), "a", "seven")
 		wantFailure(w, first, pawl.ErrBadPayload)
 		in, err := first.Status(w.Context())

@@ -59,11 +59,10 @@ type stockBuyer struct{}
 func (*stockBuyer) Buy(ctx context.Context, _ pawl.None) (int, error) { return reserveInAction(ctx) }
 
 // open starts a stock that opens after some days, and returns that run.
-func (h *warehouse) open(w *pawltest.World, edition, days int, reserve reserver) *pawl.Future[string] {
+func (h *warehouse) open(w *pawltest.World, days int, reserve reserver) *pawl.Future[string] {
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.Register[stockBuyer](app)
-		pawl.RegisterWorkflow(app, aFlow, h.stock, pawl.Checked())
+		pawl.RegisterWorkflow(app, aFlow, h.stock)
 		pawl.RegisterWorkflow(app, aPurchase, func(ctx context.Context, _ int) (string, error) {
 			if err := h.act(ctx, "pay", aPayBack.Undo()); err != nil {
 				return "", err
@@ -73,7 +72,7 @@ func (h *warehouse) open(w *pawltest.World, edition, days int, reserve reserver)
 				return "", err
 			}
 			return fmt.Sprint(n), pawl.Sleep(ctx, "pack", time.Second)
-		}, pawl.Checked())
+		})
 		for _, undo := range []pawl.UndoFunc[pawl.None, pawl.None]{aPutBack, aPayBack} {
 			pawl.RegisterUndo(app, undo, func(ctx context.Context, _ pawl.None, _ string, _ *pawl.None) error {
 				_, err := h.pay(ctx, string(undo))
@@ -84,14 +83,12 @@ func (h *warehouse) open(w *pawltest.World, edition, days int, reserve reserver)
 	return aFlow.Start(w.Context(), "a", days)
 }
 
-func inEachFormAndEdition(t *testing.T, test func(w *pawltest.World, edition int, reserve reserver)) {
+func inEachForm(t *testing.T, test func(w *pawltest.World, reserve reserver)) {
 	t.Parallel()
 	for form, reserve := range map[string]reserver{"step": reserveAsStep, "action": reserveInAction} {
-		for edition := 1; edition <= 2; edition++ {
-			t.Run(fmt.Sprint(form, edition), func(t *testing.T) {
-				pawltest.Run(t, func(w *pawltest.World) { test(w, edition, reserve) })
-			})
-		}
+		t.Run(form, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) { test(w, reserve) })
+		})
 	}
 }
 
@@ -103,10 +100,10 @@ func wantFailure(w *pawltest.World, run *pawl.Future[string], want error) {
 }
 
 func TestRunWaitsForTheReplyOfAParkedRun(t *testing.T) {
-	inEachFormAndEdition(t, func(w *pawltest.World, edition int, reserve reserver) {
+	inEachForm(t, func(w *pawltest.World, reserve reserver) {
 		var h warehouse
 		h.broken.Store(true)
-		stock := h.open(w, edition, 0, reserve)
+		stock := h.open(w, 0, reserve)
 		purchase := aPurchase.Start(w.Context(), "p", 0)
 		w.Advance(2 * time.Hour)
 		h.want(w, "pay")
@@ -118,9 +115,9 @@ func TestRunWaitsForTheReplyOfAParkedRun(t *testing.T) {
 }
 
 func TestCancelWithdrawsARequest(t *testing.T) {
-	inEachFormAndEdition(t, func(w *pawltest.World, edition int, reserve reserver) {
+	inEachForm(t, func(w *pawltest.World, reserve reserver) {
 		var h warehouse
-		h.open(w, edition, 1, reserve)
+		h.open(w, 1, reserve)
 		purchase := aPurchase.Start(w.Context(), "p", 0)
 		w.Advance(time.Hour)
 		wantNoError(w, pawl.Cancel(w.Context(), aPurchase.Ref("p"), "enough"))
@@ -133,9 +130,9 @@ func TestCancelWithdrawsARequest(t *testing.T) {
 	})
 }
 
-func cancelAfterReceipt(w *pawltest.World, edition int, reserve reserver) {
+func cancelAfterReceipt(w *pawltest.World, reserve reserver) {
 	var h warehouse
-	h.open(w, edition, 0, reserve)
+	h.open(w, 0, reserve)
 	purchase := aPurchase.Start(w.Context(), "p", 0)
 	w.Advance(30 * time.Minute)
 	wantNoError(w, pawl.Cancel(w.Context(), aPurchase.Ref("p"), "enough"))
@@ -144,11 +141,11 @@ func cancelAfterReceipt(w *pawltest.World, edition int, reserve reserver) {
 	h.want(w, "pay", "reserve", "put back", "pay back")
 }
 
-func TestUndoFollowsAReceivedRequest(t *testing.T) { inEachFormAndEdition(t, cancelAfterReceipt) }
+func TestUndoFollowsAReceivedRequest(t *testing.T) { inEachForm(t, cancelAfterReceipt) }
 
 func TestUndoFollowsAReceivedRequestAfterEveryDeath(t *testing.T) {
 	t.Parallel()
-	pawltest.Explore(t, func(w *pawltest.World) { cancelAfterReceipt(w, 2, reserveAsStep) }, pawltest.Failures(1))
+	pawltest.Explore(t, func(w *pawltest.World) { cancelAfterReceipt(w, reserveAsStep) }, pawltest.Failures(1))
 }
 
 func TestCancelOfAMethodSettlesItsRequest(t *testing.T) {
@@ -156,7 +153,7 @@ func TestCancelOfAMethodSettlesItsRequest(t *testing.T) {
 	for days, want := range [][]string{{"reserve", "put back"}, {"put back"}} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			var h warehouse
-			h.open(w, 1, days, nil)
+			h.open(w, days, nil)
 			buyer := pawl.Actor[*stockBuyer]("b")
 			wantNoError(w, pawl.Tell(w.Context(), buyer, (*stockBuyer).Buy, pawl.None{}))
 			w.Advance(30 * time.Minute)
@@ -171,7 +168,7 @@ func TestRequestStepWaitsOnDisk(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		var h warehouse
-		h.open(w, 2, 20, reserveAsStep)
+		h.open(w, 20, reserveAsStep)
 		purchase := aPurchase.Start(w.Context(), "p", 0)
 		w.Advance(time.Hour)
 		wantWhy(w, purchase, pawl.StatusWaiting, "waits for the reply of flow/a")
@@ -202,7 +199,7 @@ func TestEndsOfARequestStep(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
 				var h warehouse
-				h.open(w, 2, c.days, func(ctx context.Context) (int, error) {
+				h.open(w, c.days, func(ctx context.Context) (int, error) {
 					n, err := pawl.Request[int](ctx, aFlow.Ref("a"), "add", c.value, c.opt, aPutBack.Undo())
 					if !errors.Is(err, c.err) || pawl.OutcomeUnknown(err) != errors.Is(err, pawl.ErrNoReply) {
 						w.Errorf("the request gets %v, want %v", err, c.err)

@@ -34,7 +34,7 @@ func deployCanary(w *pawltest.World, work releaseWork) {
 	for _, version := range []string{"v1", "v2"} {
 		deploy(w, version, func(app *pawl.App) {
 			pawl.RegisterFunc(app, func(string) *releaseWorker { return &releaseWorker{version, work} }, pawl.ActionsOnly())
-			pawl.RegisterWorkflow(app, aFlow, (&releaseWorker{version, work}).Work, pawl.Checked())
+			pawl.RegisterWorkflow(app, aFlow, (&releaseWorker{version, work}).Work)
 		})
 	}
 	wantNoError(w, w.Admin().UseRelease(w.Context(), "v2"))
@@ -167,22 +167,18 @@ func TestAMethodThatWouldRepeatACallStays(t *testing.T) {
 	})
 }
 
-func TestOnlyEdition3RunsAPlainMethodAgainInOrderToMove(t *testing.T) {
+func TestAPlainMethodRunsAgainInOrderToMove(t *testing.T) {
 	t.Parallel()
-	for edition, want := range map[int]pawl.Status{2: pawl.StatusRetrying, 3: pawl.StatusDone} {
-		pawltest.Run(t, func(w *pawltest.World) {
-			for _, version := range []string{"v1", "v2"} {
-				deploy(w, version, func(app *pawl.App) {
-					pawl.Edition(app, edition)
-					pawl.RegisterFunc(app, func(string) *releaseWorker { return &releaseWorker{version, failOnV2(t, "pay", 0, 47*time.Second)} })
-				})
-			}
-			wantNoError(w, w.Admin().UseRelease(w.Context(), "v2"))
-			call := pawl.Go(w.Context(), pawl.Actor[*releaseWorker]("a"), (*releaseWorker).Work, 0)
-			w.Advance(time.Second)
-			wantNoError(w, w.Admin().UseRelease(w.Context(), "v1"))
-			wantEnd(w, call, want)
-			wantNoError(w, call.Cancel(w.Context(), "the test is over"))
-		})
-	}
+	pawltest.Run(t, func(w *pawltest.World) {
+		for _, version := range []string{"v1", "v2"} {
+			deploy(w, version, func(app *pawl.App) {
+				pawl.RegisterFunc(app, func(string) *releaseWorker { return &releaseWorker{version, failOnV2(t, "pay", 0, 47*time.Second)} })
+			})
+		}
+		wantNoError(w, w.Admin().UseRelease(w.Context(), "v2"))
+		call := pawl.Go(w.Context(), pawl.Actor[*releaseWorker]("a"), (*releaseWorker).Work, 0)
+		w.Advance(time.Second)
+		wantNoError(w, w.Admin().UseRelease(w.Context(), "v1"))
+		wantEnd(w, call, pawl.StatusDone)
+	})
 }

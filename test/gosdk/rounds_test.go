@@ -57,7 +57,6 @@ func (l *tableLoop) ifDeclared(d pawl.ActOption) []pawl.ActOption {
 func (l *tableLoop) repair(w *pawltest.World, from string) *pawl.Future[string] {
 	l.bug = true
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, l.edition)
 		pawl.RegisterWorkflow(app, scripted, l.run)
 	})
 	run := scripted.Start(w.Context(), "a", "")
@@ -79,18 +78,16 @@ const eachTableOnce = "lockA A unlockA lockB unlockB"
 
 func TestEachTableIsMigratedOnce(t *testing.T) {
 	t.Parallel()
-	for edition := 2; edition <= 3; edition++ {
-		for _, from := range []string{"", "unlock", "lock#2"} {
-			for variant := range 4 {
-				l := &tableLoop{outsideLog: outsideLog{edition: edition, declares: variant&1 != 0}, asClosure: variant&2 != 0}
-				t.Run(fmt.Sprintf("edition %d from %q declared %v closure %v", edition, from, l.declares, l.asClosure), func(t *testing.T) {
-					pawltest.Run(t, func(w *pawltest.World) {
-						l.repair(w, from)
-						l.want(w, eachTableOnce, 0)
-						wantScriptDone(w)
-					})
+	for _, from := range []string{"", "unlock", "lock#2"} {
+		for variant := range 4 {
+			l := &tableLoop{outsideLog: outsideLog{declares: variant&1 != 0}, asClosure: variant&2 != 0}
+			t.Run(fmt.Sprintf("from %q declared %v closure %v", from, l.declares, l.asClosure), func(t *testing.T) {
+				pawltest.Run(t, func(w *pawltest.World) {
+					l.repair(w, from)
+					l.want(w, eachTableOnce, 0)
+					wantScriptDone(w)
 				})
-			}
+			})
 		}
 	}
 }
@@ -99,7 +96,7 @@ func TestARecordOfALaterRoundOutlastsAnAcceptance(t *testing.T) {
 	t.Parallel()
 	for from, reports := range map[string]int{"": 1, "unlock": 0} { // an acceptance reports each record in the trail that it passes over
 		pawltest.Run(t, func(w *pawltest.World) {
-			l := &tableLoop{outsideLog: outsideLog{edition: 3}, asks: true}
+			l := &tableLoop{asks: true}
 			run := l.repair(w, from)
 			wantParkedFor(w, run, "If the record belongs to a later round of a loop, leave it to that round:\npawl runs resume scripted/a --accept new")
 			wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))

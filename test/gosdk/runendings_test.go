@@ -40,8 +40,8 @@ func TestARunEndsAlikeWithAndWithoutUndos(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				pawltest.Run(t, func(w *pawltest.World) {
 					o := &outside{}
-					deploy(w, "v1", func(app *pawl.App) { pawl.Edition(app, 3); pawl.Register[tally](app) })
-					run := startAsTaught(w, 3, o, func(ctx context.Context, _ int) (string, error) {
+					deploy(w, "v1", func(app *pawl.App) { pawl.Register[tally](app) })
+					run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 						_ = o.act(ctx, "charge", undo...)
 						return "", c.end(ctx)
 					})
@@ -57,7 +57,7 @@ func TestARunEndsAlikeWithAndWithoutUndos(t *testing.T) {
 func TestTheFailedFiringsOfAScheduleShareAReport(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		startAsTaught(w, 3, o, func(context.Context, int) (string, error) { return "", errTokenExpired })
+		startAsTaught(w, o, func(context.Context, int) (string, error) { return "", errTokenExpired })
 		wantNoError(w, pawl.Schedule(w.Context(), aFlow.Ref("sales"), "hourly", aFlow.Run, 0, pawl.Every(time.Hour)))
 		for range 2 {
 			w.Advance(3 * time.Hour)
@@ -89,10 +89,10 @@ func TestAnUndeclaredErrorIsNoAnswer(t *testing.T) {
 				}
 				return "done", err
 			}
-			run := startAsTaught(w, 3, o, code)
+			run := startAsTaught(w, o, code)
 			wantParked(w, run, "no partition")
 			if migrated.Store(true); c.releases {
-				deploy(w, "v2", withCode(3, code))
+				deploy(w, "v2", withCode(code))
 			}
 			if c.mails { // the code has acted on the error
 				wantParked(w, run, "no partition")
@@ -109,9 +109,9 @@ func TestAnUndeclaredErrorIsNoAnswer(t *testing.T) {
 
 func TestAReleaseMendsAPlainError(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
-		run := startAsTaught(w, 3, &outside{}, func(context.Context, int) (string, error) { return "", errors.New("no such country") })
+		run := startAsTaught(w, &outside{}, func(context.Context, int) (string, error) { return "", errors.New("no such country") })
 		wantParked(w, run, "no such country")
-		deploy(w, "v2", withCode(3, func(context.Context, int) (string, error) { return "done", nil }))
+		deploy(w, "v2", withCode(func(context.Context, int) (string, error) { return "done", nil }))
 		wantResult(w, run, 1, "done")
 	})
 }
@@ -124,11 +124,11 @@ func TestTheSiblingsOfAParkingErrorGoOn(t *testing.T) {
 				o, mended := &outside{}, new(atomic.Bool)
 				cause, repair, _ := strings.Cut(way, " ")
 				code := withSiblings(o, cause, mended)
-				run := startAsTaught(w, 3, o, code)
+				run := startAsTaught(w, o, code)
 				wantEnd(w, run, pawl.StatusParked)
 				switch mended.Store(true); repair {
 				case "release":
-					deploy(w, "v2", withCode(3, code))
+					deploy(w, "v2", withCode(code))
 				case "resume":
 					resumeRun(w, run)
 				default:

@@ -28,7 +28,7 @@ func TestNoteStartsTheNextRun(t *testing.T) {
 			_, unsent := pawl.Act(ctx, "mail", func(ctx context.Context) (string, error) { return world.pay(ctx, fmt.Sprint(first, notes)) })
 			return fmt.Sprint(notes), errors.Join(err, unsent, pawl.Sleep(ctx, "mailing", day))
 		})
-		hostFlow(w, &code, pawl.Checked())
+		hostFlow(w, &code)
 		sendNote(w, 1)
 		w.Advance(2 * time.Hour)
 		for n := 2; n <= 4; n++ { // while it mails

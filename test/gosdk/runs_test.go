@@ -124,7 +124,7 @@ func TestLabelsOfRuns(t *testing.T) {
 				_ = pawl.Sleep(ctx, "nap", day)
 			}
 			return pawl.TailSelf(ctx, aFlow.Run, 1)
-		}, pawl.Checked())
+		})
 		aFlow.Start(pawl.WithLabel(w.Context(), "customer", "bo"), "b", 1)
 		w.Advance(day + time.Hour)
 		wantRuns(w, pawl.Query{Label: "customer=Ann%2C Ltd,stage=paid", At: "nap"}, "a")
@@ -264,11 +264,12 @@ func TestRunsAsAMonitorSeesThem(t *testing.T) {
 }
 
 func TestStoppedRunIsAtItsLastStep(t *testing.T) {
-	for status, undo := range map[pawl.Status][]pawl.ActOption{pawl.StatusParked: nil, pawl.StatusFailed: {pawl.Undo(aTally, (*tally).Add, 1)}} {
+	for status, mark := range map[pawl.Status]func(error) error{pawl.StatusParked: func(err error) error { return errors.New(err.Error()) }, pawl.StatusFailed: pawl.Final} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
-				_, _ = pawl.ActOn(ctx, "charge", failing(0), 1, undo...)
-				return pawl.Act(ctx, "ship", func(context.Context) (string, error) { return "", errors.New("no address") })
+				_, _ = pawl.ActOn(ctx, "charge", failing(0), 1)
+				_, err := pawl.Act(ctx, "ship", func(context.Context) (string, error) { return "", pawl.Final(errors.New("no address")) })
+				return "", mark(err)
 			})
 			wantWhy(w, run, status, "no address")
 			wantRuns(w, pawl.Query{At: "ship"}, "a")

@@ -40,15 +40,13 @@ type doubtfulWire struct {
 	id       engine.ID
 	doubt    engine.Doubt
 	story    []string
-	examines bool
 }
 
-func withDoubtfulWire(t *testing.T, edition int, test func(*doubtfulWire)) {
+func withDoubtfulWire(t *testing.T, test func(*doubtfulWire)) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		d := &doubtfulWire{World: w}
 		d.operator = probe.Component(w.Host(func(*pawl.App) {}).App()).Session().Operator()
 		d.worker = w.Host(func(app *pawl.App) {
-			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, remittance, d.remit)
 			pawl.RegisterUndo(app, recallWire, func(_ context.Context, _ int, _ string, r *wireReceipt) error {
 				d.story = append(d.story, fmt.Sprint("recall ", r))
@@ -106,7 +104,7 @@ func (d *doubtfulWire) settle(finding string) {
 	} else if finding == "new key" {
 		o = nil
 	}
-	wantNoError(d.World, d.operator.Settle(context.Background(), d.id, engine.Settlement{Step: "wire", Seen: d.doubt.Seen, Outcome: o, Examine: d.examines}))
+	wantNoError(d.World, d.operator.Settle(context.Background(), d.id, engine.Settlement{Step: "wire", Seen: d.doubt.Seen, Outcome: o}))
 }
 
 func (d *doubtfulWire) expect(status engine.Status, story string) {
@@ -124,7 +122,7 @@ var rightFindings = map[string]string{
 
 func TestAnUnfitSettlementCanBeCorrectedToAnything(t *testing.T) {
 	for right, story := range rightFindings {
-		withDoubtfulWire(t, 3, func(d *doubtfulWire) {
+		withDoubtfulWire(t, func(d *doubtfulWire) {
 			for _, wrong := range []string{"null", "{}", `{"id":"w1"}`, `{"id":"w1","cents":null}`, `{"id":"w1","cents":9,"fee":1}`, `"w1"`, "wire.overdarwn: ", "wire.overdrawn: "} {
 				d.settle(wrong)
 				d.expect(engine.StatusParked, "")
@@ -139,7 +137,7 @@ func TestAnUnfitSettlementCanBeCorrectedToAnything(t *testing.T) {
 
 func TestASettlementCanBeCorrectedWhileNoWorkerIsUp(t *testing.T) {
 	for right, story := range rightFindings {
-		withDoubtfulWire(t, 3, func(d *doubtfulWire) {
+		withDoubtfulWire(t, func(d *doubtfulWire) {
 			d.worker.Kill()
 			d.settle(`{"id":"w2","cents":1}`)
 			d.Advance(time.Minute)
@@ -156,7 +154,7 @@ func TestNoUndoGetsAnUnacceptedSettlement(t *testing.T) {
 			func(d *doubtfulWire) error { return d.operator.Skip(context.Background(), d.id) },
 			func(d *doubtfulWire) error { return d.operator.Cancel(context.Background(), d.id, "", false) },
 		} {
-			withDoubtfulWire(t, 3, func(d *doubtfulWire) {
+			withDoubtfulWire(t, func(d *doubtfulWire) {
 				d.settle(wrong)
 				d.expect(engine.StatusParked, "")
 				wantNoError(d.World, end(d))
@@ -167,7 +165,7 @@ func TestNoUndoGetsAnUnacceptedSettlement(t *testing.T) {
 }
 
 func TestTheCorrectionOfAnAcceptedValueIsExaminedToo(t *testing.T) {
-	withDoubtfulWire(t, 3, func(d *doubtfulWire) {
+	withDoubtfulWire(t, func(d *doubtfulWire) {
 		for _, wrong := range []string{`{"id":"w1","cents":-99}`, "null"} {
 			d.settle(wrong)
 			d.expect(engine.StatusParked, "")
@@ -178,30 +176,11 @@ func TestTheCorrectionOfAnAcceptedValueIsExaminedToo(t *testing.T) {
 	})
 }
 
-func TestReleasedEditionsAcceptAnyCodeButNoEmptyValue(t *testing.T) {
-	for _, edition := range []int{1, 2} {
-		withDoubtfulWire(t, edition, func(d *doubtfulWire) {
-			d.examines = true
-			d.settle("null")
-			d.expect(engine.StatusParked, "")
-			d.settle("unregistered: ")
-			d.expect(engine.StatusDone, "refused")
-		})
-	}
-}
-
-func TestAReleasedScriptMayLeaveOutMembers(t *testing.T) {
-	withDoubtfulWire(t, 2, func(d *doubtfulWire) {
-		d.settle(`{"id":"w1"}`)
-		d.expect(engine.StatusDone, "ship {w1 0}")
-	})
-}
-
 func TestASettledRequestIsNotSent(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		var h warehouse
 		var isFixed atomic.Bool
-		h.open(w, 3, 100, func(ctx context.Context) (int, error) {
+		h.open(w, 100, func(ctx context.Context) (int, error) {
 			if isFixed.Load() {
 				return pawl.Request[int](ctx, aFlow.Ref("a"), "add", 2, aPutBack.Undo())
 			}
@@ -226,7 +205,7 @@ func TestASettledRequestIsNotSent(t *testing.T) {
 
 func TestASettledKeyHasNoRequestOnItsWay(t *testing.T) {
 	for finding, reports := range map[string][]string{"": {"no reply"}, wholeReceipt: nil, "{}": nil, "Failure: ": nil, "new key": nil} {
-		withDoubtfulWire(t, 3, func(d *doubtfulWire) {
+		withDoubtfulWire(t, func(d *doubtfulWire) {
 			if d.worker.Kill(); finding != "" {
 				d.settle(finding)
 			}

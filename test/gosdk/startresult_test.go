@@ -13,7 +13,6 @@ import (
 // starter starts a run, whose id is free two days after its end, and waits for the result after the number of days in its input.
 func starter(attaches bool) func(*pawl.App) {
 	return func(app *pawl.App) {
-		pawl.Edition(app, 2)
 		pawl.RegisterWorkflow(app, aChild, func(_ context.Context, n int) (string, error) { return fmt.Sprint(n), nil }, pawl.Keep(2*day))
 		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, days int) (string, error) {
 			started := aChild.Start(ctx, "c", 1)

@@ -51,11 +51,10 @@ func (d *transferDesk) Debited(ctx context.Context, _ pawl.None) (int, error) {
 
 func TestAFailedCallGoesOnAtItsLastLink(t *testing.T) {
 	for _, retries := range []bool{true, false} {
-		inBothEditions(t, func(w *pawltest.World, edition int) {
+		pawltest.Run(t, func(w *pawltest.World) {
 			o, refusals := &outside{}, new(atomic.Int64)
 			refusals.Store(2)
 			w.Host(func(app *pawl.App) {
-				pawl.Edition(app, edition)
 				pawl.RegisterFunc(app, func(string) *transferDesk { return &transferDesk{o: o, refusals: refusals} })
 				pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, cents int) (string, error) {
 					booked, err := pawl.Call(ctx, aTransferDesk, (*transferDesk).Transfer, cents)
@@ -67,9 +66,9 @@ func TestAFailedCallGoesOnAtItsLastLink(t *testing.T) {
 			})
 			run := aFlow.Start(w.Context(), "a", 100)
 			for i := 0; i < 2 && !retries; i++ {
-				wantParked(w, run, "closed")
+				wantEnd(w, run, pawl.StatusFailed)
 				w.Crash()
-				resumeRun(w, run)
+				wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{}))
 			}
 			wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "100")
 			if debited, err := pawl.Call(w.Context(), aTransferDesk, (*transferDesk).Debited, pawl.None{}); debited != 100 || err != nil {
@@ -85,9 +84,8 @@ func TestARedoOverTheTailCallsOfAChild(t *testing.T) {
 	for name, c := range map[string]struct {
 		choices       pawl.RedoChoices
 		plan, effects string
-		reports       int
 	}{
-		"the plan asks": {plan: "database:was_undone child:goes_on?", effects: "db 1 2 -db db 3 4", reports: 1},
+		"the plan asks": {plan: "database:was_undone child:asks?", effects: "db 1 2 -db"},
 		"repeat":        {choices: pawl.RedoChoices{Repeat: []string{"child"}}, plan: "database:was_undone child:repeat", effects: "db 1 2 -db db 1 2 3 4"},
 		"keep":          {choices: pawl.RedoChoices{Keep: []string{"child"}}, plan: "database:was_undone child:goes_on", effects: "db 1 2 -db db 3 4"},
 	} {
@@ -98,7 +96,7 @@ func TestARedoOverTheTailCallsOfAChild(t *testing.T) {
 					pawl.RegisterFunc(app, func(string) *clerk { return &clerk{o} })
 					pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, part int) (string, error) {
 						if part == 3 && !mended.Load() {
-							return "", errors.New("the disk is full")
+							return "", pawl.Final(errors.New("the disk is full"))
 						}
 						if _, err := pawl.ActOn(ctx, "copy", o.pay, fmt.Sprint(part)); err != nil || part == 4 {
 							return "copied", err
@@ -119,10 +117,14 @@ func TestARedoOverTheTailCallsOfAChild(t *testing.T) {
 				if wantNoError(w, err); fatesOf(plan) != c.plan {
 					w.Errorf("the plan is %q, want %q", fatesOf(plan), c.plan)
 				}
-				wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "", plan))
-				w.Advance(time.Hour)
-				wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "copied")
-				if o.want(w, strings.Fields(c.effects)...); len(parkedNow(w)) != c.reports {
+				asks := strings.HasSuffix(c.plan, "?")
+				if err := w.Admin().Redo(w.Context(), run.ID(), "", plan); (err != nil) != asks {
+					w.Errorf("the redo gives %v", err)
+				}
+				if w.Advance(time.Hour); !asks {
+					wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "copied")
+				}
+				if o.want(w, strings.Fields(c.effects)...); len(parkedNow(w)) > 0 {
 					w.Errorf("the reports are %v", parkedNow(w))
 				}
 			})

@@ -40,13 +40,12 @@ func TestStructuredLogsNameTheRunAndTheStep(t *testing.T) {
 		panic("no title")
 	}
 	_, ctx := openIn(t, t.TempDir(), pawl.Config{Logger: slog.New(slog.NewJSONHandler(log, nil))}, func(app *pawl.App) {
-		pawl.Edition(app, 2)
 		pawl.RegisterWorkflow(app, ingest, func(ctx context.Context, _ int) (int, error) {
-			return pawl.Act(ctx, "parse", parse, pawl.Backoff{First: time.Millisecond})
+			return pawl.Act(ctx, "parse", parse, pawl.Backoff{First: time.Millisecond, Attempts: 2})
 		})
 	})
 	run := ingest.Start(ctx, "doc-17", 0)
-	for _, message := range []string{"an action failed, and will be retried", "a workflow has panicked"} {
+	for _, message := range []string{"an action failed, and will be retried", "an action has panicked"} {
 		r := log.next(message)
 		if r["actor"] != "ingest/doc-17" || r["action"] != "parse" || r["invocation"] != run.ID() {
 			t.Errorf("the record is %v", r)

@@ -5,7 +5,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"testing"
 	"time"
 
@@ -42,11 +41,10 @@ func (o *outside) slowly(what string) func(context.Context) (string, error) {
 }
 
 // startAsTaught deploys a workflow with the tutorial's policy, and lets a run begin.
-func startAsTaught(w *pawltest.World, edition int, o *outside, code flowCode, opts ...pawl.TypeOption) *pawl.Future[string] {
+func startAsTaught(w *pawltest.World, o *outside, code flowCode, opts ...pawl.TypeOption) *pawl.Future[string] {
 	deploy(w, "v1", func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterWorkflow(app, aFlow, code, opts...)
-		pawl.DefaultPolicy(app, pawl.Backoff{Patient: true, Timeout: 10 * time.Second})
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 		pawl.RegisterFunc(app, func(string) *herald { return &herald{o} })
 		pawl.RegisterUndo(app, slowRefund, func(_ context.Context, _ pawl.None, _ string, receipt *string) error {
 			o.sees(map[bool]string{true: "refund", false: "refund by key"}[receipt != nil])
@@ -69,7 +67,7 @@ func TestAnUndoDoesNotOvertakeItsAction(t *testing.T) {
 	for _, catches := range []bool{false, true} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
-			run := startAsTaught(w, 3, o, func(ctx context.Context, _ int) (string, error) {
+			run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 				receipt, err := pawl.Act(ctx, "charge", o.slowly("charge"), slowRefund.Undo())
 				if catches && errors.Is(err, pawl.ErrCanceled) && !pawl.OutcomeUnknown(err) { // a replay has to get the cancel too
 					return "", pawl.CleanUp(ctx, func(ctx context.Context) error { return pawl.Sleep(ctx, "nap", 20*time.Minute) })
@@ -87,7 +85,7 @@ func TestAnUndoDoesNotOvertakeItsAction(t *testing.T) {
 func TestTheTimeoutOfAnAttemptWaitsForATry(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := startAsTaught(w, 3, o, func(ctx context.Context, _ int) (string, error) {
+		run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 			return pawl.Act(ctx, "charge", o.slowly("charge"), slowRefund.Undo())
 		}, pawl.Backoff{Attempts: 1, Timeout: time.Second / 4})
 		wantEnd(w, run, pawl.StatusFailed)
@@ -98,7 +96,7 @@ func TestTheTimeoutOfAnAttemptWaitsForATry(t *testing.T) {
 func TestAfterACrashAnUndoWaitsOutTheTry(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := startAsTaught(w, 3, o, func(ctx context.Context, _ int) (string, error) {
+		run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 			return pawl.Act(ctx, "charge", o.slowly("charge"), slowRefund.Undo())
 		})
 		_, _ = aFlow.Cancel(w.Context(), "a", "withdrawn")
@@ -113,7 +111,7 @@ func TestOnlyAnUndoAfterSilenceIsReported(t *testing.T) {
 	for first, reports := range map[error][]string{errors.New("status 503"): nil, io.ErrUnexpectedEOF: {"no reply"}} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
-			run := startAsTaught(w, 3, o, func(ctx context.Context, _ int) (string, error) {
+			run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 				return pawl.Act(ctx, "charge", func(context.Context) (string, error) {
 					return "", map[bool]error{true: first, false: errSlowDown}[o.sees("try") == 1]
 				}, slowRefund.Undo())
@@ -130,7 +128,7 @@ func TestALateValueCounts(t *testing.T) {
 	for _, looks := range []bool{false, true} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
-			run := startAsTaught(w, 3, o, func(ctx context.Context, _ int) (string, error) {
+			run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 				return pawl.Act(ctx, "export", func(ctx context.Context) (string, error) {
 					n := o.sees("send")
 					if ctx.Err() == nil && n == 1 {
@@ -148,9 +146,9 @@ func TestALateValueCounts(t *testing.T) {
 }
 
 func TestEachTryHasItsOwnInput(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+		run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 			ctx, cancel := context.WithTimeout(ctx, time.Hour) // it keeps the run in memory
 			defer cancel()
 			return pawl.ActOn(ctx, "pay", func(_ context.Context, cents []int) (string, error) {
@@ -161,15 +159,15 @@ func TestEachTryHasItsOwnInput(t *testing.T) {
 			}, []int{1000})
 		})
 		wantResult(w, run, 1, "")
-		o.want(w, strings.Fields(map[int]string{2: "970 940 910", 3: "970 970 970"}[edition])...)
+		o.want(w, "970", "970", "970")
 	})
 }
 
 func TestNotDoneLeavesNoDoubtAndNoAge(t *testing.T) {
 	for first, want := range map[error]pawl.Status{pawl.NotDone(errSlowDown): pawl.StatusDone, errSlowDown: pawl.StatusParked, errors.Join(pawl.NotDone(errSlowDown), io.EOF): pawl.StatusParked} {
-		fromEdition2(t, func(w *pawltest.World, edition int) {
+		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outside{}
-			run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+			run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 				_, err := pawl.Act(ctx, "post", func(context.Context) (string, error) {
 					return "", []error{first, pawl.NotDone(pawl.RetryAfter(errSlowDown, 3*day)), errTokenExpired}[o.sees("try")-1]
 				})
@@ -187,9 +185,9 @@ func TestNotDoneLeavesNoDoubtAndNoAge(t *testing.T) {
 }
 
 func TestACrashInATryAfterNotDoneLeavesDoubt(t *testing.T) {
-	fromEdition2(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := startAsTaught(w, edition, o, func(ctx context.Context, _ int) (string, error) {
+		run := startAsTaught(w, o, func(ctx context.Context, _ int) (string, error) {
 			_, err := pawl.Act(ctx, "wire", func(ctx context.Context) (string, error) {
 				switch o.sees("try") {
 				case 1:

@@ -141,7 +141,7 @@ func TestAStepThatARedoKeepsIsUndoneInItsPlace(t *testing.T) {
 		s.parent = func(ctx context.Context, _ int) (string, error) {
 			err := s.do(ctx, "network", takeBack.Undo())
 			if err == nil {
-				_, err = pawl.ActOn(ctx, "server", server, "server", takeBack.Undo())
+				_, err = pawl.ActOn(ctx, "server", server, "server", takeBack.Undo(), pawl.Backoff{KeyLife: 7 * day})
 			}
 			return "", cmp.Or(err, errNoRoom)
 		}

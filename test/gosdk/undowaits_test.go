@@ -44,7 +44,7 @@ func TestAChildAnswersWhenItsFinallyHasEnded(t *testing.T) {
 				w.Host(func(app *pawl.App) {
 					pawl.RegisterWorkflow(app, aTakeBack, func(ctx context.Context, what string) (string, error) {
 						return "", cmp.Or(pawl.Sleep(ctx, "slow", 3*time.Minute), s.do(ctx, what))
-					}, pawl.Checked(), pawl.Keep(time.Nanosecond))
+					}, pawl.Keep(time.Nanosecond))
 				})
 				run := s.start(w)
 				w.Advance(2 * time.Minute)

@@ -25,7 +25,6 @@ func (r *rowInserter) Insert(ctx context.Context, n int) (any, error) { return r
 
 // unkeptInsert is a run, or a method, whose action inserts a row and returns a result that cannot be recorded.
 type unkeptInsert struct {
-	edition  int
 	inMethod bool
 	inCallee bool // a run calls that method
 	result   any
@@ -40,10 +39,7 @@ func (u unkeptInsert) parks(w *pawltest.World) (operator engine.Operator, id eng
 	}
 	operator = probe.Component(w.Host(func(*pawl.App) {}).App()).Session().Operator()
 	worker := w.Host(func(app *pawl.App) {
-		pawl.Edition(app, u.edition)
-		if u.edition >= 3 {
-			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Second})
-		}
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Second})
 		pawl.RegisterWorkflow(app, insertion, func(ctx context.Context, n int) (any, error) {
 			if u.inCallee {
 				return pawl.Call(ctx, pawl.Actor[*rowInserter]("a"), (*rowInserter).Insert, n)
@@ -73,16 +69,14 @@ const runsAgain = "A resume or the next release runs the action again"
 // TestResultThatCannotBeKept: the error says that the action will run again, and the way that it names prevents that.
 func TestResultThatCannotBeKept(t *testing.T) {
 	results := map[string]any{"no JSON": math.NaN(), "too large": strings.Repeat("x", 5<<20)}
-	for edition := 1; edition <= 3; edition++ {
-		for _, inMethod := range []bool{false, true} {
-			for name, result := range results {
-				for _, settles := range []bool{false, true} {
-					t.Run(fmt.Sprintf("edition %d, in a method %t, %s, settled %t", edition, inMethod, name, settles), func(t *testing.T) {
-						pawltest.Run(t, func(w *pawltest.World) {
-							testUnkeptInsert(w, unkeptInsert{edition: edition, inMethod: inMethod, result: result}, settles)
-						})
+	for _, inMethod := range []bool{false, true} {
+		for name, result := range results {
+			for _, settles := range []bool{false, true} {
+				t.Run(fmt.Sprintf("in a method %t, %s, settled %t", inMethod, name, settles), func(t *testing.T) {
+					pawltest.Run(t, func(w *pawltest.World) {
+						testUnkeptInsert(w, unkeptInsert{inMethod: inMethod, result: result}, settles)
 					})
-				}
+				})
 			}
 		}
 	}
@@ -121,7 +115,7 @@ func testUnkeptInsert(w *pawltest.World, u unkeptInsert, settles bool) {
 // TestResultOfCalleeThatCannotBeKept: a resume of the run would repeat the callee's action, so the advice is to settle the callee.
 func TestResultOfCalleeThatCannotBeKept(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
-		operator, id, rows, release := unkeptInsert{edition: 3, inCallee: true, result: math.NaN()}.parks(w)
+		operator, id, rows, release := unkeptInsert{inCallee: true, result: math.NaN()}.parks(w)
 		in, err := operator.Invocation(context.Background(), id)
 		wantNoError(w, err)
 		advice := report.AdviseOn(&in)
@@ -148,7 +142,7 @@ func TestResultThatCannotBeKeptByDeclaration(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				_, _, rows, release := unkeptInsert{edition: 3, result: math.NaN(), options: []pawl.ActOption{c.option}}.parks(w)
+				_, _, rows, release := unkeptInsert{result: math.NaN(), options: []pawl.ActOption{c.option}}.parks(w)
 				if text := w.Pending()[0].Err.Error(); strings.Contains(text, runsAgain) || !strings.Contains(text, c.says) {
 					w.Errorf("the error is %q", text)
 				}

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// userSite is a world of edition 3 in which a test reads what a user would read.
+// userSite is a world in which a test reads what a user would read.
 type userSite struct {
 	*pawltest.World
 	worker *pawltest.Component

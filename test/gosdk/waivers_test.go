@@ -35,7 +35,7 @@ func TestARollBackGoesOnWithoutAnEmptyMember(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		code := quoting(taxedQuote{Cents: 500})
-		hostFlow(w, &code, pawl.Checked())
+		hostFlow(w, &code)
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		code = quoting(plainQuote{})
@@ -48,10 +48,11 @@ func TestAnOperatorAcceptsALostMemberForGood(t *testing.T) {
 		quote := taxedQuote{Cents: 500}
 		quote.Tax.Percent = 19
 		code := quoting(quote)
-		hostFlow(w, &code, pawl.Checked())
+		host := hostFlow(w, &code)
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		code = quoting(plainQuote{})
+		host.Restart()
 		wantParked(w, run, `the field "Tax"`)
 		resumeRun(w, run)
 		wantParked(w, run, "--accept recorded")

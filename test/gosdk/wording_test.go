@@ -14,7 +14,6 @@ import (
 func TestLogsNameTheWorkflow(t *testing.T) {
 	log := make(records, 100)
 	_, ctx := openIn(t, t.TempDir(), pawl.Config{Logger: slog.New(slog.NewJSONHandler(log, nil))}, func(app *pawl.App) {
-		pawl.Edition(app, 2)
 		pawl.RegisterWorkflow(app, aFlow, func(_ context.Context, n int) (string, error) {
 			if n == 0 {
 				panic("no title")
@@ -22,7 +21,7 @@ func TestLogsNameTheWorkflow(t *testing.T) {
 			return "", errors.New("sold out")
 		})
 	})
-	for n, messages := range [][]string{{"a workflow has panicked", "a run is parked"}, {"a run ended with an error and is parked"}} {
+	for n, messages := range [][]string{{"a workflow has panicked", "a run is parked"}, {"a run is parked"}} {
 		id := []string{"panics", "fails"}[n]
 		aFlow.Start(ctx, id, n)
 		for _, message := range messages {
@@ -41,14 +40,13 @@ func TestTimelineNamesWorkflowsAndEvents(t *testing.T) {
 	const refund pawl.UndoFunc[int, int] = "refund"
 	pawltest.Run(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
 			pawl.RegisterUndo(app, refund, func(context.Context, int, string, *int) error { return nil })
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, cents int) (string, error) {
 				if _, err := pawl.ActOn(ctx, "charge", func(context.Context, int) (int, error) { return 1, nil }, cents, refund.Undo()); err != nil {
 					return "", err
 				}
 				reason, err := pawl.Receive[string](ctx, "rejected")
-				return "", errors.Join(err, errors.New(reason))
+				return "", errors.Join(err, pawl.Final(errors.New(reason)))
 			})
 		})
 		aFlow.Start(w.Context(), "a", 5)
@@ -71,11 +69,10 @@ func TestTimelineNamesWorkflowsAndEvents(t *testing.T) {
 }
 
 // The error of a client names only the run. A workflow may have passed the text of its error to a step, whose input a
-// replay compares, so that text stays as 0.6 has it.
+// replay compares, so that text must not change.
 func TestErrorsNameTheRun(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
 			pawl.RegisterWorkflow(app, aChild, func(ctx context.Context, _ int) (string, error) { return pawl.Receive[string](ctx, "never") })
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				_, err := aChild.Delegate(ctx, "c", 0).Wait(ctx)

@@ -347,7 +347,7 @@ func TestRetryOfARunKeepsRefusalsBeforeAWait(t *testing.T) {
 		charge := func(ctx context.Context, name string) error {
 			_, err := pawl.Act(ctx, name, func(context.Context) (int, error) {
 				if tries[name]++; tries[name] == 1 {
-					return 0, errors.New("declined")
+					return 0, pawl.Final(errors.New("declined"))
 				}
 				return 1, nil
 			})
@@ -373,19 +373,18 @@ func TestRetryOfARunKeepsRefusalsBeforeAWait(t *testing.T) {
 	})
 }
 
-// A release changes the code under a run that has done a and b, and sleeps before c.
+// A release changes the code under a run that has done a and b, and sleeps before c. The run parks without a further effect.
 func TestReleaseUnderASleepingRun(t *testing.T) {
 	t.Parallel()
 	for name, c := range map[string]struct {
-		steps, done string
-		report      string
+		steps, why string
 	}{
-		"adds":               {steps: "a new b nap c later", done: "a b new c later"},
-		"removes":            {steps: "b nap", done: "a b", report: `the action "a" took effect`},
-		"reorders":           {steps: "c nap b a", done: "a b c"},
-		"renames the sleep":  {steps: "a b nap2 c", done: "a b c"},
-		"removes the sleep":  {steps: "a b c", done: "a b c"},
-		"changes the result": {steps: "number", done: "a b", report: "cannot be recorded"},
+		"adds":               {steps: "a new b nap c later", why: `expected step "b", got "new"`},
+		"removes":            {steps: "b nap", why: `the action "a" already ran`},
+		"reorders":           {steps: "c nap b a", why: `expected step "a", got "c"`},
+		"renames the sleep":  {steps: "a b nap2 c", why: `got the new step "nap2"`},
+		"removes the sleep":  {steps: "a b c", why: `got the new step "c"`},
+		"changes the result": {steps: "number", why: "cannot be recorded"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
@@ -416,10 +415,10 @@ func TestReleaseUnderASleepingRun(t *testing.T) {
 				steps = c.steps
 				host.Restart()
 				w.Advance(3 * day)
-				o.want(w, strings.Fields(c.done)...)
+				o.want(w, "a", "b")
 				left := w.Pending()
-				if c.report == "" && len(left) > 0 || c.report != "" && (len(left) != 1 || left[0].Status != pawl.StatusParked || !strings.Contains(left[0].Why, c.report)) {
-					w.Errorf("%+v is left, want the report %q", left, c.report)
+				if len(left) != 1 || left[0].Status != pawl.StatusParked || !strings.Contains(left[0].Why, c.why) {
+					w.Errorf("%+v is left, want the run, parked with %q", left, c.why)
 				}
 			})
 		})

@@ -103,7 +103,7 @@ func TestResumeAccepting(t *testing.T) {
 			run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
 				_, err := pawl.Call(ctx, aTally, (*tally).Add, amount)
 				return "done", errors.Join(err, pawl.Sleep(ctx, "nap", day), pawl.Sleep(ctx, "night", 2*day))
-			}, pawl.Checked())
+			})
 			w.Advance(time.Hour)
 			amount = 2
 			w.Advance(day)
@@ -141,7 +141,7 @@ func TestParkedChildLeavesItsParentWaiting(t *testing.T) {
 					return "canceled", nil
 				}
 				return got, err
-			}, pawl.Checked())
+			})
 			child := aFlow.Attach(w.Context(), "b")
 			wantWhy(w, child, pawl.StatusParked, "bug")
 			w.Crash()
@@ -173,7 +173,7 @@ func TestParkedRunKeepsItsDelegates(t *testing.T) {
 					return 0, nil
 				})
 				return pawl.Delegate(ctx, "child", aChild.Ref("c"), aChild.Run, 2).Wait(ctx)
-			}, pawl.Checked())
+			})
 			child := aChild.Attach(w.Context(), "c")
 			w.Advance(day)
 			wantWhy(w, run, pawl.StatusParked, "bug")

@@ -60,22 +60,15 @@ func TestEachFiringStartsARun(t *testing.T) {
 	}, pawltest.Failures(1))
 }
 
-func TestCorrectedStartSaysHowToFreeTheID(t *testing.T) {
+func TestACorrectedStartReplacesARunWhoseInputDoesNotFit(t *testing.T) {
 	t.Parallel()
-	for _, opts := range [][]pawl.TypeOption{nil, {pawl.Checked()}} {
-		pawltest.Run(t, func(w *pawltest.World) {
-			code := func(_ context.Context, n int) (string, error) { return fmt.Sprint(n), nil }
-			hostFlow(w, &code, opts...)
-			_, misfit := pawl.Workflow[string, string](aFlow).Start(w.Context(), "a", "seven").Wait(w.Context())
-			for _, err := range []error{misfit, aFlow.Start(w.Context(), "a", 7).Err()} {
-				if err == nil || !strings.Contains(err.Error(), "`pawl purge flow/a`") {
-					w.Errorf("the error is %v", err)
-				}
-			}
-			if err := w.Admin().Purge(w.Context(), "flow", "a"); err != nil {
-				w.Fatal(err)
-			}
-			wantResult(w, aFlow.Start(w.Context(), "a", 7), 0, "7")
-		})
-	}
+	pawltest.Run(t, func(w *pawltest.World) {
+		code := func(_ context.Context, n int) (string, error) { return fmt.Sprint(n), nil }
+		hostFlow(w, &code)
+		_, misfit := pawl.Workflow[string, string](aFlow).Start(w.Context(), "a", "seven").Wait(w.Context())
+		if !errors.Is(misfit, pawl.ErrBadPayload) || !strings.Contains(misfit.Error(), "until a start with a different input replaces it") {
+			w.Errorf("the error is %v", misfit)
+		}
+		wantResult(w, aFlow.Start(w.Context(), "a", 7), 0, "7")
+	})
 }

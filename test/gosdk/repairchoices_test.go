@@ -18,7 +18,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// In edition 2 a run goes back over an undeclared step only after an operator's choice.
+// A run goes back over an undeclared step only after an operator's choice.
 
 func redoWith(w *pawltest.World, run *pawl.Future[string], from string, choices pawl.RedoChoices) error {
 	plan, err := w.Admin().PlanRedoWith(w.Context(), run.ID(), from, choices)
@@ -46,7 +46,7 @@ func TestARedoAsksAboutUndeclaredSteps(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				o := &outsideLog{edition: 2, refusals: map[string]int{"ship": 1}}
+				o := &outsideLog{refusals: map[string]int{"ship": 1}}
 				run := o.start(w, c.script)
 				if err := redoWith(w, run, c.from, pawl.RedoChoices{}); err == nil || !strings.Contains(err.Error(), c.asked) {
 					w.Errorf("a redo without choices gives %v, want a question about %s", err, c.asked)
@@ -77,7 +77,7 @@ func TestAResumeWithoutChoicesAnswersNothing(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {
-				o := &outsideLog{edition: 2, refusals: map[string]int{"ship": 1}}
+				o := &outsideLog{refusals: map[string]int{"ship": 1}}
 				run, viewer := o.start(w, c.script), w.Host(func(*pawl.App) {})
 				for range 2 {
 					var problems report.Problems
@@ -102,7 +102,7 @@ func TestAResumeWithoutChoicesAnswersNothing(t *testing.T) {
 
 func TestARedoFollowsTheDeclarationsOfTheDeployedCode(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
-		o := &outsideLog{edition: 2, refusals: map[string]int{"ship": 1}}
+		o := &outsideLog{refusals: map[string]int{"ship": 1}}
 		run := o.start(w, "+pay =mail *firewall ship")
 		o.change(func() { o.declares = true })
 		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{}))
@@ -114,7 +114,6 @@ func TestARedoIsNotPlannedWithoutTheAnswerOfTheDeployedCode(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o, hangs := &outside{}, new(atomic.Bool)
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				for range 5 {
 					if hangs.Load() {
@@ -150,10 +149,9 @@ func TestARedoSendsTheUndoOfTheDeployedCode(t *testing.T) {
 		"a long input":      {wrong: strings.Repeat("8", 500), plan: "collect:undo collect#2:undo check:repeat- go:again"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBothEditions(t, func(w *pawltest.World, edition int) {
+			pawltest.Run(t, func(w *pawltest.World) {
 				o, mended := &outside{}, new(atomic.Bool)
 				w.Host(func(app *pawl.App) {
-					pawl.Edition(app, edition)
 					pawl.RegisterUndo(app, giveBack, func(ctx context.Context, amount, _ string, receipt *string) error {
 						_, err := o.pay(ctx, fmt.Sprint("-", amount, " for ", *receipt))
 						return err
@@ -170,7 +168,7 @@ func TestARedoSendsTheUndoOfTheDeployedCode(t *testing.T) {
 							_, _ = pawl.Act(ctx, "check", func(context.Context) (bool, error) { return true, nil }, pawl.ReadStep)
 						}
 						return "", errors.Join(err, askOrPay(ctx, o, "?go", "", ""))
-					}, pawl.Checked())
+					})
 				})
 				run := aFlow.Start(w.Context(), "a", 0)
 				if c.ended {
@@ -201,7 +199,6 @@ func TestTellsOffersAndRepliesAreDeclared(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
 			pawl.Register[tally](app)
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				_ = o.act(ctx, "look", pawl.ReadStep)
@@ -238,11 +235,11 @@ func TestTellsOffersAndRepliesAreDeclared(t *testing.T) {
 func TestTheAdviceNamesTheReleaseThatFits(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		old := deploy(w, "v1", inEdition(2, o, "a:x ?go"))
+		old := deploy(w, "v1", withCode(releasedFlow(o, "a:x ?go")))
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		old.Drain()
-		viewer := deploy(w, "v2", inEdition(2, o, "b:x ?go"))
+		viewer := deploy(w, "v2", withCode(releasedFlow(o, "b:x ?go")))
 		wantNoError(w, pawl.Offer(w.Context(), aFlow.Ref("a"), "go", true))
 		w.Advance(time.Hour)
 		var shown v1.Invocation
@@ -261,7 +258,6 @@ func TestACancelGivesAParkedActionNoFurtherTry(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		tries := new(atomic.Int64)
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				return "", pawl.CleanUp(ctx, func(ctx context.Context) error {
 					_, err := pawl.Act(ctx, "pay out", func(context.Context) (int64, error) { return tries.Add(1), errors.New("503") }, pawl.Backoff{Attempts: 1})
@@ -281,11 +277,10 @@ func TestACancelGivesAParkedActionNoFurtherTry(t *testing.T) {
 
 // The old release dies in its clean-up. The new one adds a step and then fails, so it must not make the run take its lock again.
 func TestCodeThatDoesNotFitLetsNoRunGoBack(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
 		release := func(hangs, isBroken bool) func(*pawl.App) {
 			return func(app *pawl.App) {
-				pawl.Edition(app, edition)
 				pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 					_ = o.act(ctx, "lock", pawl.RepeatStep)
 					if isBroken {
@@ -299,10 +294,10 @@ func TestCodeThatDoesNotFitLetsNoRunGoBack(t *testing.T) {
 								<-ctx.Done()
 							}
 							return o.pay(ctx, "unlock")
-						})
+						}, pawl.Backoff{KeyLife: 30 * day})
 						return err
 					})
-				}, pawl.Checked())
+				})
 			}
 		}
 		old := deploy(w, "v1", release(true, false))
@@ -310,7 +305,7 @@ func TestCodeThatDoesNotFitLetsNoRunGoBack(t *testing.T) {
 		w.Advance(time.Second)
 		old.Kill()
 		broken := deploy(w, "v2", release(false, true))
-		wantParked(w, run, "a typo")
+		wantParked(w, run, `expected step "work", got "tally.Add"`)
 		broken.Drain()
 		deploy(w, "v1", release(false, false))
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
@@ -325,7 +320,6 @@ func TestABranchDoesNotGoOnWithoutItsLock(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			o := &outsideLog{bug: true, declares: declares}
 			host := w.Host(func(app *pawl.App) {
-				pawl.Edition(app, 2)
 				pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, _ string) (string, error) {
 					var bug any
 					g := pawl.Branches[string](ctx, 0)
@@ -359,4 +353,33 @@ func TestABranchDoesNotGoOnWithoutItsLock(t *testing.T) {
 			wantScriptDone(w)
 		})
 	}
+}
+
+// The plan of the redo says that the action keeps its key. Under another name it would get a new one.
+func TestARedoRepeatsNoRenamedActionInDoubt(t *testing.T) {
+	pawltest.Run(t, func(w *pawltest.World) {
+		o := &outside{}
+		release := func(name string, answer error) func(*pawl.App) {
+			return func(app *pawl.App) {
+				pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
+					return pawl.ActOn(ctx, name, func(ctx context.Context, what string) (string, error) {
+						_, _ = o.pay(ctx, what)
+						return "done", answer
+					}, "x", pawl.Backoff{Attempts: 1, KeyLife: 30 * day})
+				})
+			}
+		}
+		v1 := deploy(w, "v1", release("charge", errPlain503))
+		run := aFlow.Start(w.Context(), "a", 0)
+		w.Advance(time.Hour)
+		v1.Drain()
+		v2 := deploy(w, "v2", release("collect", nil))
+		wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "charge", nil))
+		w.Advance(time.Hour)
+		wantParked(w, run, `"charge" may have run before a redo`)
+		v2.Drain()
+		deploy(w, "v3", release("charge", nil))
+		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
+		o.want(w, "x")
+	})
 }

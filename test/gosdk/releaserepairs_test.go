@@ -14,27 +14,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// The tests of this file deploy releases of both editions under open runs. releasedFlow explains the scripts.
-
-// inEdition returns a release of an edition. In edition 1 its workflow is checked.
-func inEdition(edition int, o *outside, script string, opts ...pawl.TypeOption) func(*pawl.App) {
-	if edition == 1 {
-		return releaseOf(o, script, opts...)
-	}
-	return func(app *pawl.App) {
-		pawl.Edition(app, edition)
-		pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, script), opts...)
-		pawl.RegisterFunc(app, func(string) *clerk { return &clerk{o} })
-	}
-}
-
-func inBothEditions(t *testing.T, scenario func(w *pawltest.World, edition int)) {
-	for edition := 1; edition <= 2; edition++ {
-		t.Run(fmt.Sprint("edition ", edition), func(t *testing.T) {
-			pawltest.Run(t, func(w *pawltest.World) { scenario(w, edition) })
-		})
-	}
-}
+// The tests of this file deploy releases under open runs, and then roll back, cancel or resume. releasedFlow explains the scripts.
 
 // askConsole decodes the answer of a component's /v1.
 func askConsole(w *pawltest.World, c *pawltest.Component, path string, into any) {
@@ -48,10 +28,10 @@ func askConsole(w *pawltest.World, c *pawltest.Component, path string, into any)
 }
 
 // No release has a version. The run must stop before any effect, and continue by itself when the old code is back.
-func TestEdition2StopsWhatIsNotShownToFit(t *testing.T) {
+func TestReleasesWithoutAVersion(t *testing.T) {
 	for name, c := range map[string]struct{ old, next, before, parked, world string }{
-		"a step is added":               {old: "a:x ?go", next: "b:y a:x ?go", world: "x y"},
-		"its result is read at the end": {old: "a:x ?go", next: "a:x screen ?go", world: "x screen"},
+		"a step is added":               {old: "a:x ?go", next: "b:y a:x ?go", parked: `expected step "a", got "b"`, world: "x"},
+		"before the open wait":          {old: "a:x ?go", next: "a:x screen ?go", parked: `got the new step "screen"`, world: "x"},
 		"its result is read":            {old: "a:x ?go", next: "screen a:x ?go", parked: "under pawl.Patched", world: "x"},
 		"under a patch":                 {old: "a:x ?go", next: "+screen a:x ?go", world: "x"},
 		"a step is renamed":             {old: "a:x ?go", next: "b:x ?go", parked: `expected step "a", got "b"`, world: "x"},
@@ -59,26 +39,26 @@ func TestEdition2StopsWhatIsNotShownToFit(t *testing.T) {
 		"a question is added":           {old: "a:x ?go", next: "?ok a:x ?go", parked: `"ok"`, world: "x"},
 		"an answered one is renamed":    {old: "?ok ?go a:x", next: "?fine ?go a:x", before: "ok", parked: `"fine"`, world: "x"},
 		"an approved sum changes":       {old: "?pay:120 ?go a:120", next: "?pay:1200 ?go a:1200", before: "pay", parked: `subject "1200"`, world: "120"},
-		"a patch is reverted":           {old: "-fee:x ?go", next: "fee:x ?go", parked: `the patch "patch"`},
-		"an error before the open wait": {old: "a:x/-x ?go", next: "a:x/-x b:y fail ?go", parked: "it fails: no", world: "x"},
+		"a patch is reverted":           {old: "-fee:x ?go", next: "fee:x ?go", parked: `got the new step "fee"`},
+		"an error before the open wait": {old: "a:x/-x ?go", next: "a:x/-x b:y fail ?go", parked: `got the new step "b"`, world: "x"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			pawltest.Run(t, func(w *pawltest.World) {
 				o := &outside{}
-				old := deploy(w, "", inEdition(2, o, c.old))
+				old := deploy(w, "", releaseOf(o, c.old))
 				run := aFlow.Start(w.Context(), "a", 0)
 				offerTo(w, "a", strings.Fields(c.before)...)
-				forecast := w.Rehearse(inEdition(2, o, c.next), pawl.RehearseOptions{}).Verdicts[0].Forecast
+				forecast := w.Rehearse(releaseOf(o, c.next), pawl.RehearseOptions{}).Verdicts[0].Forecast
 				old.Drain()
-				next := deploy(w, "", inEdition(2, o, c.next))
+				next := deploy(w, "", releaseOf(o, c.next))
 				if offerTo(w, "a", "go"); (forecast == "parks") != (c.parked != "") {
 					w.Errorf("the rehearsal has said %s", forecast)
 				}
 				if c.parked != "" {
 					wantParked(w, run, c.parked)
 					next.Drain()
-					deploy(w, "", inEdition(2, o, c.old))
+					deploy(w, "", releaseOf(o, c.old))
 				}
 				wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
 				o.want(w, strings.Fields(c.world)...)
@@ -90,83 +70,54 @@ func TestEdition2StopsWhatIsNotShownToFit(t *testing.T) {
 func TestARevertUnderANewVersionDiffers(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		v2 := deploy(w, "v2", inEdition(2, o, "-fee:x ?go"))
+		v2 := deploy(w, "v2", releaseOf(o, "-fee:x ?go"))
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		v2.Drain()
-		deploy(w, "v3", inEdition(2, o, "fee:x ?go"))
+		deploy(w, "v3", releaseOf(o, "fee:x ?go"))
 		offerTo(w, "a", "go")
-		wantParked(w, run, `the release v2 recorded the patch "patch"`)
+		wantParked(w, run, `got the new step "fee"`)
 		o.want(w)
 	})
 }
 
-func TestTheEditionOfARunOnlyRises(t *testing.T) {
+func TestARollBackOverAFormerName(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		unchecked := func(script string) func(*pawl.App) {
-			return func(app *pawl.App) { pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, script)) }
-		}
-		v1 := deploy(w, "v1", unchecked("a:x ?go"))
-		run := aFlow.Start(w.Context(), "a", 0)
-		w.Advance(time.Hour)
-		if got := w.Rehearse(inEdition(2, o, "a:x ?go"), pawl.RehearseOptions{}).Summary; !strings.Contains(got, "move to edition 2") {
-			w.Errorf("the rehearsal says %q", got)
-		}
-		v1.Drain()
-		v2 := deploy(w, "v2", inEdition(2, o, "b:x ?go"))
-		offerTo(w, "a", "go")
-		v2.Drain()
-		w.Crash()
-		v3 := deploy(w, "v3", unchecked("b:x ?go")) // for a run of edition 1 it would pay again
-		wantParked(w, run, `expected step "a", got "b"`)
-		v3.Drain()
-		deploy(w, "v1", unchecked("a:x ?go"))
-		wantResult(w, aFlow.Attach(w.Context(), "a"), 1, "done")
-		o.want(w, "x")
-	})
-}
-
-func TestARollBackOverAFormerName(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
-		o := &outside{}
-		deploy(w, "v1", inEdition(edition, o, "charge:x ?go")).Drain()
-		v2 := deploy(w, "v2", inEdition(edition, o, "audit:y collect:x ?go", pawl.FormerStep("charge", "collect")))
+		deploy(w, "v1", releaseOf(o, "charge:x ?go")).Drain()
+		v2 := deploy(w, "v2", releaseOf(o, "audit:y collect:x ?go", pawl.FormerStep("charge", "collect")))
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		v2.Drain()
-		deploy(w, "v1", inEdition(edition, o, "charge:x ?go"))
+		deploy(w, "v1", releaseOf(o, "charge:x ?go"))
 		offerTo(w, "a", "go")
-		wantParked(w, run, `expected step "collect", got "charge"`)
+		wantParked(w, run, `no longer reached: "audit", "collect"`)
 		o.want(w, "y", "x")
 	})
 }
 
 func TestAcceptHasAPlan(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		v1 := deploy(w, "v1", inEdition(edition, o, "collect:1 collect:2 m:x ?go ?end"))
+		v1 := deploy(w, "v1", releaseOf(o, "collect:1 collect:2 m:x ?go ?end"))
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		v1.Drain()
-		v2 := deploy(w, "v2", inEdition(edition, o, "aml:a take:1 take:2 m:z ?go ?end"))
+		v2 := deploy(w, "v2", releaseOf(o, "aml:a take:1 take:2 m:z ?go ?end"))
 		offerTo(w, "a", "go")
 		wantParked(w, run, `New steps that would run: "aml", "take" (2 times). Changed steps: "m". Steps that already ran, and are no longer reached: "collect" (2 times)`)
 		var in struct{ Accept map[string][]string }
 		if askConsole(w, v2, "/v1/invocations/"+run.ID(), &in); fmt.Sprint(in.Accept) != "map[abandons:[collect] changed:[m] runs:[aml take]]" {
 			w.Errorf("the plan is %v", in.Accept)
 		}
-		err, want := w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded), strings.Fields("1 2 x a 1 2")
-		if edition == 2 { // "recorded" does not sound like a second collection
-			if w.Advance(time.Hour); err == nil || !strings.Contains(err.Error(), "--accept new") {
-				w.Errorf("the resume gives %v", err)
-			}
-			o.want(w, "1", "2", "x")
-			err, want = w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew), append(want, "z")
+		err := w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded)
+		if w.Advance(time.Hour); err == nil || !strings.Contains(err.Error(), "--accept new") { // "recorded" does not sound like a second collection
+			w.Errorf("the resume gives %v", err)
 		}
-		wantNoError(w, err)
+		o.want(w, "1", "2", "x")
+		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
 		w.Advance(time.Hour)
-		o.want(w, want...)
+		o.want(w, strings.Fields("1 2 x a 1 2 z")...)
 		if reports := parkedNow(w); len(reports) != 1 || !strings.Contains(reports[0].Why, `"collect" (2 times)`) {
 			w.Errorf("the reports are %v", reports)
 		}
@@ -177,11 +128,11 @@ func TestAcceptHasAPlan(t *testing.T) {
 func TestAcceptCoversOnlyItsPlan(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		v1 := deploy(w, "v1", inEdition(2, o, "collect:x ?go"))
+		v1 := deploy(w, "v1", releaseOf(o, "collect:x ?go"))
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		v1.Drain()
-		deploy(w, "v2", inEdition(2, o, "screen take:x ?go"))
+		deploy(w, "v2", releaseOf(o, "screen take:x ?go"))
 		offerTo(w, "a", "go")
 		wantParked(w, run, `"screen"`)
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptNew))
@@ -195,7 +146,6 @@ func TestAnAddedActionWithTheNameOfAnother(t *testing.T) {
 		o := &outside{}
 		release := func(debts ...string) func(*pawl.App) {
 			return func(app *pawl.App) {
-				pawl.Edition(app, 2)
 				pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 					for _, debt := range debts {
 						_, _ = o.charge(ctx, debt)
@@ -216,9 +166,8 @@ func TestAnAddedActionWithTheNameOfAnother(t *testing.T) {
 }
 
 // serverFlow creates a server under the name of a step, deletes it in a clean-up, and waits. With invalid it fails before that wait.
-func serverFlow(edition int, o *outside, step string, invalid bool) func(*pawl.App) {
+func serverFlow(o *outside, step string, invalid bool) func(*pawl.App) {
 	return func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) {
 			server, err := pawl.ActOn(ctx, step, o.pay, fmt.Sprint("server", n))
 			if err != nil {
@@ -231,47 +180,47 @@ func serverFlow(edition int, o *outside, step string, invalid bool) func(*pawl.A
 				return "", fmt.Errorf("%s is invalid", server)
 			}
 			return "done", askOrPay(ctx, o, "?go", "", "")
-		}, pawl.Checked())
+		})
 	}
 }
 
 func TestAnErrorBeforeTheOpenWaitCleansNothingUp(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		v1 := deploy(w, "v1", serverFlow(edition, o, "create", false))
+		v1 := deploy(w, "v1", serverFlow(o, "create", false))
 		run := aFlow.Start(w.Context(), "a", 1)
 		w.Advance(time.Hour)
 		v1.Drain()
-		deploy(w, "v2", serverFlow(edition, o, "create", true))
+		deploy(w, "v2", serverFlow(o, "create", true))
 		offerTo(w, "a", "go")
-		wantParked(w, run, "server1 is invalid")
+		wantParked(w, run, `got the new step "delete"`)
 		o.want(w, "server1")
 	})
 }
 
 // The event has not come, so only the open wait lies behind the error. A worker's own replay gets the same judgement as the rehearsal.
 func TestAnAddedStepThatDoesNotReplaceTheOpenWaitExcusesNoError(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		deploy(w, "v1", inEdition(edition, o, "-fee:fee a:x ?go"))
+		deploy(w, "v1", releaseOf(o, "-fee:fee a:x ?go"))
 		aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
-		if v := w.Rehearse(inEdition(edition, o, "fee:fee a:x fail ?go"), pawl.RehearseOptions{}).Verdicts[0]; v.Forecast != "parks" {
+		if v := w.Rehearse(releaseOf(o, "fee:fee a:x fail ?go"), pawl.RehearseOptions{}).Verdicts[0]; v.Forecast != "parks" {
 			w.Errorf("the waived fee would be paid: %+v", v)
 		}
 	})
 }
 
 func TestCanceledRunsGoToCodeThatFits(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		deploy(w, "v1", serverFlow(edition, o, "create", false))
+		deploy(w, "v1", serverFlow(o, "create", false))
 		var runs []*pawl.Future[string]
 		for n := range 6 {
 			runs = append(runs, aFlow.Start(w.Context(), fmt.Sprint(n), n))
 			w.Advance(time.Hour)
 		}
-		deploy(w, "v2", serverFlow(edition, o, "boot", false))
+		deploy(w, "v2", serverFlow(o, "boot", false))
 		want := strings.Fields("server0 server1 server2 server3 server4 server5")
 		for n, run := range runs {
 			if want = append(want, "-"+want[n]); n%2 == 0 {
@@ -289,14 +238,14 @@ func TestCanceledRunsGoToCodeThatFits(t *testing.T) {
 func TestACanceledRunWaitsForCodeThatFits(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		v1 := deploy(w, "v1", serverFlow(2, o, "create", false))
+		v1 := deploy(w, "v1", serverFlow(o, "create", false))
 		run := aFlow.Start(w.Context(), "a", 1)
 		w.Advance(time.Hour)
 		v1.Drain()
-		deploy(w, "v2", serverFlow(2, o, "boot", false))
+		deploy(w, "v2", serverFlow(o, "boot", false))
 		wantNoError(w, w.Admin().Cancel(w.Context(), run.ID(), "no"))
 		wantParked(w, run, "this error keeps it from reaching its cleanup code")
-		deploy(w, "v3", serverFlow(2, o, "create", false))
+		deploy(w, "v3", serverFlow(o, "create", false))
 		w.Advance(time.Hour)
 		o.want(w, "server1", "-server1")
 		if in, _ := run.Status(w.Context()); in.Status != pawl.StatusCanceled {
@@ -307,12 +256,11 @@ func TestACanceledRunWaitsForCodeThatFits(t *testing.T) {
 
 func TestAStepThatPawlHasRefusedHasNotHappened(t *testing.T) {
 	t.Setenv("PAWL_SHARDS", "1")
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
 		release := func(wallet string) func(*pawl.App) {
 			return func(app *pawl.App) {
-				pawl.Edition(app, edition)
-				pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, "a:x debit:"+wallet), pawl.Checked())
+				pawl.RegisterWorkflow(app, aFlow, releasedFlow(o, "a:x debit:"+wallet))
 				pawl.RegisterFunc(app, func(string) *oldWallet { return &oldWallet{clerk{o}} })
 			}
 		}
@@ -328,13 +276,13 @@ func TestAStepThatPawlHasRefusedHasNotHappened(t *testing.T) {
 }
 
 func TestTheTimelineHasTheTimesOfTheWorld(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		v1 := deploy(w, "v1", inEdition(edition, o, "pay:x ?go ?end"))
+		v1 := deploy(w, "v1", releaseOf(o, "pay:x ?go ?end"))
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(30 * day)
 		v1.Drain()
-		v2 := deploy(w, "v2", inEdition(edition, o, "check:y pay:z ?go ?end"))
+		v2 := deploy(w, "v2", releaseOf(o, "check:y pay:z ?go ?end"))
 		offerTo(w, "a", "go")
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
 		w.Advance(time.Hour)
@@ -355,16 +303,16 @@ func TestTheTimelineHasTheTimesOfTheWorld(t *testing.T) {
 }
 
 func TestAResumeAfterTheReleaseHasResumed(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		v1 := deploy(w, "v1", inEdition(edition, o, "a:x ?go"))
+		v1 := deploy(w, "v1", releaseOf(o, "a:x ?go"))
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(time.Hour)
 		v1.Drain()
-		v2 := deploy(w, "v2", inEdition(edition, o, "b:x ?go"))
+		v2 := deploy(w, "v2", releaseOf(o, "b:x ?go"))
 		offerTo(w, "a", "go")
 		v2.Drain()
-		deploy(w, "v3", inEdition(edition, o, "a:x ?go"))
+		deploy(w, "v3", releaseOf(o, "a:x ?go"))
 		w.Advance(time.Minute)
 		wantResult(w, aFlow.Attach(w.Context(), "a"), 0, "done")
 		resumeRun(w, run)
@@ -372,44 +320,4 @@ func TestAResumeAfterTheReleaseHasResumed(t *testing.T) {
 			w.Error("a second resume of the ended run succeeds")
 		}
 	})
-}
-
-func TestAProgramHasOneEdition(t *testing.T) {
-	for want, editions := range map[string][]int{"and not 4": {4}, "and not 0": {0}, "has one edition": {2, 1}} {
-		app, err := pawl.Open(t.Context(), "local:"+t.TempDir(), pawl.Config{App: "test"})
-		if err != nil {
-			t.Fatal(err)
-		}
-		for _, edition := range editions {
-			pawl.Edition(app, edition)
-		}
-		if err := app.Start(t.Context()); err == nil || !strings.Contains(err.Error(), want) || !strings.Contains(err.Error(), "edition_test.go") {
-			t.Errorf("the editions %v give %v, want %q with the line", editions, err, want)
-		}
-		_ = app.Close()
-	}
-}
-
-func TestTheCheckCountsOnlyRunsWhoseRulesChange(t *testing.T) {
-	for _, c := range []struct {
-		from, to int
-		lastLine string
-	}{
-		{1, 2, "runs that move to edition 2 when they wake, and keep its rules of replay after a roll-back: 1"},
-		{1, 3, "runs of edition 1 that get stricter rules of replay when they wake, and keep them after a rollback: 1"},
-		{2, 2, "2 continue"},
-		{2, 3, "2 continue"},
-		{3, 3, "2 continue"},
-	} {
-		pawltest.Run(t, func(w *pawltest.World) {
-			o := &outside{}
-			deploy(w, "v1", inEdition(c.from, o, "a:x ?go"))
-			aFlow.Start(w.Context(), "begun", 0)
-			aFlow.Start(w.Context(), "delayed", 0, pawl.After(day))
-			w.Advance(time.Hour)
-			if got := w.Rehearse(inEdition(c.to, o, "a:x ?go"), pawl.RehearseOptions{}).Summary; !strings.HasSuffix(got, c.lastLine) {
-				w.Errorf("from edition %d to %d the check says %q, want %q at its end", c.from, c.to, got, c.lastLine)
-			}
-		})
-	}
 }

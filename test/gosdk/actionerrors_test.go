@@ -35,7 +35,7 @@ func init() { pawl.RegisterError("card_refused", errCardRefused) }
 func twoCards(w *pawltest.World, o *outside, policy pawl.Backoff, answer func(try int) error) *pawl.Future[string] {
 	var tries atomic.Int64
 	w.Host(func(app *pawl.App) {
-		pawl.Edition(app, 2)
+		pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: 30 * day}) // wantParked lets ten days pass
 		pawl.RegisterUndo(app, aRefund, func(ctx context.Context, _ payout, _ string, _ *string) error {
 			_, err := o.pay(ctx, "-a")
 			return err
@@ -74,10 +74,10 @@ func TestOnlyADeclaredErrorIsARefusal(t *testing.T) {
 	}{
 		"a registered error":    {answer: failsUntil(1, fmt.Errorf("bank: %w", errCardRefused)), result: "b"},
 		"a short outage":        {answer: failsUntil(9, errPlain503), result: "a"},
-		"a long outage":         {answer: failsUntil(12, errPlain503), parked: "failed in attempt 10; last error: 503", result: "a"},
-		"behind a lost network": {answer: func(try int) error { return map[int]error{0: io.EOF, 1: errPlain503, 2: errPlain503}[try/7] }, parked: "failed in attempt 16;", result: "a"},
+		"a long outage":         {answer: failsUntil(12, errPlain503), result: "a"},
+		"behind a lost network": {answer: func(try int) error { return map[int]error{0: io.EOF, 1: errPlain503, 2: errPlain503}[try/7] }, result: "a"},
 		"a policy":              {answer: failsUntil(3, errPlain503), policy: pawl.Backoff{Attempts: 2}, parked: "failed 2 of 2 attempts", result: "a"},
-		"an error of Pawl":      {answer: failsUntil(10, pawl.ErrNoReply), parked: "no_reply", result: "a"},
+		"an error of Pawl":      {answer: failsUntil(10, pawl.ErrNoReply), result: "a"},
 		"a misuse parks first":  {answer: failsUntil(1, pawl.ErrReadOnly), parked: "cannot continue: read_only", result: "a"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -98,7 +98,7 @@ func TestOnlyADeclaredErrorIsARefusal(t *testing.T) {
 func TestASkipSendsTheUndoOfAParkedAction(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := twoCards(w, o, pawl.Backoff{}, failsUntil(100, errPlain503))
+		run := twoCards(w, o, pawl.Backoff{Attempts: 10}, failsUntil(100, errPlain503))
 		wantParked(w, run, "503")
 		wantNoError(w, w.Admin().Skip(w.Context(), run.ID()))
 		w.Advance(time.Hour)
@@ -121,7 +121,6 @@ func TestAnErrorInDoubtIsNoRefusal(t *testing.T) {
 func TestASuccessWithAnActionInDoubtIsReported(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, 2)
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				lost := func(context.Context) (string, error) { return "", context.DeadlineExceeded }
 				_, _ = pawl.Act(ctx, "quote", lost, pawl.Backoff{Attempts: 2}, pawl.ReadStep)
@@ -137,10 +136,9 @@ func TestASuccessWithAnActionInDoubtIsReported(t *testing.T) {
 }
 
 func TestATryLearnsThatItIsOver(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		var pages atomic.Int64
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				return pawl.Act(ctx, "import", func(ctx context.Context) (_ string, err error) {
 					for err == nil && pages.Load() < 40 {
@@ -154,7 +152,7 @@ func TestATryLearnsThatItIsOver(t *testing.T) {
 		run := aFlow.Start(w.Context(), "a", 0)
 		w.Advance(2500 * time.Millisecond)
 		wantNoError(w, run.Cancel(w.Context(), "no"))
-		if w.Advance(time.Hour); pages.Load() != map[int]int64{1: 40, 2: 3}[edition] {
+		if w.Advance(time.Hour); pages.Load() != 3 {
 			w.Errorf("%d pages are imported", pages.Load())
 		}
 	})
@@ -191,9 +189,8 @@ func TestATryThatHangsIsAProblem(t *testing.T) {
 }
 
 // paysEvent pays the sum of its input and of an event, after a wait.
-func paysEvent[In, Event any](edition int, o *outside, batch bool) func(*pawl.App) {
+func paysEvent[In, Event any](o *outside, batch bool) func(*pawl.App) {
 	return func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterWorkflow(app, pawl.Workflow[In, string]("flow"), func(ctx context.Context, in In) (_ string, err error) {
 			events := make([]Event, 1)
 			if batch {
@@ -212,31 +209,31 @@ func paysEvent[In, Event any](edition int, o *outside, batch bool) func(*pawl.Ap
 func TestARecordedValueKeepsItsMembers(t *testing.T) {
 	for name, c := range map[string]struct {
 		batch  bool
-		next   func(int, *outside, bool) func(*pawl.App)
-		parked [3]string // by edition
+		next   func(*outside, bool) func(*pawl.App)
+		parked string
 	}{
 		"unchanged":             {next: paysEvent[payout, payout]},
 		"a field is added":      {next: paysEvent[widerPayout, widerPayout]},
-		"an event's is renamed": {next: paysEvent[payout, renamedPayout], parked: [3]string{1: `"claim" has the field "Cents"`, 2: `"Cents"`}},
-		"in a batch":            {batch: true, next: paysEvent[payout, renamedPayout], parked: [3]string{1: `"Cents"`, 2: `"Cents"`}},
-		"an input's is renamed": {next: paysEvent[renamedPayout, payout], parked: [3]string{1: `input has the field "Cents"`, 2: `"Cents"`}},
-		"a field is removed":    {next: paysEvent[payout, struct{}], parked: [3]string{2: `"Cents"`}},
+		"an event's is renamed": {next: paysEvent[payout, renamedPayout], parked: `"claim" has the field "Cents"`},
+		"in a batch":            {batch: true, next: paysEvent[payout, renamedPayout], parked: `"Cents"`},
+		"an input's is renamed": {next: paysEvent[renamedPayout, payout], parked: `input has the field "Cents"`},
+		"a field is removed":    {next: paysEvent[payout, struct{}], parked: `"Cents"`},
 	} {
 		t.Run(name, func(t *testing.T) {
-			inBothEditions(t, func(w *pawltest.World, edition int) {
+			pawltest.Run(t, func(w *pawltest.World) {
 				o, webhook := &outside{}, map[string]any{"Cents": 5, "livemode": true}
-				v1 := deploy(w, "v1", paysEvent[payout, payout](edition, o, c.batch))
-				run := pawl.Workflow[any, string]("flow").Start(w.Context(), "a", webhook)
+				v1 := deploy(w, "v1", paysEvent[payout, payout](o, c.batch))
+				run := pawl.Workflow[payout, string]("flow").Start(w.Context(), "a", payout{5})
 				wantNoError(w, pawl.Offer(w.Context(), aFlow.Ref("a"), "claim", webhook))
 				w.Advance(time.Hour)
 				v1.Drain()
-				err := w.Check(c.next(edition, o, c.batch))
-				if c.parked[edition] != "" && (err == nil || !strings.Contains(err.Error(), "a recorded value has a field that its type lacks")) {
+				err := w.Check(c.next(o, c.batch))
+				if c.parked != "" && (err == nil || !strings.Contains(err.Error(), "a recorded value has a field that its type lacks")) {
 					w.Errorf("the check gives %v", err)
 				}
-				deploy(w, "v2", c.next(edition, o, c.batch))
-				if offerTo(w, "a", "go"); c.parked[edition] != "" {
-					wantParked(w, run, c.parked[edition])
+				deploy(w, "v2", c.next(o, c.batch))
+				if offerTo(w, "a", "go"); c.parked != "" {
+					wantParked(w, run, c.parked)
 					o.want(w)
 					wantNoError(w, w.Admin().ResumeAccepting(w.Context(), run.ID(), pawl.AcceptRecorded))
 					w.Advance(time.Hour)
@@ -250,10 +247,9 @@ func TestARecordedValueKeepsItsMembers(t *testing.T) {
 }
 
 // refunds charges an input, and refunds it when the run is canceled.
-func refunds[In any](edition int, o *outside, in In, hostsFlow bool) func(*pawl.App) {
+func refunds[In any](o *outside, in In, hostsFlow bool) func(*pawl.App) {
 	const undo = "refund"
 	return func(app *pawl.App) {
-		pawl.Edition(app, edition)
 		pawl.RegisterUndo(app, pawl.UndoFunc[In, string](undo), func(ctx context.Context, in In, _ string, _ *string) error {
 			_, err := o.pay(ctx, fmt.Sprint(in))
 			return err
@@ -268,10 +264,10 @@ func refunds[In any](edition int, o *outside, in In, hostsFlow bool) func(*pawl.
 }
 
 func TestUndosGoToCodeThatFits(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		deploy(w, "v1", refunds(edition, o, payout{}, false))
-		v2 := deploy(w, "v2", refunds(edition, o, widerPayout{100, 5}, true))
+		deploy(w, "v1", refunds(o, payout{}, false))
+		v2 := deploy(w, "v2", refunds(o, widerPayout{100, 5}, true))
 		var runs []*pawl.Future[string]
 		for n := range 4 {
 			runs = append(runs, aFlow.Start(w.Context(), fmt.Sprint(n), 0))
@@ -288,7 +284,7 @@ func TestUndosGoToCodeThatFits(t *testing.T) {
 		if parked := parkedNow(w); len(parked) != 1 || !strings.Contains(parked[0].Why, `the field "Fee"`) {
 			w.Errorf("these are parked: %v", parked)
 		}
-		deploy(w, "v2", refunds(edition, o, widerPayout{100, 5}, true))
+		deploy(w, "v2", refunds(o, widerPayout{100, 5}, true))
 		w.Advance(time.Hour)
 		o.want(w, "{100 5}", "{100 5}", "{100 5}", "{100 5}")
 	})
@@ -296,11 +292,10 @@ func TestUndosGoToCodeThatFits(t *testing.T) {
 
 // Such a run has recorded which members of its input it has read, and no step.
 func TestARunThatFailsBeforeItsFirstStepIsRedone(t *testing.T) {
-	inBothEditions(t, func(w *pawltest.World, edition int) {
+	pawltest.Run(t, func(w *pawltest.World) {
 		const pays pawl.Workflow[payout, string] = "flow"
 		var mended atomic.Bool
 		w.Host(func(app *pawl.App) {
-			pawl.Edition(app, edition)
 			pawl.RegisterWorkflow(app, pays, func(context.Context, payout) (string, error) {
 				if !mended.Load() {
 					return "", errCardRefused
