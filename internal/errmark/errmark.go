@@ -17,13 +17,13 @@ const (
 	Undeclared Mark = "an error that the program has not declared"
 	// Unconfirmed is on the Undeclared error of an action in doubt that happens at most once.
 	Unconfirmed Mark = "an action that happens at most once is unconfirmed"
-	// Plain is on an error that Go code of edition 3 has returned without declaring it. It parks only runs.
+	// Plain is on an error that Go code has returned without declaring it. It parks only runs.
 	Plain Mark = "an error that is neither registered nor final"
 	// FitsWithBug is on the reason of a replay that differs, if the release that fits the run has parked it for a bug.
 	FitsWithBug Mark = "the release that fits the run has a bug"
 	// AtFrontier is on the reason of a replay that has reached all due records, and differs only from a step that a redo has kept.
 	AtFrontier Mark = "the replay has come to its frontier"
-	// Abandoned is on the error of an action whose branch has stopped waiting, mostly for the error of another branch. It parks a run of edition 3.
+	// Abandoned is on the error of an action whose branch has stopped waiting, mostly for the error of another branch. It parks a run.
 	Abandoned Mark = "the code has stopped waiting for the action"
 	// Spent is on the last error of an action or an invocation whose attempts are used up.
 	Spent Mark = "the attempts are used up"

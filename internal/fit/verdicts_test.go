@@ -11,8 +11,8 @@ import (
 func TestVerdictsExplainAnError(t *testing.T) {
 	counts := tally{language: "go"}
 	failure := rehearsal.Forecast{Kind: rehearsal.Parks, Step: "pay", Reason: rehearsal.ReasonError, Detail: "division by zero\nthe stack"}
-	counts.add(&engine.SavedRun{Workflow: "order", ID: []byte("1"), Edition: 3, Parked: true}, failure)
-	counts.add(&engine.SavedRun{Workflow: "order", ID: []byte("2"), Edition: 3}, failure)
+	counts.add(&engine.SavedRun{Workflow: "order", ID: []byte("1"), Parked: true}, failure)
+	counts.add(&engine.SavedRun{Workflow: "order", ID: []byte("2")}, failure)
 	r := counts.rehearsal(nil)
 	text := r.Summary + "\n" + strings.Join(r.Misfits, "\n")
 	for _, want := range []string{"(order/1: division by zero)", "the deployment itself resumes", "Fix the error", "Patched"} {

@@ -67,7 +67,7 @@ var clauses = map[string]func(x *scene, text string){
 	"a round bypasses":   act(func(r *Run, name string) { r.Bypass(recordOf(r, name).number) }),
 
 	// The findings of dry passes, and the kinds of those passes.
-	"proven": fact(func(r *Run, _ string) { r.Proven = func(Kind, string) bool { return true } }),
+	"proven": fact(func(r *Run, _ string) { r.Proven, r.EarlySteps = func(Kind, string) bool { return true }, InPlace }),
 	"early steps": fact(func(r *Run, how string) {
 		r.EarlySteps = map[string]EarlySteps{"held": HeldForGood, "at the frontier": AtTheFrontier, "in place": InPlace}[how]
 	}),
@@ -75,7 +75,7 @@ var clauses = map[string]func(x *scene, text string){
 		r.OwnerOf = func(int) Owner { return Owner(slices.Index(ownerWords, how)) }
 	}),
 	"searches owners": fact(func(r *Run, _ string) { r.Proven = nil; r.Survey(); r.SearchOwners() }),
-	"tries renames":   fact(func(r *Run, _ string) { r.Proven, r.Renames = nil, &Renames{} }),
+	"tries renames":   fact(func(r *Run, _ string) { r.Proven, r.Renames, r.EarlySteps = nil, &Renames{}, InPlace }),
 	"unordered":       fact(func(r *Run, _ string) { r.SetUnordered() }),
 
 	// The plan of a resume says which steps going back would repeat.

@@ -27,7 +27,7 @@ func Crowd(children int) Program {
 	for i := range s.Items {
 		s.Items[i].Undo = false
 	}
-	g.Checked, g.Steps = true, g.withDebts([]Step{s})
+	g.Ordered, g.Steps = true, g.withDebts([]Step{s})
 	return g.Program
 }
 

@@ -73,13 +73,13 @@ func newGenerator(name string, h habit, pace int) *generator {
 
 // Generate returns two releases of the program with a name such as race-7, which is also its seed. Sleeps take 50 to
 // 300 ms, times pace. It returns an error if the name begins with no habit.
-func Generate(name string, pace int, checked bool) (first, second Program, err error) {
+func Generate(name string, pace int, ordered bool) (first, second Program, err error) {
 	i := slices.IndexFunc(habits, func(h habit) bool { return strings.HasPrefix(name, h.name+"-") })
 	if i < 0 {
 		return first, second, fmt.Errorf("generate %s: the name must be like one of %v", name, Names(0, 1))
 	}
 	g := newGenerator(name, habits[i], pace)
-	g.Checked = checked
+	g.Ordered = ordered
 	var body []Step
 	for size(body) < minSize || size(body) > maxSize {
 		body = g.block(2)
@@ -112,7 +112,7 @@ func pick[T any](random *rand.Rand, from []T) T { return from[random.IntN(len(fr
 // block returns steps without debts, whose branches nest up to depth.
 func (g *generator) block(depth int) (steps []Step) {
 	verbs := slices.Concat([]Verb{Charge, Tell, Sleep}, g.habit.verbs, g.habit.verbs)
-	if g.Checked {
+	if g.Ordered {
 		verbs = append(verbs, pick(g.random, []Verb{Stamp, Patched}))
 		if slices.Contains(g.habit.verbs, Ask) {
 			verbs = append(verbs, Poll, Poll)

@@ -6,14 +6,15 @@ import (
 	"context"
 	"encoding/json"
 	"flag"
-	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/test/ordinary"
@@ -27,30 +28,31 @@ var golden = flag.String("golden", "", "write the golden data of this release, s
 //	ledger            the effects so far
 //	unfinished.json   the programs
 func TestGoldenRuns(t *testing.T) {
-	eachLanguage(t, programPlayers, func(t *testing.T, language string, player commands) {
-		eachEdition(t, lastGoldenEdition(), func(t *testing.T, edition int) {
-			rig.EachGolden(t, goldenFolder("testdata", language, edition), *golden,
-				func(dir string) { leaveRuns(newStage(t, dir, player, edition)) },
-				func(t *testing.T, dir string) { finishRuns(newStage(t, dir, player, edition)) })
-		})
+	eachLanguage(t, programPlayers, func(t *testing.T, language string, player []string) {
+		rig.EachGolden(t, "testdata/"+language, *golden,
+			func(dir string) { leaveRuns(newStage(t, dir, player)) },
+			func(t *testing.T, dir string) { newStage(t, dir, player).finishRuns(func(*world) {}) })
 	})
 }
 
-// lastGoldenEdition returns the newest edition that has golden data, or gets them now.
-func lastGoldenEdition() int {
-	if *golden != "" {
-		return int(engine.NewestEdition)
-	}
-	later, _ := filepath.Glob("testdata/go/edition*")
-	return 1 + len(later)
-}
-
-// goldenFolder returns the folder of the archives of a player. Those of later editions are in subfolders.
-func goldenFolder(testdata, language string, edition int) string {
-	if edition > 1 {
-		return filepath.Join(testdata, language, fmt.Sprint("edition", edition))
-	}
-	return filepath.Join(testdata, language)
+// TestRenamedGoldenRuns gives those runs to code that has renamed each action. A run must park or end right, and pay nothing twice. The
+// parked runs must then end right under their own code, without an operator.
+func TestRenamedGoldenRuns(t *testing.T) {
+	eachLanguage(t, programPlayers, func(t *testing.T, language string, player []string) {
+		rig.EachGolden(t, "testdata/"+language, "", nil, func(t *testing.T, dir string) {
+			newStage(t, dir, player).finishRuns(func(w *world) {
+				own := w.programs
+				w.programs = make([]ordinary.Program, len(own))
+				for i, p := range own {
+					w.programs[i] = ordinary.WithRenamedActions(p)
+				}
+				w.start(w.programs)
+				w.judge(w.settledWithoutLongWaits)
+				w.kill()
+				w.programs, w.outcomes = own, nil
+			})
+		})
+	})
 }
 
 func leaveRuns(s *stage) {
@@ -102,16 +104,36 @@ func (w *world) settledWithoutLongWaits(ctx context.Context) bool {
 	return w.settled(ctx)
 }
 
-func finishRuns(s *stage) {
+// finishRuns calls first before the runs get their own code.
+func (s *stage) finishRuns(first func(*world)) {
 	before := s.entries
 	w, held := leftRuns(s)
+	first(w)
 	w.start(w.programs)
-	w.judge(w.settledWithoutLongWaits)
+	w.judge(func(ctx context.Context) bool {
+		return w.noRunIsParked(ctx) && w.settledWithoutLongWaits(ctx) && w.noRunIsParked(ctx)
+	})
 	for _, e := range s.entries[len(before):] {
 		if e.Kind != "attempt" && slices.Contains(before, e) && (e.Kind != "pay" || !slices.Contains(held, e.Debt)) {
 			s.t.Errorf("an action whose result is recorded has run again: %v", e)
 		}
 	}
+}
+
+// noRunIsParked is true once the programs' runs have left that status. It accepts the recorded input of a child: the programs in the
+// oldest archives have shortened the time in that input, which their releases did not compare.
+func (w *world) noRunIsParked(ctx context.Context) bool {
+	none := true
+	for inv, err := range w.api.Invocations(ctx, client.Filter{Type: "plain", Status: "parked"}, 0) {
+		if err != nil || inv.Accept == nil {
+			continue
+		}
+		none, w.outcomes = false, nil
+		if strings.Contains(inv.Why, "has a different input than the recorded one") {
+			w.api.Resume(ctx, inv.ID, v1.Resume{Accept: engine.AcceptRecorded}) // it fails if the run has continued meanwhile
+		}
+	}
+	return none
 }
 
 // endLongWaits ends the sleeps and the waits for a retry that are not about to end, as an operator does.

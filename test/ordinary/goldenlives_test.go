@@ -19,35 +19,33 @@ type leftLives struct {
 }
 
 // TestGoldenLives gives the last release of their programs to the runs that each release of Pawl has left in
-// lives/testdata/LANGUAGE. They are parked, failed, redone, patched, between retries, or in a clean-up. From edition 2 on they also have
+// lives/testdata/LANGUAGE. They are parked, failed, redone, patched, between retries, or in a clean-up. Most archives also have
 // patient actions, settlements, late steps, skipped sleeps and places.
 //
 //	data/        the directory of a killed player
 //	lives.json   the programs and their worlds
 func TestGoldenLives(t *testing.T) {
-	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player commands) {
-		eachEdition(t, lastGoldenEdition(), func(t *testing.T, edition int) {
-			rig.EachGolden(t, goldenFolder("lives/testdata", language, edition), *golden,
-				func(dir string) { leaveLives(t, dir, player, edition) },
-				func(t *testing.T, dir string) { finishLives(t, dir, player, edition) })
-		})
+	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player []string) {
+		rig.EachGolden(t, "lives/testdata/"+language, *golden,
+			func(dir string) { leaveLives(t, dir, player) },
+			func(t *testing.T, dir string) { finishLives(t, dir, player) })
 	})
 }
 
 // lasting keeps replies, waiting cancels and held results for a century, since golden data stay as they are.
 const lasting = "?offers=876000h&keys=876000h"
 
-func (left leftLives) operator(t *testing.T, dir string, player commands, edition int) *operator {
-	r := rollout{versions: rising, parameters: lasting, editions: always(edition)}
+func (left leftLives) operator(t *testing.T, dir string, player []string) *operator {
+	r := rollout{versions: rising, parameters: lasting}
 	return &operator{site: newSite(t, r, newOutside(t, left.Lives, left.Worlds), dir, player)}
 }
 
-func leaveLives(t *testing.T, dir string, player commands, edition int) {
-	unfinished, left := lives.Leave(lives.Setting{Strict: edition > 1, Exact: edition > 2}), leftLives{Worlds: map[string]*lives.World{}}
+func leaveLives(t *testing.T, dir string, player []string) {
+	unfinished, left := lives.Leave(), leftLives{Worlds: map[string]*lives.World{}}
 	for _, u := range unfinished {
 		left.Lives = append(left.Lives, u.Life)
 	}
-	o := left.operator(t, dir, player, edition)
+	o := left.operator(t, dir, player)
 	for release := range lives.Releases - 1 {
 		o.live(release)
 	}
@@ -61,12 +59,12 @@ func leaveLives(t *testing.T, dir string, player commands, edition int) {
 	rig.RemoveLocks(t, filepath.Join(dir, "data"))
 }
 
-func finishLives(t *testing.T, dir string, player commands, edition int) {
+func finishLives(t *testing.T, dir string, player []string) {
 	var left leftLives
 	text, err := os.ReadFile(filepath.Join(dir, "lives.json"))
 	succeeds(t, err)
 	succeeds(t, json.Unmarshal(text, &left))
-	o := left.operator(t, dir, player, edition)
+	o := left.operator(t, dir, player)
 	o.live(lives.Releases - 1)
 	o.judge()
 }

@@ -26,7 +26,7 @@ var typedVerbs = map[string][]lives.Verb{
 
 // TestLives leads random workflows through their releases, and judges them by their worlds.
 func TestLives(t *testing.T) {
-	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player commands) {
+	eachLanguage(t, lifePlayers, func(t *testing.T, language string, player []string) {
 		for round := range *rounds {
 			for i, r := range rollouts {
 				names := lives.Names(*seed+(round*len(rollouts)+i)**each, *each)
@@ -34,14 +34,14 @@ func TestLives(t *testing.T) {
 					names = strings.Split(*only, ",")
 				}
 				t.Run(r.name, func(t *testing.T) {
-					r.play(t, player, names, lives.Setting{RollsBack: r.versions == rollBack, Strict: r.editions[1] > 1, Exact: r.editions[0] > 2, Typed: typedVerbs[language]})
+					r.play(t, player, names, lives.Setting{RollsBack: r.versions == rollBack, Typed: typedVerbs[language]})
 				})
 			}
 		}
 	})
 }
 
-func (r rollout) play(t *testing.T, player commands, names []string, setting lives.Setting) {
+func (r rollout) play(t *testing.T, player []string, names []string, setting lives.Setting) {
 	var all []*lives.Life
 	for _, name := range names {
 		l, err := lives.Generate(name, setting)
@@ -92,18 +92,13 @@ func (o *operator) verdicts(ctx context.Context) (verdicts []lives.Verdict, reas
 	return verdicts, reasons
 }
 
-// judge fails the test for each life that is worse than Pawl promises, and logs the counts by kind.
+// judge fails the test for each life that is not right, and logs the counts by kind.
 func (o *operator) judge() {
 	var verdicts []lives.Verdict
 	var reasons []string
 	o.settle(func(ctx context.Context) bool { // Pawl may still try a parked run on the release that has joined last
 		verdicts, reasons = o.verdicts(ctx)
-		for i, l := range o.lives {
-			if verdicts[i] == lives.Stopped && !verdicts[i].Passes(l) {
-				return false
-			}
-		}
-		return true
+		return !slices.Contains(verdicts, lives.Stopped)
 	})
 	if verdicts == nil {
 		verdicts, reasons = o.verdicts(o.t.Context()) // something never comes to rest
@@ -117,7 +112,7 @@ func (o *operator) judge() {
 			}
 			byKind[kind][verdicts[i]]++
 		}
-		if !verdicts[i].Passes(l) {
+		if verdicts[i] != lives.Right {
 			o.t.Errorf("%s %v, %s, is %s: %s\n%s", l.Name, l.Kinds, l.Style, verdicts[i], reasons[i], o.worldLog(l))
 		}
 		if l.Style == lives.Taught && verdicts[i] == lives.Right {

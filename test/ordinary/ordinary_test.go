@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 	"github.com/pawl-go/pawl/test/ordinary"
 )
@@ -22,7 +21,7 @@ var (
 	each         = flag.Int("each", 3, "the programs of each habit that run side by side")
 	rounds       = flag.Int("rounds", 1, "how often each scenario runs, with further programs")
 	only         = flag.String("only", "", "run and print one program, such as race-7")
-	onlyPlain    = flag.Bool("plain", false, "declare no workflow as checked, and use only the names of a6e1fcd9")
+	onlyPlain    = flag.Bool("plain", false, "let each program use closures, and goroutines in Go")
 	children     = flag.Int("children", 400, "the children of TestCrowd")
 	pace         = flag.Int("pace", 1, "multiplies the sleeps of 50 to 300 ms")
 	suspendAfter = flag.String("suspend-after", "0", "PAWL_SUSPEND_AFTER of the players")
@@ -45,20 +44,20 @@ var scenarios = []scenario{
 	{name: "takeovers", postgres: true, kills: 2},
 }
 
-var editionsOfSets = []int{1, 2, 3, 3}
+const sets = 3
 
-// TestOrdinary plays each scenario with four sets of programs, two of them in edition 3.
+// TestOrdinary plays each scenario with several sets of programs.
 func TestOrdinary(t *testing.T) {
-	eachLanguage(t, programPlayers, func(t *testing.T, language string, player commands) {
+	eachLanguage(t, programPlayers, func(t *testing.T, language string, player []string) {
 		for round := range *rounds {
 			for i, sc := range scenarios {
 				t.Run(sc.name, func(t *testing.T) {
-					for set, edition := range editionsOfSets {
-						names := ordinary.Names(*seed+((round*len(editionsOfSets)+set)*len(scenarios)+i)**each, *each)
+					for set := range sets {
+						names := ordinary.Names(*seed+((round*sets+set)*len(scenarios)+i)**each, *each)
 						if *only != "" {
 							names = []string{*only}
 						}
-						t.Run(fmt.Sprint("edition", edition), func(t *testing.T) { sc.play(newStage(t, t.TempDir(), player, edition), language, names) })
+						t.Run(fmt.Sprint("set", set), func(t *testing.T) { sc.play(newStage(t, t.TempDir(), player), language, names) })
 					}
 				})
 			}
@@ -68,20 +67,18 @@ func TestOrdinary(t *testing.T) {
 
 // TestCrowd kills the player while a run awaits each of its many children alone.
 func TestCrowd(t *testing.T) {
-	eachLanguage(t, programPlayers, func(t *testing.T, _ string, player commands) {
-		eachEdition(t, int(engine.NewestEdition), func(t *testing.T, edition int) {
-			p := ordinary.Crowd(*children)
-			p.Steps = append(p.Steps, ordinary.Step{Verb: ordinary.Ask, Name: "last", Debt: "crowd.last", Items: []ordinary.Step{}, Branches: [][]ordinary.Step{}})
-			w := &world{stage: newStage(t, t.TempDir(), player, edition), programs: []ordinary.Program{p}, ignored: []string{"crowd.last"}}
-			w.start(w.programs)
-			if !w.playUntil(*patience, func(context.Context) bool { return len(w.paid) > *children/2 }) {
-				t.Errorf("only %d children have paid", len(w.paid))
-			}
-			w.kill()
-			w.ignored, w.mailRead = nil, 0 // the run cannot have ended before the kill
-			w.start(w.programs)
-			w.judge(w.settled)
-		})
+	eachLanguage(t, programPlayers, func(t *testing.T, _ string, player []string) {
+		p := ordinary.Crowd(*children)
+		p.Steps = append(p.Steps, ordinary.Step{Verb: ordinary.Ask, Name: "last", Debt: "crowd.last", Items: []ordinary.Step{}, Branches: [][]ordinary.Step{}})
+		w := &world{stage: newStage(t, t.TempDir(), player), programs: []ordinary.Program{p}, ignored: []string{"crowd.last"}}
+		w.start(w.programs)
+		if !w.playUntil(*patience, func(context.Context) bool { return len(w.paid) > *children/2 }) {
+			t.Errorf("only %d children have paid", len(w.paid))
+		}
+		w.kill()
+		w.ignored, w.mailRead = nil, 0 // the run cannot have ended before the kill
+		w.start(w.programs)
+		w.judge(w.settled)
 	})
 }
 
@@ -93,7 +90,7 @@ func (sc scenario) play(s *stage, language string, names []string) {
 	var changed []ordinary.Program
 	owed := 0
 	for _, name := range names {
-		first, second, err := ordinary.Generate(name, *pace, sc.isChecked(language, name))
+		first, second, err := ordinary.Generate(name, *pace, sc.isOrdered(language, name))
 		succeeds(t, err)
 		w.programs, changed, owed = append(w.programs, first), append(changed, second), owed+len(ordinary.Owed(first.Steps))
 		if sc.release && *only != "" {
@@ -118,9 +115,9 @@ func (sc scenario) play(s *stage, language string, names []string) {
 // orderless are the habits whose code does not depend on the order in which its branches run.
 var orderless = []string{"straight", "branches", "calls", "pool"}
 
-// isChecked reports whether a program is a checked workflow. Every third one is plain, where Pawl promises the same for
+// isOrdered reports whether a program is ordinary.Program.Ordered. Every third one is plain, where Pawl promises the same for
 // that: a closure hides a change of its input by a release, and the order of plain goroutines is not Pawl's to repeat.
-func (sc scenario) isChecked(language, name string) bool {
+func (sc scenario) isOrdered(language, name string) bool {
 	habit, number, _ := strings.Cut(name, "-")
 	n, _ := strconv.Atoi(number)
 	return !*onlyPlain && (n%3 != 0 || sc.release || language == "go" && !slices.Contains(orderless, habit))

@@ -25,8 +25,6 @@ const deletionTime = 200 * time.Millisecond
 type outside struct {
 	url   string
 	lives []*lives.Life
-	// editions has that of each release. The players of edition 1 get no plain errors.
-	editions [lives.Tour]int
 	// cuts yields the release of a player whose request was carried out, and gets no answer: see cutAfter.
 	cuts chan int
 
@@ -83,7 +81,7 @@ func (o *outside) serveRequest(w http.ResponseWriter, r *http.Request) {
 		isNew := world.Keys[key].Deed != order.Deed
 		accepted, cut = world.Request(order, key), o.requests == o.cutAt
 		world.NoteWaivers(life, releaseOf(r), order)
-		if fails = accepted && isNew && o.editions[releaseOf(r)] > 1 && life.FailsAfter(order); fails {
+		if fails = accepted && isNew && life.FailsAfter(order); fails {
 			world.Note("the answer is a 503")
 		}
 		if cut {

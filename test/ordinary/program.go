@@ -23,9 +23,9 @@ const (
 	Bids      Verb = "bids"      // receives three offers, and decides how many came before a timer of Millis
 	Delegate  Verb = "delegate"  // delegates Items[0] to a child workflow and Items[1] to a desk, and waits for both
 	First     Verb = "first"     // delegates the Items to child workflows, and decides by the first; the loser is undone
-	Stamp     Verb = "stamp"     // decides by the recorded clock, a random number and a UUID; only in checked programs
-	Patched   Verb = "patched"   // pays if the patch named Debt applies; only in checked programs
-	Poll      Verb = "poll"      // starts a run of the workflow poll by an offer: see PollDecision; only in checked programs
+	Stamp     Verb = "stamp"     // decides by the recorded clock, a random number and a UUID; only in ordered programs
+	Patched   Verb = "patched"   // pays if the patch named Debt applies; only in ordered programs
+	Poll      Verb = "poll"      // starts a run of the workflow poll by an offer: see PollDecision; only in ordered programs
 	Fail      Verb = "fail"      // ends the run with a refusal
 
 	Renew    Verb = "renew"    // a child receives from a grandchild, which pays and fails once; the child's retry renews the grandchild
@@ -63,8 +63,8 @@ type Step struct {
 // Program is the code of one run, and what the outside world does to that run.
 type Program struct {
 	Name string
-	// Checked says that the workflow is declared so, its actions take inputs, and Pawl starts its branches in Go.
-	Checked bool
+	// Ordered says that the actions take inputs, and that Pawl starts the branches in Go. Such a program runs as the workflow "checked".
+	Ordered bool
 	Steps   []Step
 	Offers  []Offer // in the order in which they are made
 	// Ending is the status with which the run must end: done, failed or canceled.

@@ -30,7 +30,7 @@ func (g *generator) change(steps []Step) []Step {
 	kind := pick(g.random, []string{"add", "remove", "swap"})
 	if kind == "add" || len(steps) < 2 {
 		added := g.step(pick(g.random, []Verb{Charge, Tell, Call, Sleep}), 0)
-		if g.Checked && added.Verb == Charge && g.random.IntN(2) == 0 {
+		if g.Ordered && added.Verb == Charge && g.random.IntN(2) == 0 {
 			added.Verb = Patched
 		}
 		return slices.Insert(steps, g.random.IntN(len(steps)), g.withDebts([]Step{added})...)

@@ -23,7 +23,7 @@ func TestRenameBesideOldRelease(t *testing.T) {
 		all = append(all, lives.Renaming(fmt.Sprint("renaming-", n)))
 	}
 	beside := rollout{versions: rising, postgres: true, sideBySide: true}
-	player := inAllEditions(spawn.Command(t.Context(), lifePlayers).Args...)
+	player := spawn.Command(t.Context(), lifePlayers).Args
 	o := &operator{site: newSite(t, beside, newOutside(t, all, map[string]*lives.World{}), t.TempDir(), player)}
 	o.live(0)
 	o.live(1)

@@ -4,7 +4,6 @@ package ordinary_test
 
 import (
 	"fmt"
-	"slices"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
@@ -17,7 +16,6 @@ import (
 type rollout struct {
 	name     string
 	versions [lives.Tour]string
-	editions [lives.Tour]int // zero stands for edition 1
 	postgres bool
 	// sideBySide keeps the first release up until the last one has joined.
 	sideBySide bool
@@ -35,40 +33,27 @@ var (
 	rollBack = [lives.Tour]string{"v1", "v2", "v1", "v3", "v4", "v5"}
 	rollouts = []rollout{
 		{name: "rising", versions: rising, kills: true},
-		{name: "unversioned", editions: always(3), kills: true},
+		{name: "unversioned", kills: true},
 		{name: "back", versions: rollBack, parameters: forgetful},
-		{name: "moving", versions: rising, editions: [lives.Tour]int{1, 2, 1, 2, 1, 2}, parameters: forgetful},
-		{name: "beside", versions: rollBack, postgres: true, sideBySide: true, kills: true},
-		{name: "together", versions: rollBack, editions: always(3), postgres: true, sideBySide: true, kills: true},
-		{name: "late", editions: always(2), kills: true},
-		{name: "lagging", versions: rollBack, editions: always(2), postgres: true, sideBySide: true, kills: true},
-		{name: "returning", versions: rising, editions: [lives.Tour]int{3, 2, 3, 2, 3, 2}},
+		{name: "together", versions: rollBack, postgres: true, sideBySide: true, kills: true},
 	}
 )
-
-func always(edition int) (editions [lives.Tour]int) {
-	for release := range editions {
-		editions[release] = edition
-	}
-	return editions
-}
 
 // site is an engine with the players of lives that are deployed on it.
 type site struct {
 	rollout
 	*outside
-	t        *testing.T
-	engine   string
-	commands commands
-	players  map[int]*spawn.Process // by release
-	api      *client.Client
-	killed   int
+	t       *testing.T
+	engine  string
+	command []string
+	players map[int]*spawn.Process // by release
+	api     *client.Client
+	killed  int
 }
 
 // newSite returns a site without players. An embedded engine has its data in dir, and a player is its keeper.
-func newSite(t *testing.T, r rollout, o *outside, dir string, player commands) *site {
-	s := &site{rollout: r, outside: o, t: t, engine: localURL(dir) + r.parameters, commands: player, players: map[int]*spawn.Process{}}
-	o.editions = r.editions
+func newSite(t *testing.T, r rollout, o *outside, dir string, player []string) *site {
+	s := &site{rollout: r, outside: o, t: t, engine: localURL(dir) + r.parameters, command: player, players: map[int]*spawn.Process{}}
 	if r.postgres {
 		url := rig.Postgres(t, "").URL() + "?schema=lives"
 		server := rig.Start(t, "the keeper", nil, rig.Pawl(t), "serve", "--app", "lives", "--engine", url, "--listen", "127.0.0.1:0")
@@ -109,12 +94,10 @@ func (s *site) deploy(release int) {
 }
 
 func (s *site) start(release int) {
-	command := s.commands[max(1, s.rollout.editions[release])]
 	player, err := spawn.Start("the player", []string{
 		fmt.Sprint("LIVES=", s.url, "/", release), "PAWL_ENGINE=" + s.engine, "PAWL_APP=lives", "PAWL_APP_VERSION=" + s.versions[release],
-		fmt.Sprint("LIVES_EDITION=", s.rollout.editions[release]), "PAWL_SUSPEND_AFTER=" + *suspendAfter, "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
-		fmt.Sprint("LIVES_BOOTH=", slices.ContainsFunc(s.lives, (*lives.Life).Queues)),
-	}, command[0], command[1:]...)
+		"PAWL_SUSPEND_AFTER=" + *suspendAfter, "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
+	}, s.command[0], s.command[1:]...)
 	succeeds(s.t, err)
 	s.players[release] = player
 	if *only != "" {

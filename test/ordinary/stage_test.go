@@ -4,11 +4,9 @@ package ordinary_test
 
 import (
 	"encoding/json"
-	"fmt"
 	"io"
 	"os"
 	"path/filepath"
-	"regexp"
 	"strings"
 	"testing"
 
@@ -32,55 +30,25 @@ func TestMain(m *testing.M) {
 	m.Run()
 }
 
-// commands has the command of a player for each edition. Only Java has several, since its edition is fixed when it is compiled.
-type commands map[int][]string
-
-func inAllEditions(command ...string) commands { return commands{1: command, 2: command, 3: command} }
-
 // eachLanguage runs a parallel subtest with each player in a folder.
-func eachLanguage(t *testing.T, folder string, test func(t *testing.T, language string, player commands)) {
-	for language, player := range map[string]func(t *testing.T) commands{
-		"go":     func(t *testing.T) commands { return inAllEditions(spawn.Command(t.Context(), folder).Args...) },
-		"python": func(t *testing.T) commands { return inAllEditions(rig.Python(t), folder+"/player.py") },
-		"java": func(t *testing.T) commands {
-			compile := func(dir string) []string { return append(rig.Java(t, dir, rig.Maven(t, "../../sdk/java")), "Player") }
-			return commands{1: compile(folder), 2: compile(copyInEdition(t, folder, 2)), 3: compile(copyInEdition(t, folder, 3))}
+func eachLanguage(t *testing.T, folder string, test func(t *testing.T, language string, player []string)) {
+	for language, player := range map[string]func(t *testing.T) []string{
+		"go":     func(t *testing.T) []string { return spawn.Command(t.Context(), folder).Args },
+		"python": func(t *testing.T) []string { return []string{rig.Python(t), folder + "/player.py"} },
+		"java": func(t *testing.T) []string {
+			return append(rig.Java(t, folder, rig.Maven(t, "../../sdk/java")), "Player")
 		},
-		"typescript": func(t *testing.T) commands {
+		"typescript": func(t *testing.T) []string {
 			rig.Node(t)
 			_, err := spawn.TypeScript(t.Context(), folder)
 			succeeds(t, err)
-			return inAllEditions("node", folder+"/player.mjs")
+			return []string{"node", folder + "/player.mjs"}
 		},
 	} {
 		t.Run(language, func(t *testing.T) {
 			t.Parallel()
 			test(t, language, player(t))
 		})
-	}
-}
-
-var outerClass = regexp.MustCompile(`(?m)^(public )?class `)
-
-// copyInEdition returns a directory with the Java files of a folder, whose classes declare an edition.
-func copyInEdition(t *testing.T, folder string, edition int) string {
-	dir, annotations := t.TempDir(), fmt.Sprintf("@pawl.Edition(%d)", edition)
-	if edition > 2 {
-		annotations += ` @pawl.DefaultPolicy(keyLife = "876000h")` // players/bank.go gives the reason
-	}
-	files, _ := filepath.Glob(folder + "/*.java")
-	for _, file := range files {
-		source, err := os.ReadFile(file)
-		succeeds(t, err)
-		succeeds(t, os.WriteFile(filepath.Join(dir, filepath.Base(file)), outerClass.ReplaceAll(source, []byte(annotations+" $0")), 0o600))
-	}
-	return dir
-}
-
-// eachEdition runs the subtests from edition1 to that of the last edition.
-func eachEdition(t *testing.T, last int, test func(t *testing.T, edition int)) {
-	for edition := 1; edition <= last; edition++ {
-		t.Run(fmt.Sprint("edition", edition), func(t *testing.T) { test(t, edition) })
 	}
 }
 
@@ -97,7 +65,6 @@ type stage struct {
 	dir     string
 	engine  string
 	command []string
-	edition int
 	player  *spawn.Process
 	api     *client.Client
 
@@ -108,11 +75,11 @@ type stage struct {
 }
 
 // newStage returns a stage with an embedded engine in dir, which may hold the data and the ledger of an earlier stage.
-func newStage(t *testing.T, dir string, player commands, edition int) *stage {
+func newStage(t *testing.T, dir string, player []string) *stage {
 	ledger, err := os.OpenFile(filepath.Join(dir, "ledger"), os.O_CREATE|os.O_RDONLY, 0o600)
 	succeeds(t, err)
 	t.Cleanup(func() { ledger.Close() })
-	s := &stage{t: t, dir: dir, engine: localURL(dir), command: player[edition], edition: edition, ledger: ledger, paid: map[string]bool{}}
+	s := &stage{t: t, dir: dir, engine: localURL(dir), command: player, ledger: ledger, paid: map[string]bool{}}
 	s.readLedger()
 	return s
 }
@@ -126,7 +93,7 @@ func (s *stage) start(programs []ordinary.Program) {
 	writeJSON(s.t, filepath.Join(s.dir, "programs.json"), code)
 	player, err := spawn.Start("the player", []string{
 		"ORDINARY=" + s.dir, "PAWL_ENGINE=" + s.engine, "PAWL_APP=ordinary", "PAWL_SUSPEND_AFTER=" + *suspendAfter,
-		fmt.Sprint("ORDINARY_EDITION=", s.edition), "PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
+		"PAWL_BIN=" + rig.Pawl(s.t), spawn.PythonPath(rig.Root(s.t)),
 	}, s.command[0], s.command[1:]...)
 	succeeds(s.t, err)
 	s.player = player

@@ -31,7 +31,7 @@ func (o *operator) checkStops() {
 	o.settle(func(ctx context.Context) bool { // Pawl may still try a parked run on the release that has joined last
 		outcomes = map[*lives.Life]lives.Outcome{}
 		for _, l := range o.lives {
-			if l.GoesOnWhereItFits() {
+			if l.Unaided {
 				outcomes[l] = o.outcome(ctx, l)
 			}
 		}

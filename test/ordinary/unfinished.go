@@ -89,3 +89,14 @@ func prolong(s *Step, millis int64) {
 		}
 	}
 }
+
+// WithRenamedActions returns a program whose actions have other names, as after a careless release.
+func WithRenamedActions(p Program) Program {
+	p.Steps, p.Changed = clone(p.Steps), true
+	for s := range Walk(p.Steps) {
+		if s.Verb == Charge || s.Verb == Retry {
+			s.Name = "renamed " + s.Name
+		}
+	}
+	return p
+}

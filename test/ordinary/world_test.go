@@ -45,7 +45,7 @@ func patient(t *testing.T) (context.Context, context.CancelFunc) {
 }
 
 func actorOf(p ordinary.Program) engine.Actor {
-	if p.Checked {
+	if p.Ordered {
 		return engine.Actor{Type: "checked", ID: p.Name}
 	}
 	return engine.Actor{Type: "plain", ID: p.Name}

@@ -13,7 +13,7 @@ const (
 // skipped under the last release.
 const Nap = "nap"
 
-// delays are further leavings, from edition 2 on: patient actions, settlements, late steps, skipped sleeps and places.
+// delays are further leavings: patient actions, settlements, late steps, skipped sleeps and places.
 var delays = map[string]leaving{
 	"patient":  {"retrying", func(m *maker) { m.insist(unanswered); m.AttendedFrom = Releases - 1 }},
 	"settling": {"retrying", func(m *maker) { m.insist(found); m.AttendedFrom = Releases - 1 }},
@@ -43,19 +43,11 @@ func (m *maker) insist(ending string) {
 	m.insert(&m.before.block, m.act(Pay, m.thing("bill")+ending).with(func(s *Step) { s.Verb, s.Reads = Insist, true }))
 }
 
-// payLate adds a payment at a place that the run has passed. An exact run needs a patch, and is then spared that payment.
+// payLate adds a payment at a place that the run has passed. Its patch spares the run that payment.
 func (m *maker) payLate() {
 	pay := m.act(Pay, m.thing("bill"))
-	if m.Exact {
-		pay = nest(If, m.thing("late"), pay)
-	}
+	pay = nest(If, m.thing("late"), pay)
 	m.insert(&m.before.block, pay.in(m.intended(), nothing))
-}
-
-// Queues reports whether the life has a step Queue.
-func (l *Life) Queues() bool {
-	_, queues := l.Code[0].Find(func(s Step) bool { return s.Verb == Queue })
-	return queues
 }
 
 // InOutage reports whether a request gets the status 503 because of the name of its debt. It then replaces World.Request.

@@ -103,16 +103,13 @@ func (e *editor) changeSubject() bool {
 	return true
 }
 
-// changeType changes the type of an event, a result, or the input of an undo. Edition 1 does not notice a member that is only dropped.
+// changeType changes the type of an event, a result, or the input of an undo.
 func (e *editor) changeType() bool {
 	if !e.has(Deposit) {
 		return false
 	}
 	verb := pick(e.maker, e.Typed...)
-	forms := map[Verb][]Form{Deposit: {MemberRenamed, MemberAdded}, Quote: {MemberRenamed, MemberAdded}, Sell: {MemberAdded}}[verb]
-	if verb == Deposit && e.Strict {
-		forms = append(forms, MemberDropped)
-	}
+	forms := map[Verb][]Form{Deposit: {MemberRenamed, MemberAdded, MemberDropped}, Quote: {MemberRenamed, MemberAdded}, Sell: {MemberAdded}}[verb]
 	form := pick(e.maker, forms...)
 	if e.forms[verb] == form {
 		return false

@@ -1,7 +1,6 @@
 package lives
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 )
@@ -70,36 +69,8 @@ func (m *maker) edited() *Life {
 	m.before, m.behind, m.further = e.written(0), e.written(1), e.written(2)
 	m.finish()
 	_, rejects := Code(slices.Concat(m.Code...)).Find(func(s Step) bool { return s.Verb == Reject })
-	mayMatter := func(s Step) bool {
-		return s.Reads || s.Verb == Child || s.Name == Gate || rejects && s.Order.Deed != ""
-	}
-	m.Guessed = !m.Strict && slices.ContainsFunc(m.Code, func(c Code) bool { return c.outline(mayMatter) != m.Code[0].outline(mayMatter) })
-	m.Doubtful = m.Guessed || !m.Strict && m.CancelUnder > 0           // edition 1 ends a canceled run whose replay differs
-	m.Accepts = m.Strict && m.CancelUnder == 0 && !rejects && m.toss() // to accept a validation would fail the run
-	if m.Strict && !m.Exact {
-		m.Guessed = slices.ContainsFunc(m.Code, func(c Code) bool { return c.rejectsBehindNewRead(m.Code[0]) })
-	}
+	m.Accepts = m.CancelUnder == 0 && !rejects && m.toss() // to accept a validation would fail the run
 	return &m.Life
-}
-
-// rejectsBehindNewRead reports whether, between the last effect of the original code and the first gate, the code needs the result of a new
-// step and then fails. No dry pass can see that failure.
-func (c Code) rejectsBehindNewRead(original Code) bool {
-	var reads, rejects bool
-	for s := range walk(c, func(s Step) bool { return s.Verb != Child }) {
-		_, isOld := original.Find(func(old Step) bool { return old.Order.What == s.Order.What })
-		switch {
-		case s.Name == Gate:
-			return rejects
-		case s.Verb == Reject:
-			rejects = reads
-		case isOld && s.Order.What != "":
-			reads, rejects = false, false
-		case s.Reads:
-			reads = true
-		}
-	}
-	return false
 }
 
 func (b *build) clone() *build {
@@ -219,14 +190,4 @@ func (p piece) withFirst(suits func(Step) bool, edit func(*Step)) piece {
 		search(steps)
 		return steps
 	}
-}
-
-// outline lists the steps for which f is true.
-func (c Code) outline(f func(Step) bool) (text string) {
-	for s := range walk(c, func(Step) bool { return true }) {
-		if f(s) {
-			text += fmt.Sprintln(s.Name, s.Order)
-		}
-	}
-	return text
 }

@@ -100,7 +100,6 @@ func Generate(name string, setting Setting) (*Life, error) {
 	lastShape := tailing
 	for _, name := range m.Kinds {
 		lastShape, m.Unaided = min(lastShape, kinds[name].lastShape), m.Unaided && kinds[name].unaided
-		m.Doubtful = m.Doubtful || !m.Strict && slices.Contains(kinds[name].doubtful, m.Style)
 	}
 	m.shape, m.span = shape(m.random.IntN(int(lastShape)+1)), span(m.random.IntN(int(overAll)+1))
 	m.before, m.behind, m.further = m.part(), m.part(), m.part()

@@ -24,11 +24,6 @@ const (
 	Silent   Verdict = "silent"   // the world is wrong, and Pawl has no report of it
 )
 
-// Passes reports whether Pawl promises no more than this verdict to a life.
-func (v Verdict) Passes(l *Life) bool {
-	return v == Right || v == Reported && l.Doubtful || v == Stopped && l.Guessed
-}
-
 // Judge returns the verdict on a life, and the reasons for it.
 func Judge(l *Life, w *World, o Outcome) (Verdict, []string) {
 	faults := slices.Clone(w.Harm)

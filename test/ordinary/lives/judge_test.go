@@ -11,7 +11,7 @@ import (
 func TestJudgeFindsEachFault(t *testing.T) {
 	pay, mail := Step{Verb: Act, Order: Order{Deed: Pay, What: "a"}, Undo: UndoMethod}, Step{Verb: Act, Order: Order{Deed: Mail, What: "m"}}
 	waives := Step{Verb: Unless, Name: waiver, Blocks: [][]Step{{pay}}}
-	life := &Life{Owed: []string{"a"}, Setting: Setting{Strict: true}, Code: []Code{{{waives, mail}}}}
+	life := &Life{Owed: []string{"a"}, Code: []Code{{{waives, mail}}}}
 	for _, c := range []struct{ script, status, fault string }{
 		{"pay a 1, pay a 1", "done", ""},
 		{"pay a 1, take_back a 1, pay a 2", "done", ""},
@@ -63,7 +63,7 @@ func TestRollBackHasTheFirstCode(t *testing.T) {
 func TestEachEditOccurs(t *testing.T) {
 	missing := slices.Clone(editNames)
 	for _, name := range Names(0, 12) {
-		life, err := Generate(name, Setting{Strict: true, Typed: []Verb{Deposit, Quote, Sell}})
+		life, err := Generate(name, Setting{Typed: []Verb{Deposit, Quote, Sell}})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -11,10 +11,9 @@ type kind struct {
 	// lastShape is the last shape in which the life has one right outcome. After a tail call, for example, a run may
 	// begin under a bad release, and has no record from which that release could differ.
 	lastShape shape
-	unaided   bool    // see Life.Unaided
-	doubtful  []Style // those that do not tell edition 1 enough: see Life.Doubtful
-	alone     bool    // whether the kind is left out of lives with several kinds
-	ends      bool    // whether the run fails or is canceled; a life has at most one such kind
+	unaided   bool // see Life.Unaided
+	alone     bool // whether the kind is left out of lives with several kinds
+	ends      bool // whether the run fails or is canceled; a life has at most one such kind
 }
 
 // several names the lives with two to four kinds.
@@ -39,7 +38,7 @@ var kinds = map[string]kind{
 	"bug_ahead":    {apply: (*maker).bugAhead, lastShape: tailing},
 	"bug_behind":   {apply: (*maker).bugBehind, lastShape: dropping, unaided: true},
 	"retry_action": {apply: (*maker).retryAction, lastShape: tailing},
-	"retry_child":  {apply: (*maker).retryChild, lastShape: tailing, doubtful: []Style{Plain}},
+	"retry_child":  {apply: (*maker).retryChild, lastShape: tailing},
 	"retry_call":   {apply: (*maker).retryCall, lastShape: tailing},
 	"redo":         {apply: (*maker).redo, lastShape: tailing, ends: true},
 
@@ -74,31 +73,26 @@ func (m *maker) intended() []int {
 	return []int{1, 2, 3}
 }
 
-// add adds a step that the run has passed. The code reads the result of a screening, so edition 2 needs a patch for that.
-// An exact run needs a patch for each step.
+// add adds a step that the run has passed. That needs a patch.
 func (m *maker) add() {
 	added := []piece{m.mail(), m.act(Screen, m.thing("customer"))}
 	if m.shape == line { // in a loop, the payment of a past round would follow the closing of its books
 		added = append(added, m.pay())
 	}
 	where, step := m.anywhere(m.before), pick(m, added...)
-	if m.Exact || m.Strict && step(place{})[0].Reads {
-		step = nest(If, m.thing("check"), step)
-	}
+	step = nest(If, m.thing("check"), step)
 	m.insert(where, step.in(m.intended(), nothing))
 }
 
-// addCleanUp frees a lock that the first release has forgotten. An exact run takes that step late only if its operator accepts it.
-func (m *maker) addCleanUp() { m.span, m.unlocksIn, m.Accepts = beforeGate, m.intended(), m.Exact }
+// addCleanUp frees a lock that the first release has forgotten. The run takes that step late only if its operator accepts it.
+func (m *maker) addCleanUp() { m.span, m.unlocksIn, m.Accepts = beforeGate, m.intended(), true }
 
-// careless adds a harmful step that an exact run has passed, or puts such a step in the place of the gate at which the run waits.
+// careless adds a harmful step that the run has passed, or puts such a step in the place of the gate at which the run waits.
 func (m *maker) careless() {
 	harm := m.act(GiveUp, "order")
-	switch {
-	case !m.Exact:
-	case m.Style == Declared:
+	if m.Style == Declared {
 		m.inPlaceOfGate = harm
-	default:
+	} else {
 		m.insert(m.anywhere(m.before), pick(m, harm, m.child(harm), m.about(nest(Claim, ""), "", m.thing("claim"))).in(mistaken, nothing))
 	}
 }
@@ -111,9 +105,7 @@ func (m *maker) addField() {
 // addRefused adds a first step, which is refused once.
 func (m *maker) addRefused() {
 	step := nest(Retrying, "", m.boot())
-	if m.Exact {
-		step = nest(If, m.thing("boot"), step)
-	}
+	step = nest(If, m.thing("boot"), step)
 	m.before.block = slices.Insert(m.before.block, 0, step.in(m.intended(), nothing))
 }
 

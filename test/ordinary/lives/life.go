@@ -68,7 +68,7 @@ const (
 
 // The verbs that only golden lives have.
 const (
-	Insist Verb = "insist" // is Act with a patient policy, whose next try comes after decades
+	Insist Verb = "insist" // is Act, and its next try comes after decades
 	Sleep  Verb = "sleep"  // sleeps for decades
 	Queue  Verb = "queue"  // is Child for the workflow booth, which has one place
 )
@@ -129,8 +129,6 @@ func (c Code) Find(f func(Step) bool) (Step, bool) {
 // Setting is what the generator must know of the deployments and the player.
 type Setting struct {
 	RollsBack bool   // the third release has the code of the first one
-	Strict    bool   // the first release that changes the code is of edition 2 or later
-	Exact     bool   // the run begins in edition 3
 	Typed     []Verb // those of Deposit, Quote and Sell that the player has
 }
 
@@ -144,12 +142,7 @@ type Life struct {
 	// Owed lists the debts and servers that every release owes. A release may add others to the run's books.
 	Owed []string
 
-	// Doubtful says that the code leaves Pawl a doubt, so that a wrong world passes if Pawl reports it.
-	Doubtful bool
-	// Guessed says that a new step runs without a proof, to learn its result or whether an error is due to it. The run may then fit no release.
-	// Edition 1 does that anywhere, and edition 2 only right before the open wait.
-	Guessed bool
-	// Unaided says that no operator resumes the run, since it must continue by itself when a release fits.
+	// Unaided says that no operator resumes the run, since it must continue by itself under each release with the code under which it has last continued.
 	Unaided bool
 	// Accepts says that the operator resumes the run with --accept new if its replay differs, from the third release on.
 	Accepts bool
@@ -167,11 +160,6 @@ type Life struct {
 
 // CodeOf returns the code in a release. A life keeps its last code while others are on their Tour.
 func (l *Life) CodeOf(release int) Code { return l.Code[min(release, len(l.Code)-1)] }
-
-// GoesOnWhereItFits reports whether the run must continue under each release with the code under which it has last continued.
-func (l *Life) GoesOnWhereItFits() bool {
-	return l.Unaided && !l.Guessed && (l.Strict || l.Kinds[0] == edits)
-}
 
 // EndsWith reports whether the run may end with a status.
 func (l *Life) EndsWith(status string) bool {

@@ -32,7 +32,6 @@ func (m *maker) redo() {
 	if m.shape == loop { // without a DropUndos, the bare name stands for the first round
 		m.RedoFrom = "ship#2"
 	}
-	m.Doubtful = m.Doubtful || !m.Strict && m.Hasty && m.Style == Plain
 	m.insert(&m.behind.block, func(at place) []Step {
 		if m.shape == line || at.round == 1 {
 			return refused.named("ship")(at)
@@ -43,7 +42,7 @@ func (m *maker) redo() {
 
 func (m *maker) cancelAdded() {
 	m.add()
-	m.CancelUnder, m.Doubtful = 1, m.Doubtful || !m.Strict && m.Style != Taught
+	m.CancelUnder = 1
 }
 
 func (m *maker) cancelParked() {

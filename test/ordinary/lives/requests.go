@@ -10,9 +10,9 @@ import (
 const waiver = "waiver"
 
 // NoteWaivers is called behind a request of a release. If the run has come to that request past the waiver of a fee, and has not
-// paid the fee, it must never pay it. Edition 1 takes a newer release without the patch for one that adds the fee.
+// paid the fee, it must never pay it.
 func (w *World) NoteWaivers(l *Life, release int, o Order) {
-	if !l.Strict || !o.Deed.stands() && o.Deed != Work && o.Deed != Close {
+	if !o.Deed.stands() && o.Deed != Work && o.Deed != Close {
 		return
 	}
 	var passed []string

@@ -18,8 +18,8 @@ type leaving struct {
 	apply  func(*maker)
 }
 
-// leavings are the states in which runs are left, with their statuses. In the style Plain their programs have right results in every
-// release of Pawl that has checked workflows: they only pay, and have a lock only if they meet no bug and no refusal.
+// leavings are the states in which runs are left, with their statuses. In the style Plain their programs
+// only pay, and have a lock only if they meet no bug and no refusal.
 var leavings = map[string]leaving{
 	"parked":   {"parked", (*maker).parkAtBug},
 	"retrying": {"retrying", func(m *maker) { m.retryAction(); m.AttendedFrom = Releases - 1 }},
@@ -42,39 +42,33 @@ var leavings = map[string]leaving{
 	"canceled": {"waiting", func(m *maker) { m.shape, m.span, m.beforeUnlock, m.CancelUnder = line, overAll, nest(Wait, Hold), 2 }},
 }
 
-// parkAtBug parks a run until the last release. An exact run continues by itself under a corrected release, so its bug lasts longer.
+// parkAtBug parks a run until the last release. The run would continue by itself under a corrected release, so its bug lasts.
 func (m *maker) parkAtBug() {
-	releases := mistaken
-	if m.Exact {
-		releases = []int{1, 2}
-	}
-	m.insert(&m.behind.block, nest(Bug, "", nothing).in(releases, nothing))
+	m.insert(&m.behind.block, nest(Bug, "", nothing).in([]int{1, 2}, nothing))
 	m.AttendedFrom = Releases - 1
 }
 
 // Leave returns a life for each state in which a run can be left, and for each shape of a program. Further lives in the style Taught are
-// left with a Finally, an open batch, replies, a waiting cancel, and the progress of a refused step. Editions 2 and 3 also get a life for each of the delays.
-func Leave(setting Setting) (left []Unfinished) {
+// left with a Finally, an open batch, replies, a waiting cancel, and the progress of a refused step. There is also a life for each of the delays.
+func Leave() (left []Unfinished) {
 	for _, state := range slices.Sorted(maps.Keys(leavings)) {
 		for form := range tailing + 1 {
-			left = append(left, leavings[state].leave(fmt.Sprint(state, "-", form), state, form, Plain, setting))
+			left = append(left, leavings[state].leave(fmt.Sprint(state, "-", form), state, form, Plain))
 		}
 	}
 	for _, state := range []string{"parked", "retrying", "redone", "approved"} {
 		for _, form := range []shape{line, tailing} {
-			left = append(left, leavings[state].leave(fmt.Sprint(state, "_taught-", form), state, form, Taught, setting))
+			left = append(left, leavings[state].leave(fmt.Sprint(state, "_taught-", form), state, form, Taught))
 		}
 	}
-	if setting.Strict {
-		for _, state := range slices.Sorted(maps.Keys(delays)) {
-			left = append(left, delays[state].leave(fmt.Sprint(state, "-", line), state, line, Declared, setting))
-		}
+	for _, state := range slices.Sorted(maps.Keys(delays)) {
+		left = append(left, delays[state].leave(fmt.Sprint(state, "-", line), state, line, Declared))
 	}
 	return left
 }
 
-func (l leaving) leave(name, state string, form shape, style Style, setting Setting) Unfinished {
-	m := newMaker(name, setting)
+func (l leaving) leave(name, state string, form shape, style Style) Unfinished {
+	m := newMaker(name, Setting{})
 	m.Style, m.Kinds, m.shape = style, []string{state}, form
 	if style == Taught {
 		m.span = overAll

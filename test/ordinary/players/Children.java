@@ -2,6 +2,7 @@ import java.time.Duration;
 import pawl.*;
 
 /** The workflows of the verb renew. */
+@DefaultPolicy(keyLife = "876000h") // bank.go gives the reason
 class Children {
   @Name("foreman")
   static class Foreman extends Workflow {

@@ -11,7 +11,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import pawl.*;
 
-/** Hosts the programs of package ordinary, with the bank and the actor that they use. For a later edition the test compiles a copy with that annotation. */
+/** Hosts the programs of package ordinary, with the bank and the actor that they use. */
+@DefaultPolicy(keyLife = "876000h") // bank.go gives the reason
 public class Player {
   record Bill(String debt, long millis, boolean undo) {
     Target<?, ?> refund() {
@@ -32,9 +33,9 @@ public class Player {
   static Map<String, List<Play.Step>> programs;
   static PrintStream ledger;
 
-  /** Also true for a refusal that follows a kill, which edition 2 gives to the code as an error in doubt. */
+  /** Also true for a refusal that follows a kill, which the code gets as an error in doubt. */
   static boolean isDeclined(RuntimeException e) {
-    return e instanceof Declined || Player.class.isAnnotationPresent(Edition.class) && Pawl.outcomeUnknown(e) && e.getMessage().contains("declined");
+    return e instanceof Declined || Pawl.outcomeUnknown(e) && e.getMessage().contains("declined");
   }
 
   static void note(String kind, String debt, String key) {
@@ -93,7 +94,6 @@ public class Player {
   }
 
   @Name("poll")
-  @Checked
   static class Poll extends Workflow {
     public String run(Bill bill) {
       if (bill.debt.contains("=")) {
@@ -122,7 +122,6 @@ public class Player {
   }
 
   @Name("checked")
-  @Checked
   static class Careful extends Workflow {
     public Map<String, String> run(String name) {
       return new Play(Player::actOn).run(name);

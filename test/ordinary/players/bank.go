@@ -15,9 +15,9 @@ import (
 
 var errDeclined = errors.New("declined")
 
-// isDeclined is also true for a refusal that follows a kill, which edition 2 gives to the code as an error in doubt.
+// isDeclined is also true for a refusal that follows a kill, which the code gets as an error in doubt.
 func isDeclined(err error) bool {
-	return errors.Is(err, errDeclined) || edition > 1 && errors.Is(err, pawl.ErrOutcomeUnknown) && strings.Contains(err.Error(), "declined")
+	return errors.Is(err, errDeclined) || errors.Is(err, pawl.ErrOutcomeUnknown) && strings.Contains(err.Error(), "declined")
 }
 
 // Bill is the input of a payment.
@@ -40,7 +40,7 @@ func refundOf[O any](bill Bill) []O {
 }
 
 // keyLife is the time for which the bank remembers an idempotency key. The ledger forgets none, and the keys in golden data grow older
-// each day. Without a stated life, edition 3 parks an action in doubt whose key is 23 hours old.
+// each day. Without a stated life, Pawl parks an action in doubt whose key is 23 hours old.
 const keyLife = 100 * 365 * 24 * time.Hour
 
 // bank is the outside world.

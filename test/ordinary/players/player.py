@@ -43,11 +43,7 @@ class Step:
         return replace(self, debt=f"{self.debt}={decision}", millis=0)
 
 
-EDITION = int(os.environ.get("ORDINARY_EDITION", "1"))
-if EDITION > 2:
-    pawl.edition(EDITION, pawl.backoff(key_life="876000h"))  # bank.go gives the reason
-elif EDITION > 1:
-    pawl.edition(EDITION)
+pawl.default_policy(pawl.backoff(key_life="876000h"))  # bank.go gives the reason
 
 FOLDER = Path(os.environ["ORDINARY"])
 PROGRAMS = json.loads((FOLDER / "programs.json").read_text(), object_hook=lambda o: Step(**o) if "verb" in o else o)
@@ -60,10 +56,10 @@ class Declined(pawl.Failure): ...
 
 
 def is_declined(error: BaseException) -> bool:
-    """Also true for a refusal that follows a kill, which edition 2 gives to the code as an error in doubt."""
+    """Also true for a refusal that follows a kill, which the code gets as an error in doubt."""
     if isinstance(error, BaseExceptionGroup):
         return all(map(is_declined, error.exceptions))
-    return isinstance(error, Declined) or (EDITION > 1 and pawl.outcome_unknown(error) and "declined" in str(error))
+    return isinstance(error, Declined) or (pawl.outcome_unknown(error) and "declined" in str(error))
 
 
 async def note(kind: str, debt: str, key: str) -> None:
@@ -111,10 +107,8 @@ async def act_on(name: str, bank: Bank, bill: Bill, *options: Any) -> str:
 
 class Desk(pawl.Actor):
     async def book(self, bill: Bill) -> str:
-        if EDITION > 1:
-            receipt: str = await pawl.act_on(self, "book", pay, bill, *filter(None, [refund_of(bill)]))
-            return receipt
-        return await act("book", pay, bill)
+        receipt: str = await pawl.act_on(self, "book", pay, bill, *filter(None, [refund_of(bill)]))
+        return receipt
 
     async def refund(self, debt: str) -> None:
         async def code(key: str) -> None:
@@ -156,7 +150,7 @@ async def errand(bill: Bill) -> str:
     return await act("pay", pay, replace(bill, millis=0))
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def poll(bill: Bill) -> str:
     if "=" in bill.debt:
         events = [await pawl.receive(name, str) for name in ("vote", "vote", "letter")]
@@ -379,7 +373,7 @@ async def plain(name: str) -> dict[str, str]:
     return await Play(act).run(name)
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def checked(name: str) -> dict[str, str]:
     return await Play(act_on).run(name)
 

@@ -2,7 +2,6 @@
 // files are the player for Go.
 //
 // A player reads programs.json in the directory that the variable ORDINARY names, and appends to the file ledger there.
-// ORDINARY_EDITION is its edition.
 // The golden data hold runs of the workflows plain and errand, so the names and the order of their steps must stay.
 package players
 
@@ -14,7 +13,6 @@ import (
 	"os"
 	"os/signal"
 	"path/filepath"
-	"strconv"
 	"syscall"
 
 	"github.com/pawl-go/pawl"
@@ -27,8 +25,6 @@ const (
 	checked pawl.Workflow[string, ordinary.Books] = "checked"
 	errand  pawl.Workflow[Bill, string]           = "errand"
 )
-
-var edition, _ = strconv.Atoi(os.Getenv("ORDINARY_EDITION"))
 
 // Serve is the player for Go. It returns after SIGTERM.
 func Serve() error {
@@ -51,25 +47,20 @@ func Serve() error {
 	}
 	defer app.Close()
 
-	if edition > 1 {
-		pawl.Edition(app, edition)
-	}
-	if edition > 2 {
-		pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: keyLife})
-	}
+	pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: keyLife})
 	b := &bank{ledger: ledger}
 	pawl.RegisterError("declined", errDeclined)
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{b} })
 	pawl.RegisterWorkflow(app, foreman, runForeman)
 	pawl.RegisterWorkflow(app, courier, b.runCourier)
 	pawl.RegisterWorkflow(app, errand, b.runErrand)
-	pawl.RegisterWorkflow(app, poll, b.runPoll, pawl.Checked())
+	pawl.RegisterWorkflow(app, poll, b.runPoll)
 	pawl.RegisterWorkflow(app, plain, func(ctx context.Context, name string) (ordinary.Books, error) {
 		return (&play{bank: b, act: act, sideBySide: inGoroutines}).run(ctx, name, programs[name])
 	})
 	pawl.RegisterWorkflow(app, checked, func(ctx context.Context, name string) (ordinary.Books, error) {
 		return (&play{bank: b, act: actOn, sideBySide: inBranches}).run(ctx, name, programs[name])
-	}, pawl.Checked())
+	})
 	if err := app.Start(ctx); err != nil {
 		return err
 	}

@@ -17,7 +17,7 @@ class Play {
     ActOption[] options() {
       var options = new ArrayList<ActOption>();
       if (!declared.isEmpty()) options.add(declaration());
-      if (verb.equals("insist")) options.add(new Backoff().patient().first(DECADES).max(DECADES).keyLife(DECADES.multipliedBy(2)));
+      if (verb.equals("insist")) options.add(new Backoff().first(DECADES).max(DECADES).keyLife(DECADES.multipliedBy(2)));
       return options.toArray(ActOption[]::new);
     }
     <O> Target<O, RuntimeException> declare(Target<O, RuntimeException> target) { return declared.isEmpty() ? target : target.declared(declaration()); }
@@ -168,7 +168,7 @@ class Play {
     try {
       block(step.blocks.get(0));
     } catch (RuntimeException e) {
-      // In edition 2 a refusal that follows saved progress, or a try without an answer, is no Refused.
+      // A refusal that follows saved progress, or a try without an answer, is no Refused.
       boolean isInDoubt = Pawl.outcomeUnknown(e) && !(e instanceof PawlError);
       throw e instanceof Player.Refused || isInDoubt ? new Retry("refused", Duration.ofHours(1)) : e;
     }

@@ -9,7 +9,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import pawl.*;
 
-/** Hosts the lives of package lives. serve.go describes the world's interface. For a later edition the test compiles a copy with that annotation. */
+/** Hosts the lives of package lives. serve.go describes the world's interface. */
+@DefaultPolicy(keyLife = "876000h") // serve.go gives the reason
 public class Player {
   record Order(String deed, String what, int sum) {}
 
@@ -70,7 +71,6 @@ public class Player {
   }
 
   @Name("digest")
-  @Checked
   static class Digest extends Workflow {
     public void run(String unused) {
       for (String what : receiveBatch("note", String.class, new Batch(2, null, null))) {
@@ -80,7 +80,6 @@ public class Player {
   }
 
   @Name("claim")
-  @Checked
   static class Claim extends Workflow {
     public String run(String what) {
       return Pawl.actOn("give up", String.class, Player::request, new Order("give_up", what, 0));
@@ -88,7 +87,6 @@ public class Player {
   }
 
   @Name("parcel")
-  @Checked
   @Keep(seconds = 1)
   static class Parcel extends Workflow {
     public String run(String what) {
@@ -97,7 +95,6 @@ public class Player {
   }
 
   @Name("life")
-  @Checked
   @Keep(days = 20000)
   @FormerStep(was = "*", is = "now *")
   static class Life extends Workflow {
@@ -111,7 +108,6 @@ public class Player {
   }
 
   @Name("booth")
-  @Checked
   @LimitRuns("BOOTHS")
   static class Booth extends Workflow {
     static final Limit BOOTHS = Limit.named("booths").atOnce(1);
@@ -125,11 +121,7 @@ public class Player {
 
   public static void main(String[] args) throws IOException {
     programs = new ObjectMapper().readValue(fetch(null), new TypeReference<>() {});
-    if ("true".equals(System.getenv("LIVES_BOOTH"))) {
-      Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class, Booth.class);
-    } else {
-      Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class);
-    }
+    Pawl.serve(Desk.class, Wallet.class, Revoke.class, Life.class, Digest.class, Claim.class, Parcel.class, Booth.class);
     System.out.println("the player is ready");
     Pawl.await();
   }

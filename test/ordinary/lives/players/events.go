@@ -16,13 +16,13 @@ const (
 	parcel pawl.Workflow[string, string]    = "parcel"
 )
 
-func registerStarted(app *pawl.App, options []pawl.TypeOption) {
-	pawl.RegisterWorkflow(app, digest, mailNotes, options...)
+func registerStarted(app *pawl.App) {
+	pawl.RegisterWorkflow(app, digest, mailNotes)
 	pawl.RegisterWorkflow(app, claim, func(ctx context.Context, what string) (pawl.None, error) {
 		_, err := pawl.ActOn(ctx, "give up", send, lives.Order{Deed: lives.GiveUp, What: what})
 		return pawl.None{}, err
-	}, options...)
-	pawl.RegisterWorkflow(app, parcel, func(_ context.Context, what string) (string, error) { return what, nil }, append(options, pawl.Keep(time.Second))...)
+	})
+	pawl.RegisterWorkflow(app, parcel, func(_ context.Context, what string) (string, error) { return what, nil }, pawl.Keep(time.Second))
 }
 
 func send(ctx context.Context, o lives.Order) (string, error) {

@@ -115,7 +115,7 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 	return err
 }
 
-// isInDoubt is true for a refusal that follows saved progress or a try without an answer, which in edition 2 is no errRefused.
+// isInDoubt is true for a refusal that follows saved progress or a try without an answer, which is no errRefused.
 func isInDoubt(err error) bool {
 	return errors.Is(err, pawl.ErrOutcomeUnknown) && !errors.Is(err, pawl.ErrCanceled)
 }
@@ -134,7 +134,7 @@ func declared[O any](s lives.Step) []O {
 func act[In any](ctx context.Context, s lives.Step, in In) error {
 	opts := declared[pawl.ActOption](s)
 	if s.Verb == lives.Insist {
-		opts = append(opts, pawl.Backoff{Patient: true, First: decades, Max: decades, KeyLife: 2 * decades})
+		opts = append(opts, pawl.Backoff{First: decades, Max: decades, KeyLife: 2 * decades})
 	}
 	switch s.Undo {
 	case lives.UndoMethod:

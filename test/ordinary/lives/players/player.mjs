@@ -2,10 +2,7 @@
 
 import * as pawl from 'pawl'
 
-const edition = Number(process.env.LIVES_EDITION ?? 1)
-const checked = edition < 2
-if (edition > 2) pawl.edition(edition, pawl.backoff({ keyLife: '876000h' })) // serve.go gives the reason
-else if (!checked) pawl.edition(edition)
+pawl.defaultPolicy(pawl.backoff({ keyLife: '876000h' })) // serve.go gives the reason
 
 const programs = await (await fetch(process.env.LIVES)).json()
 const declarations = { read: pawl.readStep, repeat: pawl.repeatStep, keep: pawl.keepStep }
@@ -33,11 +30,11 @@ async function requestPaged(order, key) {
 
 const digest = pawl.workflow('digest', async _input => {
   for (const what of await pawl.receiveBatch('note', { most: 2 })) await pawl.actOn('mail', request, { deed: 'mail', what })
-}, { checked })
+})
 
-const claim = pawl.workflow('claim', what => pawl.actOn('give up', request, { deed: 'give_up', what }), { checked })
+const claim = pawl.workflow('claim', what => pawl.actOn('give up', request, { deed: 'give_up', what }))
 
-const parcel = pawl.workflow('parcel', async what => what, { checked, keep: '1s' })
+const parcel = pawl.workflow('parcel', async what => what, { keep: '1s' })
 
 const revoke = pawl.undoFunction('revoke', async ({ what }, key) => {
   await request({ deed: 'take_back', what }, key)
@@ -93,7 +90,7 @@ class Play {
   }
 
   async insist(step) {
-    await this.act(step, pawl.backoff({ patient: true, first: decades, max: decades, keyLife: '960000h' }))
+    await this.act(step, pawl.backoff({ first: decades, max: decades, keyLife: '960000h' }))
   }
 
   async sleep(step) {
@@ -169,7 +166,7 @@ class Play {
     try {
       await this.block(step.blocks[0])
     } catch (error) {
-      // In edition 2 a refusal that follows saved progress, or a try without an answer, is no Refused.
+      // A refusal that follows saved progress, or a try without an answer, is no Refused.
       const isInDoubt = pawl.outcomeUnknown(error) && !(error instanceof pawl.PawlError)
       throw error instanceof Refused || isInDoubt ? pawl.retry(error, '1h') : error
     }
@@ -206,13 +203,13 @@ const life = pawl.workflow('life', async ({ id, number, books }) => {
   await play.block(programs[id][number])
   if (number + 1 === programs[id].length) return play.books
   return pawl.tail(life.ref(id), { id, number: number + 1, books: play.books })
-}, { checked, keep: '480000h', was: { 'now *': '*' } })
+}, { keep: '480000h', was: { 'now *': '*' } })
 
 const booth = pawl.workflow('booth', async ({ id, books }) => {
   const play = new Play(books)
   await play.block(programs[id][0])
   return play.books
-}, { checked, limitRuns: pawl.limit('booths', { atOnce: 1 }) })
+}, { limitRuns: pawl.limit('booths', { atOnce: 1 }) })
 
-await pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel, ...(process.env.LIVES_BOOTH === 'true' ? [booth] : []))
+await pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel, booth)
 console.log('the player is ready')

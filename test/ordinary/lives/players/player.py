@@ -16,12 +16,7 @@ from typing import Any
 
 import pawl
 
-EDITION = int(os.environ.get("LIVES_EDITION", "1"))
-CHECKED = EDITION < 2
-if EDITION > 2:
-    pawl.edition(EDITION, pawl.backoff(key_life="876000h"))  # serve.go gives the reason
-elif not CHECKED:
-    pawl.edition(EDITION)
+pawl.default_policy(pawl.backoff(key_life="876000h"))  # serve.go gives the reason
 
 DECADES = timedelta(days=20000)
 
@@ -185,18 +180,18 @@ async def send_paged(order: Order, key: str) -> str:
     return await send(order, key)
 
 
-@pawl.workflow(checked=CHECKED)
+@pawl.workflow
 async def digest(_: str) -> None:
     for what in await pawl.receive_batch("note", str, most=2):
         await pawl.act_on("mail", send, Order("mail", what))
 
 
-@pawl.workflow(checked=CHECKED)
+@pawl.workflow
 async def claim(what: str) -> None:
     await pawl.act_on("give up", send, Order("give_up", what))
 
 
-@pawl.workflow(checked=CHECKED, keep=1)
+@pawl.workflow(keep=1)
 async def parcel(what: str) -> str:
     return what
 
@@ -254,7 +249,7 @@ class Play:
         if step.declared:
             options.append(DECLARATIONS[step.declared])
         if step.verb == "insist":
-            options.append(pawl.backoff(patient=True, first=DECADES, max=DECADES, key_life=2 * DECADES))
+            options.append(pawl.backoff(first=DECADES, max=DECADES, key_life=2 * DECADES))
         if step.order.deed == "transfer":
             receipt = await pawl.act_on(step.name, send, Order("transfer", what, self.sums[what]), *options)
         elif step.currency:
@@ -340,7 +335,7 @@ class Play:
         try:
             await self.block(step.blocks[0])
         except Exception as error:
-            # In edition 2 a refusal that follows saved progress, or a try without an answer, is no Refused.
+            # A refusal that follows saved progress, or a try without an answer, is no Refused.
             if isinstance(error, Refused) or (pawl.outcome_unknown(error) and not isinstance(error, pawl.PawlError)):
                 raise pawl.Retry("refused", after=3600) from error
             raise
@@ -367,7 +362,7 @@ class Play:
             await self.block(step.blocks[0])
 
 
-@pawl.workflow(checked=CHECKED, keep=timedelta(days=20000), was={"now *": "*"})
+@pawl.workflow(keep=timedelta(days=20000), was={"now *": "*"})
 async def life(leg: Leg) -> list[str]:
     code, play = PROGRAMS[leg.id], Play(leg.books)
     await play.block(code[leg.number])
@@ -376,7 +371,7 @@ async def life(leg: Leg) -> list[str]:
     return pawl.tail(life.ref(leg.id), Leg(leg.id, leg.number + 1, play.books))
 
 
-@pawl.workflow(checked=CHECKED, limit_runs=pawl.Limit("booths", at_once=1))
+@pawl.workflow(limit_runs=pawl.Limit("booths", at_once=1))
 async def booth(leg: Leg) -> list[str]:
     play = Play(leg.books)
     await play.block(PROGRAMS[leg.id][0])
@@ -384,7 +379,6 @@ async def booth(leg: Leg) -> list[str]:
 
 
 if __name__ == "__main__":
-    limited = [booth] if os.environ.get("LIVES_BOOTH") == "true" else []
-    pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel, *limited, *REFUNDS.values())
+    pawl.serve(Desk, Wallet, revoke, life, digest, claim, parcel, booth, *REFUNDS.values())
     print("the player is ready", flush=True)
     pawl.wait()

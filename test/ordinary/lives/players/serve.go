@@ -2,10 +2,8 @@
 // files are the player for Go.
 //
 // The variable LIVES has the URL of the world. A GET returns the code of the player's release. A POST with the text
-// "DEED WHAT SUM KEY" makes a request, and the status 402 refuses it. With LIVES_EDITION=2 or 3 a player is written for that
-// edition, and also gets the status 503 for requests that were carried out. The golden data hold runs of these players, so the
-// names and the inputs of their steps must stay. A player hosts the workflow booth only with LIVES_BOOTH=true, since its limit
-// raises the format of older data.
+// "DEED WHAT SUM KEY" makes a request, and the status 402 refuses it. A player also gets the status 503 for requests that were
+// carried out. The golden data hold runs of these players, so the names and the inputs of their steps must stay.
 package players
 
 import (
@@ -17,7 +15,6 @@ import (
 	"net/http"
 	"os"
 	"os/signal"
-	"strconv"
 	"strings"
 	"syscall"
 	"time"
@@ -50,13 +47,7 @@ func Serve() error {
 	}
 	defer app.Close()
 
-	checked := []pawl.TypeOption{pawl.Checked()}
-	if edition, _ := strconv.Atoi(os.Getenv("LIVES_EDITION")); edition > 1 {
-		pawl.Edition(app, edition)
-		if checked = nil; edition > 2 { // the keys in golden data grow older each day, and the world forgets none
-			pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: 2 * decades})
-		}
-	}
+	pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: 2 * decades}) // the keys in golden data grow older each day, and the world forgets none
 	pawl.RegisterError("refused", errRefused)
 	pawl.RegisterFunc(app, func(string) *Desk { return &Desk{} })
 	pawl.RegisterFunc(app, func(string) *Wallet { return &Wallet{} })
@@ -66,13 +57,11 @@ func Serve() error {
 	})
 	pawl.RegisterWorkflow(app, life, func(ctx context.Context, leg Leg) ([]string, error) {
 		return playLeg(ctx, programs[leg.ID], leg)
-	}, append(checked, pawl.Keep(keep), pawl.FormerStep("*", lives.Renamed+"*"))...)
-	if os.Getenv("LIVES_BOOTH") == "true" {
-		pawl.RegisterWorkflow(app, booth, func(ctx context.Context, leg Leg) ([]string, error) {
-			return playLeg(ctx, programs[leg.ID], leg)
-		}, pawl.LimitRuns(pawl.Limit{Name: "booths", AtOnce: 1}))
-	}
-	registerStarted(app, checked)
+	}, pawl.Keep(keep), pawl.FormerStep("*", lives.Renamed+"*"))
+	pawl.RegisterWorkflow(app, booth, func(ctx context.Context, leg Leg) ([]string, error) {
+		return playLeg(ctx, programs[leg.ID], leg)
+	}, pawl.LimitRuns(pawl.Limit{Name: "booths", AtOnce: 1}))
+	registerStarted(app)
 	registerRefunds(app, programs)
 	if err := app.Start(ctx); err != nil {
 		return err
