@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// newestRelease is the last row of the table in docs/compatibility.md.
-const newestRelease = "c8eb7493"
+// newestRelease is the last row of the table in docs/internals/old-data.md.
+const newestRelease = "eccc8fce"
 
 // gate has the tests that .ci/run runs for every commit. The part core is make test.
 var gate = []part{
@@ -20,7 +20,7 @@ var gate = []part{
 	{name: "released", tests: []selection{{
 		folders: "test/ordinary cmd/pawl api",
 		names: `TestNamesInGo TestNamesInTypeScript TestNamesInPython TestNamesInJava TestGoldenSystems TestGoldenShards TestGoldenRuns/go TestGoldenLives/go
-			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease + " TestCanaryOfRuns/go/" + newestRelease + ".zip" + newestGoldenOfSDKs(),
+			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease + " TestRenamedGoldenRuns/go/a6e1fcd9.zip TestRenamedGoldenRuns/go/" + newestRelease + "-edition2.zip" + newestGoldenOfSDKs(),
 	}}},
 	{name: "servers", tests: []selection{{
 		folders: "engine/postgres test/failover test/starts cmd/pawl internal/testkit/sim/wallets",
@@ -30,10 +30,10 @@ var gate = []part{
 		// A runner without root may be unable to make network namespaces.
 		folders: "test/apart", names: "TestScenes/walled/rolling TestScenes/walled/laptop", optional: true,
 	}}},
-	// The rollouts unversioned and together are those of edition 3, embedded and on PostgreSQL. The rollout late has edition 2.
+	// The rollouts unversioned and together run embedded and on PostgreSQL.
 	{name: "sdks", tests: []selection{{
 		folders: "sdk test/ordinary test/endings",
-		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestEndingsOfEdition3 TestLives/go/together TestLives/go/late
+		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestLives/go/together TestLives/go/back
 			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned
 			TestMessagesInTypeScript TestMessagesInPython TestMessagesInJava`,
 	}}},
@@ -47,7 +47,7 @@ func newestGoldenOfSDKs() string {
 	var names strings.Builder
 	for _, language := range []string{"typescript", "python", "java"} {
 		for edition := 1; edition <= editions; edition++ {
-			fmt.Fprintf(&names, " TestGoldenRuns/%s/edition%d/%s.zip TestGoldenLives/%[1]s/edition%[2]d/%[3]s.zip", language, edition, newestRelease)
+			fmt.Fprintf(&names, " TestGoldenRuns/%s/%s-edition%d.zip TestGoldenLives/%[1]s/%[2]s-edition%[3]d.zip", language, newestRelease, edition)
 		}
 	}
 	return names.String()

@@ -31,11 +31,6 @@ var release = []part{
 	{name: "images", tests: named("sdk", "TestInitImages")},
 	{name: "agents", tests: named("sdk", "TestAgentFrameworks TestAgentVersions")},
 	{name: "agents-newest", tests: named("sdk", "TestNewestAgentFrameworks")},
-	{name: "programs-early", tests: named("sdk", "TestReleases")},
-	{name: "programs-middle", tests: named("sdk", "TestReleases/ae02bb2f TestReleases/e06e65ad")},
-	{name: "programs-late", tests: named("sdk", "TestReleases/ab6a1a8b")},
-	{name: "programs-later", tests: named("sdk", "TestReleases/cda0bb5d")},
-	{name: "programs-newest", tests: named("sdk", "TestReleases/"+newestRelease)},
 
 	{name: "sim", tests: in("internal/testkit/sim")},
 	{name: "sim-programs", make: "sim TESTS=Programs|Requests|NextRuns"},

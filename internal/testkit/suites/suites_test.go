@@ -114,8 +114,8 @@ func TestCIRunsTheGate(t *testing.T) {
 			t.Errorf(".ci/run does not run %s", step)
 		}
 	}
-	if !regexp.MustCompile("`" + newestRelease + "` \\| \\d+ \\|\n\n").MatchString(read(t, "docs/compatibility.md")) {
-		t.Errorf("the gate upgrades from %s, which is not the last release of docs/compatibility.md", newestRelease)
+	if !regexp.MustCompile("`" + newestRelease + "` \\| \\d+ \\|\n\n").MatchString(read(t, "docs/internals/old-data.md")) {
+		t.Errorf("the gate upgrades from %s, which is not the last release of docs/internals/old-data.md", newestRelease)
 	}
 }
 
