@@ -33,7 +33,7 @@ func (s *Service) start(ctx context.Context) error {
 		err = s.startAtStart(ctx)
 	}
 	s.snaps.since = int(s.stats.replayed.Load()) // write a snapshot soon, so that the next replay is shorter
-	// Another host may have deleted the replayed inputs, if that host ran release 0.9 or was down. It then needs a later snapshot.
+	// Another host may have deleted the replayed inputs, if that host was down. It then needs a later snapshot.
 	if s.holdsOutput() && s.snaps.since > 0 {
 		s.snaps.since = s.cfg.Snapshots.Every
 	}

@@ -17,7 +17,7 @@ func differingRun(id string, plan *engine.AcceptPlan) *v1.Invocation {
 	return in
 }
 
-// The plan is that of docs/operate/bad-release.md. Release 0.6 has parked the last run, without a plan.
+// The plan is that of docs/operate/bad-release.md. The error of the last run has no plan.
 func TestThePlanOfAcceptCountsRuns(t *testing.T) {
 	got := acceptNote(engine.AcceptNew, []v1.ActedOn{
 		{Invocation: differingRun("ann", &engine.AcceptPlan{Runs: []string{"aml", "take"}, Abandons: []string{"collect"}})},

@@ -45,7 +45,7 @@ func adviceText(a *report.Advice, filter, first string) string {
 	return text
 }
 
-// repairsOf returns the advice for a run that has stopped, or "". A server of release 0.6 gives none.
+// repairsOf returns the advice for a run that has stopped, or "".
 func repairsOf(in *v1.Invocation) string {
 	advice := in.Advice
 	if advice == nil && (in.Status == engine.StatusParked || in.Status == engine.StatusFailed) {

@@ -5,7 +5,6 @@ package main
 import (
 	"encoding/json"
 	"fmt"
-	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -67,8 +66,8 @@ func TestTrailOnSharedEngines(t *testing.T) {
 			prints(t, v1.ExitDone, "restored", "restore", saved, "--to", url)
 			acts = append(acts, "restore")
 		}
-		first, _ := serveWith(t, "pawl", "--engine", url+"&audit=400d")
-		serveWith(t, "pawl", "--engine", url)
+		first, _ := serveWith(t, "--engine", url+"&audit=400d")
+		serveWith(t, "--engine", url)
 		o.do(fmt.Sprint("limits pause --anyway before", i))
 		first.Kill()
 		o.hasActs(append(acts, "set-limit")...)
@@ -83,7 +82,7 @@ func TestTrailOnSharedEngines(t *testing.T) {
 func TestTrailWithoutItsFirstShard(t *testing.T) {
 	t.Parallel()
 	first, second := rig.Postgres(t, ""), rig.Postgres(t, "")
-	server, url := serveWith(t, "pawl", "--engine", first.URL()+"?shards=2&lease=2s&host.1="+second.Addr())
+	server, url := serveWith(t, "--engine", first.URL()+"?shards=2&lease=2s&host.1="+second.Addr())
 	defer server.Kill()
 	o, id := operated{t, "http" + strings.TrimPrefix(url, "pawl")}, audit.Actor(1, 2).ID
 	o.do("offer Till/" + id + " first 1")
@@ -108,21 +107,8 @@ func TestTrailOnThreeHosts(t *testing.T) {
 	o.hasActs("set-limit", "replace-host")
 }
 
-// Acts raise no format. A keeper of 0.8 keeps the trail, and the acts of a newer command, and shows no such type.
-func TestTrailOutlastsARollBack(t *testing.T) {
-	t.Parallel()
-	older, url := rig.Released(t, "cda0bb5d"), rig.Postgres(t, "").URL()
-	o := operated{t, url}
-	keeper, _ := serveWith(t, older, "--engine", url)
-	o.do("limits pause a --anyway")
-	terminate(keeper)
-	keeper, _ = serveWith(t, "pawl", "--engine", url)
-	o.do("limits reset a")
-	terminate(keeper)
-	_, port := serveWith(t, older, "--engine", url)
-	o.hasActs("set-limit", "reset-limit")
-	if out, err := exec.CommandContext(t.Context(), older, o.args("types")...).CombinedOutput(); err != nil || strings.Contains(string(out), audit.Type) {
-		t.Errorf("the types of 0.8: %v\n%s", err, out)
-	}
-	prints(t, v1.ExitNotFound, "has no audit trail", "audit", "--engine", port)
+// serveWith starts a server, and returns it with its URL.
+func serveWith(t *testing.T, flags ...string) (*rig.Process, string) {
+	p := rig.Start(t, "server", nil, "pawl", append([]string{"serve", "--app", "orders", "--listen", "127.0.0.1:0"}, flags...)...)
+	return p, "pawl://" + p.Line("/ui/ tcp=")
 }

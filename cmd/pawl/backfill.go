@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -49,10 +48,6 @@ func (c *commands) schedulesBackfill() *cobra.Command {
 // confirmBackfill shows the plan and asks, if a firing may have run before. The range then begins with the first firing of the plan that starts.
 func (c *commands) confirmBackfill(ctx context.Context, cl *client.Client, a engine.Actor, name string, in *v1.Backfill) error {
 	plan, err := cl.Backfill(ctx, a, name, v1.Backfill{From: in.From, Until: in.Until, DryRun: true})
-	refusal, isRefused := errors.AsType[*v1.Problem](err)
-	if isRefused && (refusal.Code == v1.CodeBadRequest || refusal.Code == engine.ErrNoMethod) { // release 0.9 makes no plans
-		return nil
-	}
 	if err != nil || plan.Unknown == nil {
 		return err
 	}

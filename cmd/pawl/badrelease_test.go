@@ -40,7 +40,7 @@ func (p *partners) order(bad bool) func(context.Context, int) (string, error) {
 			result, err = pawl.ActOn(ctx, step, func(ctx context.Context, n int) (string, error) {
 				broken := bad && step == "ship"
 				if broken && n%3 == 0 {
-					return "", errors.New("no carrier goes there")
+					return "", pawl.Final(errors.New("no carrier goes there"))
 				}
 				if p.standing.Store(pawl.StepID(ctx), fmt.Sprint(step, n)); broken && n%3 == 1 {
 					panic("on purpose")
@@ -52,7 +52,7 @@ func (p *partners) order(bad bool) func(context.Context, int) (string, error) {
 			}
 		}
 		if result == "" {
-			return "", errors.New("the parcel has no number")
+			return "", pawl.Final(errors.New("the parcel has no number"))
 		}
 		return result, nil
 	}

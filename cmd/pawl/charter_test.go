@@ -67,6 +67,7 @@ func listCargo(ctx context.Context, _ string) (string, error) {
 func hostCharters(t *testing.T, engineURL string, heir bool) *fleet {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "charters", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
+	pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: century})
 	h := &harbor{heir: heir, keys: map[string][]string{}}
 	pawl.RegisterWorkflow(app, charter, h.charter, pawl.Keep(century))
 	pawl.RegisterWorkflow(app, manifest, listCargo, pawl.Keep(century))

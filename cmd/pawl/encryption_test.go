@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"maps"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"reflect"
 	"regexp"
@@ -17,7 +16,6 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
 func newKey() string {
@@ -142,24 +140,6 @@ func TestAWrongKeyChangesNoByte(t *testing.T) {
 		}
 		_, ctx = m.open(t, right)
 		m.work(ctx, t, 1)
-	})
-}
-
-// The older release meets the data once with a checkpoint, and once with only the journal.
-func TestAnOlderReleaseRefusesEncryptedData(t *testing.T) {
-	t.Parallel()
-	older := rig.Released(t, "cda0bb5d")
-	eachDumpedEngine(t, func(t *testing.T, e dumped) {
-		url := e.url + "checkpoint_every=1h&encryption_key_file=" + keyFile(t, newKey()) + "&"
-		for _, end := range []func(*rig.Process){(*rig.Process).Kill, terminate} {
-			server := goldenKeeper(t, url)
-			end(server)
-			before := e.dump()
-			out, err := exec.CommandContext(t.Context(), older, at(e.url+"lost=accept", "serve", "--listen", "127.0.0.1:0")...).CombinedOutput()
-			if t.Logf("%s", out); err == nil || !reflect.DeepEqual(e.dump(), before) {
-				t.Errorf("0.8 has changed the data, or has not failed: %v", err)
-			}
-		}
 	})
 }
 

@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// The workflows of the golden data for edition 2: parked callees, actions in doubt and held starts. Their names are on record, and must stay.
+// The workflows of the golden data for parked callees, actions in doubt and held starts. Their names are on record, and must stay.
 const (
 	ferry     pawl.Workflow[string, string]    = "ferry"
 	passenger pawl.Workflow[int, string]       = "passenger"
@@ -30,7 +30,7 @@ var ferries = map[string]pawl.Status{
 	"doubting": "waiting",  // it has caught a refusal that followed an unanswered try
 	"parent":   "waiting",  // its child is like the run "parked"
 	"catching": "waiting",  // it has caught the error of a parked callee
-	"passing":  "failed",   // it has passed that error on under 0.7, or else given up with noBerth, and its fare is repaid
+	"passing":  "failed",   // it has passed that error on, or else given up with noBerth, and its fare is repaid
 }
 
 // noBerth is the message of a run that gives up at a parked callee.
@@ -126,10 +126,10 @@ func (h *harbor) board(ctx context.Context, seat int) (string, error) {
 	return fmt.Sprint("seat ", seat), nil
 }
 
-// hostFerries starts a component of edition 2.
 func hostFerries(t *testing.T, engineURL string, heir bool) *fleet {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "ferries", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
+	pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: century})
 	h := &harbor{heir: heir, keys: map[string][]string{}}
 	pawl.RegisterFunc(app, func(string) *Pier { return &Pier{h: h} })
 	pawl.RegisterWorkflow(app, ferry, h.ferry, pawl.Keep(century))

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// The workflows of the golden data of edition 3 and format 47. Their names and steps are on record, and must stay.
+// The workflows of the golden data for large results, actions that happen at most once, and lent places. Their names and steps are on record, and must stay.
 // The input of a run is its id: a group, a colon, and the name of its case in linerCode.sail.
 const (
 	liner  pawl.Workflow[string, string] = "liner"
@@ -46,7 +46,7 @@ func (b *Noticeboard) Pin(ctx context.Context, notice string) (kept []pawl.LogEn
 	return kept, nil
 }
 
-// linerCode has the steps of tankers, and those of edition 3.
+// linerCode has the steps of tankers, and further ones.
 type linerCode struct{ tankerCode }
 
 func (c linerCode) sail(ctx context.Context, run string) (result string, err error) {

@@ -162,7 +162,7 @@ func (b bulk) asShown(f client.Filter, chosen []v1.ActedOn) v1.Many {
 	in.Shown = map[string]string{}
 	for i := range chosen {
 		one := &chosen[i]
-		if in.IDs = append(in.IDs, one.ID); one.Shown != "" { // an older server knows no conditions
+		if in.IDs = append(in.IDs, one.ID); one.Shown != "" {
 			in.Shown[one.ID] = one.Shown
 		}
 	}

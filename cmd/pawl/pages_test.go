@@ -29,6 +29,9 @@ var (
 	commandWord  = regexp.MustCompile(`^[a-z][a-z-]*$`)
 )
 
+// removedCommands are in the changelog, with their successors.
+var removedCommands = []string{"raise-format", "reminders", "queue --json"}
+
 // Each command and flag that a page or a golden message names exists.
 func TestPagesNameRealCommands(t *testing.T) {
 	checkout, named := os.DirFS("../.."), 0
@@ -47,7 +50,8 @@ func TestPagesNameRealCommands(t *testing.T) {
 		text, err := fs.ReadFile(checkout, file)
 		for _, line := range commandsIn(string(text), isPage) {
 			named++
-			if err := checkCommand(pawl, line); err != nil {
+			isListedAsRemoved := file == "CHANGELOG.md" && slices.Contains(removedCommands, line)
+			if err := checkCommand(pawl, line); err != nil && !isListedAsRemoved {
 				t.Errorf("%s names `pawl %s`, but %v", file, line, err)
 			}
 		}

@@ -13,7 +13,6 @@ import (
 const remedyWidth = 110
 
 // remediesOf returns the advice that the worker added when it parked an invocation: the likeliest fixes, and then the rarer remedies.
-// It is empty if an earlier release parked the invocation, since that release wrote its advice into the error itself.
 // A fix is left out if the text above already has its command.
 func remediesOf(in *v1.Invocation, above string) string {
 	if in.Status != engine.StatusParked || in.Error == nil {

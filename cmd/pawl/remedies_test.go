@@ -44,11 +44,3 @@ With --dry-run, a command only prints its plan. Read the plan, and then run the 
 		t.Error(diff)
 	}
 }
-
-func TestARunThatAnEarlierReleaseParkedHasItsRemediesInItsError(t *testing.T) {
-	const cause = `the replay differs from the run's record: the action "charge" has happened, but the code no longer reaches it`
-	old := engine.Fail(engine.ErrBadState, cause+". Deploy code that fits, or resume the run with --accept recorded to go on as the code is").Differing("charge")
-	if added, row := remediesOf(parkedWith(old), ""), wording.WithoutRemedies(old.Message); added != "" || row != cause {
-		t.Errorf("pawl runs show adds %q, and the row of the run has %q", added, row)
-	}
-}

@@ -154,11 +154,8 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 	}
 }
 
-// isReport reports whether a cause is that of reports. A server of format 43 only has their codes in the text.
-func isReport(p *report.Problem) bool {
-	code, _, _ := strings.Cut(p.Error, ":")
-	return p.Report != nil || code == engine.CodeUnusedEffect || code == engine.CodeUnusedEvent || code == engine.CodeNotCleanedUp
-}
+// isReport reports whether a cause is that of reports.
+func isReport(p *report.Problem) bool { return p.Report != nil }
 
 func isReportOf(p *report.Problem, code string) bool {
 	return p.Report != nil && p.Report.Code == code
@@ -228,8 +225,6 @@ func (c *commands) invocationsCount() *cobra.Command {
 			}
 			if !n.EndedSince.IsZero() {
 				l.Say("those that have ended are counted since %s", cli.Moment(n.EndedSince))
-			} else if n.More { // an older server
-				l.Say("of those that have ended, only the newest 2,000 of the journal were examined")
 			}
 		})
 	}

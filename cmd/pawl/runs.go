@@ -14,7 +14,6 @@ import (
 	"github.com/pawl-go/pawl/engine/report"
 	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/wording"
 )
 
 // runsCommand has the commands for the runs of workflows. Those that act are the commands for invocations, with other filters.
@@ -143,7 +142,7 @@ func listRuns(ctx context.Context, cl *client.Client, f client.Filter, most int)
 func addRun(l *cli.List, in *v1.Invocation) {
 	l.Head = []string{"RUN", "STATUS", "AT", "RELEASE", "AGE", "WHY, OR ITS RESULT"}
 	l.Add(*in, runName(in), colourOf(in), runName(in), string(in.Status), cmp.Or(strings.Join(in.At, ", "), "-"), cmp.Or(in.Release, "-"),
-		cli.Ago(in.Created), cmp.Or(wording.WithoutRemedies(in.Why), cli.Brief(in.Value, 40))) // the command show has the remedies
+		cli.Ago(in.Created), cmp.Or(in.Why, cli.Brief(in.Value, 40))) // the command show has the remedies
 }
 
 // shownRun is a run with its timeline, for the JSON of pawl runs show.

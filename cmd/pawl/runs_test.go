@@ -20,7 +20,6 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/replay"
-	"github.com/pawl-go/pawl/internal/wording"
 )
 
 const subscription pawl.Workflow[string, string] = "subscription"
@@ -241,20 +240,19 @@ func TestAPurgeNamesWhatItDrops(t *testing.T) {
 
 func TestAdviceLeadsToReports(t *testing.T) {
 	s := openSubscriptions(t, freshEngine(t), "v1")
-	s.start("ann", "ann")
-	s.reaches(`waiting +1\n`, "invocations count")
-	s.reaches("is redone", "invocations redo subscription/ann --from mail --yes")
-	s.reaches(`unused_effect.*\na report .* List the reports: pawl invocations ls --cause`, "problems")
+	s.startFailing(1, time.Hour)
+	succeeds(t, pawl.Cancel(s.app.Context(t.Context()), subscription.Ref("0"), "enough"))
+	s.reaches(`not_cleaned_up.*\na report .* List the reports: pawl invocations ls --cause`, "problems")
 	s.says("A filter leaves out reports .* add --only reports", "invocations resume --status parked --yes")
 	cause, _ := command(t, "--engine", s.url, "problems", "-o", "id")
-	s.says("parked .*unused_effect", "invocations ls --cause "+strings.Fields(cause)[0])
+	s.says("parked .*not_cleaned_up", "invocations ls --cause "+strings.Fields(cause)[0])
 }
 
 func TestTheRowOfARunThatDiffersHasTheCauseAndNoRemedy(t *testing.T) {
 	for _, reason := range []replay.Reason{replay.InputDiffers, replay.NotReached, replay.Renamed, replay.Overtaken} {
 		message := (&replay.Conflict{Step: &replay.Step{Unique: "charge"}, Reason: reason}).Error()
-		if short := wording.WithoutRemedies(message); !strings.Contains(short, `"charge"`) || strings.Contains(short, "--accept") {
-			t.Errorf("%q is shortened to %q", message, short)
+		if !strings.Contains(message, `"charge"`) || strings.Contains(message, "--accept") {
+			t.Errorf("the row has %q", message)
 		}
 	}
 }

@@ -25,7 +25,6 @@ func (c *commands) schedulesCommand() *cobra.Command {
 		c.schedulesVerb("pause", "paused", "Pause reminders, so that they do not fire"),
 		c.schedulesVerb("unpause", "unpaused", "Let paused reminders fire again"),
 		c.schedulesVerb("rm", "removed", "Remove reminders"))
-	cmd.Aliases = []string{"reminders"}
 	return cmd
 }
 

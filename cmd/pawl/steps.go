@@ -95,7 +95,7 @@ func outcomeOfStep(s *report.RunStep) string {
 	return cmp.Or(wording.Plain(s.Error), cli.Brief(s.Value, 60), "-")
 }
 
-// timelineOf returns the steps of a run, as an addition to other output. It has none for another invocation, or from an older server.
+// timelineOf returns the steps of a run, as an addition to other output. It has none for another invocation.
 func timelineOf(ctx context.Context, cl *client.Client, id string) *report.Timeline {
 	var t report.Timeline
 	_ = cl.Report(ctx, stepsPath(id), nil, &t) // the command steps reports the error

@@ -3,85 +3,80 @@
 package main
 
 import (
-	"errors"
 	"fmt"
-	"log/slog"
-	"path/filepath"
-	"strconv"
-	"sync"
+	"strings"
 	"testing"
-	"time"
 
-	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/engine/local"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
-func (h *trio) makeKeeper(i int) {
-	h.t.Helper()
-	eventually(h.t, func() error {
-		out, _ := command(h.t, "queue", "replication", "takeover", "journal", "--socket", filepath.Join(h.data(i), local.HostSocketName))
-		if h.keeper(2) != i {
-			return errors.New(out)
-		}
-		return nil
-	})
-}
-
-// allRun fails the test if a host has ended.
-func (h *trio) allRun() {
-	h.t.Helper()
-	prints(h.t, v1.ExitDone, "", "ready", "--engine", h.url())
-	for i, p := range h.hosts {
-		select {
-		case <-p.Done():
-			h.t.Fatalf("host %d has ended", i+1)
-		default:
-		}
-	}
-}
-
-// Two workers that call each other get SIGTERM at the same moment. One of them is the keeper. Their drains
-// have no time limit, so the test fails if one waits for a call that cannot begin.
-func TestWorkersEndTogether(t *testing.T) {
+// TestUpgrade stops all processes of the real release 0.10, and starts those of this build on their data.
+func TestUpgrade(t *testing.T) {
 	t.Parallel()
-	pg := rig.Postgres(t, "")
-	for round, programs := range [][]string{{"clerk", "shelf"}, {"shelf", "clerk"}, {"store", "store"}, {"store", "store"}, {"store"}} {
-		url := fmt.Sprint(pg.URL(), "?schema=round", round)
-		var workers []*rig.Process
-		for _, name := range programs {
-			p := rig.Start(t, name, nil, name, url)
-			p.Line("ready")
-			workers = append(workers, p)
-		}
-		app, err := pawl.Open(t.Context(), url+"&keeper=no", pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
-		succeeds(t, err)
-		succeeds(t, app.Start(t.Context()))
-		var sending sync.WaitGroup
-		for s := range 50 {
-			sending.Go(func() {
-				ctx, shelf := app.Context(t.Context()), strconv.Itoa(s%8)
-				for i := range 20 {
-					if err := errors.Join(pawl.Tell(ctx, pawl.Actor[*Stock](shelf), (*Stock).Take, pawl.None{}),
-						pawl.Tell(ctx, pawl.Actor[*Order](fmt.Sprint(s, "-", i)), (*Order).Place, shelf)); err != nil {
-						t.Error(err)
-					}
-				}
-			})
-		}
-		sending.Wait()
-		began := time.Now() //nolint:forbidigo // only for the log
-		for _, p := range workers {
-			p.Apply(system.Terminate)
-		}
-		for _, p := range workers {
-			if code := p.Wait(); code != 0 {
-				t.Errorf("a worker has ended with %d", code)
+	older, newer := oldAndNewBuilds(t)
+	for name, newWharf := range wharves {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			w := newWharf(t)
+			all := w.startAll(older)
+			w.begin(older, "ended")
+			w.finish(older, "ended", older)
+			w.begin(older, "saved")
+			stopAll(all)
+
+			w.examineStopped(newer)
+			all = w.startAll(older) // the examination has left the data to that release
+			w.begin(older, "logged")
+			killAll(all)
+
+			w.killFirstOpenings(newer)
+			all = w.startAll(newer)
+			w.finish(newer, "saved", older)
+			w.begin(newer, "new")
+			killAll(all)
+
+			refusing := w.serveAll(older)
+			for _, server := range refusing {
+				server.Line(fmt.Sprint("format ", local.Format))
 			}
-		}
-		t.Logf("%v have ended after %v", programs, time.Since(began)) //nolint:forbidigo // only for the log
-		app.Close()
+			killAll(refusing)
+
+			w.startAll(newer)
+			w.finish(newer, "logged", older)
+			w.finish(newer, "new", newer)
+			w.hasEnded(newer, 4)
+		})
 	}
+}
+
+// examineStopped runs pawl doctor and the check of a release on data that no server has open.
+func (w *wharf) examineStopped(b build) {
+	data := w.stopped
+	if data == "" {
+		data = w.flags[0][1]
+	}
+	out, _ := w.output(b.pawl, "doctor", "--app", "orders", "--engine", data) // it fails since no server runs
+	if !strings.Contains(out, "journal") && !strings.Contains(out, "every record") {
+		w.t.Errorf("pawl doctor has not examined the data:\n%s", out)
+	}
+	if w.stopped == "" { // the check needs a leader among several hosts
+		return
+	}
+	if out, err := w.output(b.worker, w.stopped, b.name, "check"); err != nil {
+		w.t.Errorf("the check fails: %v\n%s", err, out)
+	}
+}
+
+// killFirstOpenings kills all processes three times: at their first output, when they answer, and when the first worker has joined.
+// At that time the format is raised in the journal, and in no checkpoint.
+func (w *wharf) killFirstOpenings(b build) {
+	servers := w.serveAll(b)
+	servers[0].Line("")
+	killAll(servers)
+
+	servers = w.serveAll(b)
+	w.await(b, "", "ready")
+	killAll(servers)
+
+	killAll(w.startAll(b))
 }

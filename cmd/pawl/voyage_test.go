@@ -104,7 +104,7 @@ func (v *Voyage) Pay(ctx context.Context, _ pawl.None) (string, error) {
 // Haggle is Pay after a refusal and a retry of the method, which has given the action a second key.
 func (v *Voyage) Haggle(ctx context.Context, _ pawl.None) (string, error) {
 	if !v.h.heir && pawl.Attempt(ctx) == 1 {
-		return "", pawl.Retry(v.act(ctx, "pay", errors.New("declined")))
+		return "", pawl.Retry(v.act(ctx, "pay", pawl.Final(errors.New("declined"))))
 	}
 	return v.Pay(ctx, pawl.None{})
 }
@@ -221,6 +221,7 @@ type fleet struct {
 func hostVoyages(t *testing.T, engineURL string, heir bool) *fleet {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "voyages", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)
+	pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: century})
 	h := &harbor{heir: heir, keys: map[string][]string{}}
 	pawl.RegisterFunc(app, func(id string) *Voyage { return &Voyage{id: id, h: h} }, pawl.ReadOnly((*Voyage).Diary))
 	succeeds(t, app.Start(t.Context()))

@@ -17,7 +17,7 @@ import (
 // Bulletins have a connection of their own, which TLS tells from that of a component by the name bulletinsALPN. The
 // subscriber's text in the handshake is an application. Then each line is a bulletin in JSON, which the subscriber
 // confirms with one byte: a newline, plus the number of shards that its process keeps, plus the bits below. Both sides ignore fields that they do not know.
-var bulletinsProtocol = handshake.Protocol{Name: "bulletin", Version: 1, Oldest: 1}
+var bulletinsProtocol = handshake.Protocol{Name: "bulletin", Version: 2, Oldest: 2}
 
 const (
 	bulletinsALPN = "pawl-bulletins"
@@ -26,7 +26,7 @@ const (
 	bulletinLimit = 1 << 20                // bytes of a message
 )
 
-// An older keeper takes each of these bits for many shards, and also ranks that process last.
+// The bits of a confirmation.
 const (
 	departsBit = 32 // the subscriber's process drains
 	idleBit    = 64 // it hosts nothing and depends on the relay (Engine.isDistant)

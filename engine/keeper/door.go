@@ -54,7 +54,7 @@ func openDoor(ctx context.Context, n Network, listen, advertise string, s *scout
 	token := make([]byte, 16)
 	rand.Read(token) // never fails
 	d := &door{outer: outer, inner: inner, components: inlet.New(outer.Addr()), publisher: publisher{scout: s}}
-	d.home = home{Addr: outer.Addr().String(), Token: hex.EncodeToString(token), Cert: sum, Format: local.Format, Bulletins: true}
+	d.home = home{Addr: outer.Addr().String(), Token: hex.EncodeToString(token), Cert: sum, Format: local.Format, Bulletins: bulletinsProtocol.Version}
 	d.near = home{Addr: inner.Addr().String(), Token: d.home.Token}
 	if advertise != "" {
 		host, port, err := net.SplitHostPort(advertise)

@@ -27,16 +27,20 @@ type home struct {
 	Outwaits time.Duration `json:"outwaits,omitempty"` // the lease of its predecessor, which may not be over
 	Losses   []engine.Loss `json:"losses,omitempty"`   // each claim copies those of the one before
 
-	Bulletins bool         `json:"bulletins,omitempty"` // the process sends them
-	Before    []duty.Frame `json:"before,omitempty"`    // the last frames of up to tenuresKept tenures before this one
+	Bulletins uint16       `json:"bulletinVersion,omitempty"` // of bulletinsProtocol in the process
+	Before    []duty.Frame `json:"before,omitempty"`          // the last frames of up to tenuresKept tenures before this one
 }
 
 // tenuresKept is the number of take-overs that a process may miss without having to check the log for a loss.
 const tenuresKept = 8
 
 func (h home) keeperAt(newest duty.Frame) duty.Keeper {
-	return duty.Keeper{Newest: newest, Before: h.Before, Lease: h.lease(), Bulletins: h.Bulletins}
+	return duty.Keeper{Newest: newest, Before: h.Before, Lease: h.lease(), Bulletins: h.isCompatible()}
 }
+
+// isCompatible reports whether this process can subscribe to the process of a home. A keeper ranks only its subscribers, so
+// it hands nothing over to a process that cannot work with it.
+func (h home) isCompatible() bool { return h.Bulletins >= bulletinsProtocol.Oldest }
 
 // lease returns the longest one that a process may hold during this tenure.
 func (h home) lease() time.Duration { return max(h.Lease, h.Outwaits, tape.DefaultLease) }

@@ -233,8 +233,10 @@ func (e *Engine) Server() *remote.Server { return e.server.Load() }
 // unanswered adds the remedy to the error of a connection to the keeper.
 func (e *Engine) unanswered(h home, err error) error {
 	remedy := "check its parameters listen and advertise"
-	if e.cfg.Bus != nil && h.Relay == nil {
-		remedy += ". It offers no relay through the database, since it has relay=no or an older release: an upgrade helps too"
+	if !h.isCompatible() {
+		remedy = "note that it runs an older release of Pawl: back up, stop all processes of that release, and start them with this one"
+	} else if e.cfg.Bus != nil && h.Relay == nil {
+		remedy += ". It offers no relay through the database, since it has relay=no"
 	} else if e.cfg.relayIsOff {
 		remedy += ", or remove relay=no from the URLs"
 	}

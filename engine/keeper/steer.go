@@ -87,7 +87,7 @@ func (s *scout) linkState() duty.Links {
 func (s *scout) subscribeTo(homes []home) {
 	wanted := map[string]bool{}
 	for _, h := range homes {
-		if wanted[h.Token] = true; h.Bulletins && s.links[h.Token] == nil {
+		if wanted[h.Token] = true; h.isCompatible() && s.links[h.Token] == nil {
 			ctx, stop := context.WithCancel(s.e.life)
 			l := &link{stop: stop}
 			s.links[h.Token] = l

@@ -13,6 +13,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/remote/wire"
+	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 
 const (
@@ -114,6 +115,8 @@ func (f *finder) watch(ctx context.Context, h *probed) {
 		deposed := f.note(h, epoch, err)
 		if deposed != nil || err != nil && final(err) {
 			next = time.After(probeKeeper)
+		} else if errors.Is(err, handshake.ErrOlder) {
+			next = time.After(olderPause)
 		}
 		select {
 		case <-next:
@@ -149,12 +152,14 @@ func (f *finder) Dial(ctx context.Context) (net.Conn, string, error) {
 	return conn, token, err
 }
 
-// explain returns why no host has answered as the keeper. The error is final if most hosts
-// reject this client: the others cannot have a keeper without them.
+// explain returns why no host has answered as the keeper. If most hosts reject this client or are too old, it
+// is the error of one of those: the others cannot have a keeper without them.
 func (f *finder) explain() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	rejected := slices.DeleteFunc(slices.Clone(f.hosts), func(h *probed) bool { return h.err == nil || !final(h.err) })
+	rejected := slices.DeleteFunc(slices.Clone(f.hosts), func(h *probed) bool {
+		return h.err == nil || !final(h.err) && !errors.Is(h.err, handshake.ErrOlder)
+	})
 	if 2*len(rejected) > len(f.hosts) {
 		return rejected[0].err
 	}

@@ -160,7 +160,7 @@ func TestWildFrames(t *testing.T) {
 		"an unknown kind":    {0, 0, 0, 0, 200, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0},
 		"an ack of nothing":  wire.Append(nil, wire.Frame{Kind: wire.KindBeat, Ack: 1 << 40}),
 		"a wild length":      {0xff, 0xff, 0xff, 0xff, byte(wire.KindCall), 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 0, 0, 0, 0, 0},
-		"the handshake anew": []byte("\x00pawlengine\x00\x00\x01\x00\x01\x00" + strings.Repeat("n", 32)),
+		"the handshake anew": []byte("\x00pawlengine\x00\x00\x06\x00\x06\x00" + strings.Repeat("n", 32)),
 	} {
 		t.Run(name, func(t *testing.T) {
 			i, f := greet(t, addr, hello)

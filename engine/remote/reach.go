@@ -20,6 +20,8 @@ const (
 	// cause is the session that the component's process of before has left behind, or is
 	// still draining.
 	putOffFor = time.Minute
+	// olderPause is the time between two greetings to a server of an older release, which logs each.
+	olderPause = time.Second
 )
 
 // reach greets the server until it takes the component, refuses it for good, or ctx ends:
@@ -38,6 +40,8 @@ func (c *Client) reach(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 			why = err
 		}
 		switch {
+		case errors.Is(err, handshake.ErrOlder): // an operator has to stop that server, however long that takes
+			answered, pause = time.Time{}, olderPause
 		case errors.Is(err, errUnreached):
 			answered = time.Time{}
 		case answered.IsZero():
@@ -61,10 +65,13 @@ func (c *Client) reach(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 var errUnreached = errors.New("connect to the engine's server (is pawl serve running there?)")
 
 // final reports whether an error of greet is one that waiting does not mend: a refusal
-// for good, another protocol, or certificates that do not fit.
+// for good, another protocol, or certificates that do not fit. A server of an older release is waited for.
 func final(err error) bool {
 	if r, ok := errors.AsType[*refused](err); ok {
 		return !r.later
+	}
+	if errors.Is(err, handshake.ErrOlder) {
+		return false
 	}
 	for _, misfit := range []error{handshake.ErrProtocol, handshake.ErrVersion, handshake.ErrSecret, handshake.ErrPlaintext} {
 		if errors.Is(err, misfit) {

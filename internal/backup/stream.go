@@ -14,7 +14,7 @@ import (
 // mostRecord bounds a record that is read: the journal's own limit is lower.
 const mostRecord = 1 << 30
 
-// failureMark stands in the place of a length, before the text of the sender's error. Older receivers take it for a record that is too long.
+// failureMark stands in the place of a length, before the text of the sender's error.
 const failureMark, longestCause = mostRecord + 1, 4 << 10
 
 // Patience is how long the receiver of a stream may read nothing.

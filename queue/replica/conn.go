@@ -40,8 +40,6 @@ type conn struct {
 	// delivering: received data waits for this host, so that silence is no sign of death.
 	heard      atomic.Bool
 	delivering atomic.Bool
-	// readsNotices: the peer has said hello, which release 0.9 does not.
-	readsNotices atomic.Bool
 
 	out struct {
 		sync.Mutex

@@ -27,7 +27,7 @@ func (c *cluster) dialAs(from, to replica.HostID) net.Conn {
 	conn, err := new(net.Dialer).DialContext(c.t.Context(), "tcp", c.addrs[to])
 	fail(err)
 	c.t.Cleanup(func() { conn.Close() })
-	h, err := handshake.Greet(conn, handshake.Protocol{Name: "replica", Version: 1}, []byte("tell nobody"), true)
+	h, err := handshake.Greet(conn, handshake.Protocol{Name: "replica", Version: 3}, []byte("tell nobody"), true)
 	fail(err)
 	mine, err := wire.Greeting{From: from, To: to, Cluster: "test", Queues: []string{qname}}.Encode()
 	fail(err)

@@ -2,7 +2,7 @@ package replica
 
 import "slices"
 
-// The values of HostFormat.Format for hosts whose release does not state its format.
+// The values of HostFormat.Format for hosts that have stated no format.
 const (
 	FormatUnstated     = -1 // the host has Config.Identify
 	FormatUnidentified = -2 // it does not even have that
@@ -25,13 +25,6 @@ func (q *Queue) Formats() []HostFormat {
 
 // Connected reports whether a connection to another host stands.
 func (q *Queue) Connected(id HostID) bool { return q.host.connNow(id) != nil }
-
-// HasOlderHosts reports whether a host is of a release without Config.Identify.
-//
-// Deprecated: Use Formats.
-func (q *Queue) HasOlderHosts() bool {
-	return slices.ContainsFunc(q.Formats(), func(h HostFormat) bool { return h.Format == FormatUnidentified })
-}
 
 // publishFormats sets the result of Formats. mu is held.
 func (m *members) publishFormats() {

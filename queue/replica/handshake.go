@@ -12,10 +12,10 @@ import (
 )
 
 // protocol is what hosts speak after the handshake: frames, messages and control entries.
-var protocol = handshake.Protocol{Name: "replica", Version: 1, Oldest: 1}
+var protocol = handshake.Protocol{Name: "replica", Version: 3, Oldest: 3}
 
-// identifying is the protocol with Config.Identify: in version 2 the rosters follow the greetings.
-var identifying = handshake.Protocol{Name: protocol.Name, Version: 2, Oldest: 1}
+// identifying is the protocol with Config.Identify: in version 4 the rosters follow the greetings.
+var identifying = handshake.Protocol{Name: protocol.Name, Version: 4, Oldest: protocol.Oldest}
 
 // meeting is a handshake under way.
 type meeting struct {

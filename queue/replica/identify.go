@@ -18,7 +18,7 @@ func (m *meeting) identify(s *handshake.Handshake, dialled bool) error {
 	all := m.h.members
 	if s.Version() < identifying.Version {
 		if m.roster = all.roster(); m.roster.Disks[m.theirs.From-1].New() {
-			return fmt.Errorf("%w: it runs an earlier release, and another data directory has replaced it: switch it off", wire.ErrIdentity)
+			return fmt.Errorf("%w: it runs without the option Identify, and another data directory has replaced it: switch it off", wire.ErrIdentity)
 		}
 		return all.learnFormats(m.theirs.From, FormatUnidentified, nil)
 	}
@@ -26,7 +26,7 @@ func (m *meeting) identify(s *handshake.Handshake, dialled bool) error {
 	for turn := range 4 {
 		var err error
 		if (turn%2 == 0) == dialled {
-			err = m.sayRoster(s, theirs)
+			err = m.sayRoster(s)
 		} else if theirs, err = m.hearRoster(s); err == nil {
 			err = all.learn(theirs.Roster)
 		}
@@ -41,27 +41,13 @@ func (m *meeting) identify(s *handshake.Handshake, dialled bool) error {
 		return errForeign
 	case !m.roster.Agrees(theirs.Roster):
 		return errRosterChanged
-	case theirs.Formats == nil:
-		return all.learnFormats(theirs.Self, FormatUnstated, nil)
 	}
 	return all.learnFormats(theirs.Self, theirs.Formats[theirs.Self-1], theirs.Formats)
 }
 
-// sayRoster introduces this host to one that has said theirs, or nothing yet.
-func (m *meeting) sayRoster(s *handshake.Handshake, theirs introduction) error {
-	all := m.h.members
-	mine := all.introduction()
-	// A release that states no format connects only to a directory with a rank. A provisional one shows it
-	// that of its predecessor, so that nothing is recorded there either.
-	if older := theirs.Self != 0 && theirs.Formats == nil; older && mine.Provisional() {
-		if mine.Own, mine.Disks = theirs.Disks[mine.Self-1], theirs.Disks; mine.Provisional() { // there is none to bar
-			if err := all.rank(theirs.Self); err != nil {
-				return err
-			}
-			mine = all.introduction()
-		}
-	}
-	b, err := json.Marshal(mine)
+// sayRoster introduces this host.
+func (m *meeting) sayRoster(s *handshake.Handshake) error {
+	b, err := json.Marshal(m.h.members.introduction())
 	if err != nil {
 		return err
 	}
@@ -74,7 +60,7 @@ func (m *meeting) hearRoster(s *handshake.Handshake) (r introduction, err error)
 		return r, err
 	}
 	switch err := json.Unmarshal(b, &r); {
-	case err != nil || r.Self != m.theirs.From || r.Formats != nil && len(r.Formats) != len(r.Disks):
+	case err != nil || r.Self != m.theirs.From || len(r.Formats) != len(r.Disks):
 		return r, fmt.Errorf("read roster: %w", errors.Join(wire.ErrGreeting, err))
 	case len(r.Disks) != len(m.h.cfg.Peers):
 		return r, fmt.Errorf("%w: its list has %d hosts, this one %d", wire.ErrIdentity, len(r.Disks), len(m.h.cfg.Peers))

@@ -36,7 +36,7 @@ type membership struct {
 // introduction is the message of a host in the exchange of rosters.
 type introduction struct {
 	core.Roster
-	Formats []int `json:"formats,omitempty"` // as in membership; nil from a release that states none
+	Formats []int `json:"formats,omitempty"` // as in membership
 }
 
 // members keeps the membership by the rules of core.Roster.

@@ -3,13 +3,18 @@ package replica_test
 import (
 	"errors"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/queue/replica"
 )
 
-// Without Identify a host stores and says the same as the released versions.
+// hasUnidentified reports whether a queue knows a host without Identify.
+func hasUnidentified(q *replica.Queue) bool {
+	return slices.ContainsFunc(q.Formats(), func(h replica.HostFormat) bool { return h.Format == replica.FormatUnidentified })
+}
+
 func TestHostsGetIDsOneAtATime(t *testing.T) {
 	t.Parallel()
 	identify := false
@@ -32,16 +37,16 @@ func TestHostsGetIDsOneAtATime(t *testing.T) {
 	for _, id := range []replica.HostID{1, 2} {
 		c.awaitSource(1)
 		c.awaitAll(c.append(1, "mixed"))
-		if !c.queue(3).HasOlderHosts() {
-			t.Errorf("host %d is not known as an older one", id)
+		if !hasUnidentified(c.queue(3)) {
+			t.Errorf("host %d is not known as one without Identify", id)
 		}
 		c.close(id)
 		c.open(id)
 	}
 	c.awaitSource(1)
 	c.same(c.append(1, "upgraded"))
-	if c.queue(1).HasOlderHosts() {
-		t.Error("a host is still known as an older one")
+	if hasUnidentified(c.queue(1)) {
+		t.Error("a host is still known as one without Identify")
 	}
 
 	c.close(3)
@@ -52,14 +57,14 @@ func TestHostsGetIDsOneAtATime(t *testing.T) {
 	whole(3)
 	c.close(3)
 
-	// The machine that was replaced has never run this release.
+	// The machine that was replaced has never run with Identify.
 	if err := errors.Join(os.RemoveAll(c.queueDir(3)), os.Rename(stale, c.queueDir(3))); err != nil {
 		t.Fatal(err)
 	}
 	identify = false
 	c.open(3)
 	if _, err := c.events.await(c.ctx(), func(e replica.Event) bool {
-		return e.Kind == replica.EventRefuse && e.Peer == 3 && strings.Contains(e.Err.Error(), "earlier release")
+		return e.Kind == replica.EventRefuse && e.Peer == 3 && strings.Contains(e.Err.Error(), "without the option Identify")
 	}); err != nil {
 		t.Fatal(err)
 	}

@@ -13,7 +13,7 @@ import (
 )
 
 // A notice is a message between hosts that does not belong to the copying of entries. It travels as the answer to a status question
-// with the id 0, which no host asks. So release 0.9 and earlier ignore it.
+// with the id 0, which no host asks.
 type notice struct {
 	Kind noticeKind `json:"kind"`
 	// File is the name of a position or of a snapshot in the directory of the queue.
@@ -40,7 +40,6 @@ type noticeKind string
 
 // The kinds of notices. A host ignores a kind that it does not know.
 const (
-	noticeHello    noticeKind = "hello"    // the sender reads notices
 	noticeList     noticeKind = "list"     // asks for all positions and snapshots of the queue
 	noticeListEnd  noticeKind = "list-end" // follows them
 	noticeMove     noticeKind = "move"     // a service has moved a position
@@ -109,8 +108,6 @@ func (c *conn) takeNotice(q *Queue, body []byte) error {
 	switch {
 	case err != nil:
 		return err
-	case n.Kind == noticeHello:
-		c.readsNotices.Store(true)
 	case n.Kind == noticeSwitch:
 		c.h.owned.Go(func() { q.switchOnRequest(c, n) })
 	case n.Kind == noticeSwitched:

@@ -86,11 +86,9 @@ func (s *sharing) run() {
 	}
 }
 
-// greet tells a host that has connected all that this one has. It must be called before the connection is read, so that the
-// answer to a status question follows the hello.
+// greet tells a host that has connected all that this one has.
 func (s *sharing) greet(c *conn) {
 	c.shared(func(q *Queue) {
-		c.notify(q, notice{Kind: noticeHello})
 		s.do(func() { s.list(c, q) })
 	})
 }
@@ -148,8 +146,8 @@ func (s *sharing) refresh(ctx context.Context, q *Queue) error {
 		return err
 	}
 	for _, c := range q.conns() {
-		if _, err := c.ask(ctx, q); err != nil || !c.readsNotices.Load() {
-			continue // the host has gone, or has no progress to tell
+		if _, err := c.ask(ctx, q); err != nil {
+			continue // the host has gone
 		}
 		id := s.lastID.Add(1)
 		err := s.await(ctx, c.done, func(done func()) {

@@ -180,14 +180,8 @@ func (s *sharing) awaitReceipts(ctx context.Context, key shared, mark core.Mark,
 	}
 }
 
-// countReceipts returns the number of hosts that have a position. Hosts of release 0.9 count while they are connected, so that a
-// service continues during an upgrade.
+// countReceipts returns the number of hosts that have a position.
 func (s *sharing) countReceipts(key shared, mark core.Mark) (hosts int, changed <-chan struct{}) {
-	for _, c := range key.q.conns() {
-		if !c.readsNotices.Load() {
-			hosts++
-		}
-	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, has := range s.mu.receipts[key] {

@@ -24,9 +24,6 @@ func (q *Queue) askToSwitch(ctx context.Context, source, to HostID) error {
 	if c == nil {
 		return fmt.Errorf("%w, and reaches no source: if the source is lost, take over", ErrNotSource)
 	}
-	if !c.readsNotices.Load() {
-		return fmt.Errorf("%w, and host %d runs an earlier release: give the command there", ErrNotSource, source)
-	}
 	request, err := q.results.begin()
 	if err != nil {
 		return err

@@ -36,11 +36,7 @@ func TestABadReleaseIsFoundAndRepaired(t *testing.T) {
 	p.Shows("dialog", "The action confirm keeps its result.")
 	p.Click("dialog button", "Redo 3 runs")
 	p.Shows(".notice", "Redid 3 runs.")
-	p.Click(".cause button", "Resume")
-	p.Shows("dialog", "Recorded steps are not repeated.")
-	picture(p, "resume")
-	p.Click("dialog button", "Resume")
-	p.Shows(".say", "No run is parked or failing. 5 runs are open.")
+	p.Shows(".say", "No run is parked or failing. 5 runs are open.") // v43 has continued the parked order
 
 	s.settle("type=order&at=delivered", 5)
 	for _, customer := range append(abroad, "gil", "ann") {
@@ -61,6 +57,8 @@ func TestADifferenceAndItsReport(t *testing.T) {
 
 	p.Go(s.url + "/ui/runs/rental/van-3")
 	p.Click(".top button", "Resume")
+	p.Shows("dialog", "Recorded steps are not repeated.")
+	picture(p, "resume")
 	p.Wait(`document.querySelector("dialog select").value = "recorded"`)
 	p.Click("dialog button", "Resume")
 	p.Shows(".say", "rental/van-3 is done")

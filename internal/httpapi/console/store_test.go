@@ -123,7 +123,7 @@ func (r release) act(name, result string) func(context.Context, string) (string,
 func (r release) ship(_ context.Context, b Basket) (string, error) {
 	switch {
 	case r.version == "v42" && b.Country != "DE":
-		return "", errors.New(carrierRefuses)
+		return "", pawl.Final(errors.New(carrierRefuses))
 	case b.Country == "AQ":
 		return "", pawl.RetryAfter(errors.New("the carrier answers 503"), time.Hour)
 	}

@@ -23,7 +23,7 @@ func (h *Handler) components(w http.ResponseWriter, r *http.Request) error {
 	}
 	out := Components{App: h.cfg.App, Version: release.Version(), Owner: dispatch.KeyOwner(s), Items: []Component{}, Engine: Stats{
 		Durability: st.Durability, Epoch: st.Epoch, Last: uint64(st.Last), Committed: uint64(st.Committed),
-		InFlow: st.InFlow, FormerInFlow: st.InFlow, Scheduled: st.Scheduled, Parked: st.Parked,
+		InFlow: st.InFlow, Scheduled: st.Scheduled, Parked: st.Parked,
 		Reminders: st.Reminders, Questions: st.Questions, Paused: len(st.Paused), JournalBytes: st.JournalBytes, Records: st.Records, Encrypted: st.Encrypted,
 	}}
 	for _, f := range st.Findings {
@@ -116,6 +116,7 @@ func merge(into []Method, more []engine.Method) []Method {
 
 // live serves GET /v1/health/live: the process answers.
 func (h *Handler) live(w http.ResponseWriter, _ *http.Request) error {
+	w.Header().Set(HeaderCommandVersion, CommandVersion)
 	return respond(w, http.StatusOK, map[string]string{"status": "live"})
 }
 

@@ -59,9 +59,6 @@ type Event struct {
 	Began       time.Time     `json:"began,omitzero"`
 	Ran         time.Duration `json:"ran_ns,omitempty"`
 
-	FormerForm     string `json:"kind,omitempty"`    // deprecated: form
-	FormerAttempts uint32 `json:"attempt,omitempty"` // deprecated: attempts
-
 	// Of a tail: the next step.
 	ToType   string `json:"to_type,omitempty"`
 	ToActor  string `json:"to_actor,omitempty"`
@@ -328,7 +325,7 @@ func unknownEvent(name string) error {
 func eventOf(e *engine.Event, shard int, place eventPlace) *Event {
 	out := &Event{
 		Position: place.String(), Event: e.Kind, Time: e.Time,
-		Type: e.Actor.Type, Actor: e.Actor.ID, Method: e.Method, Step: e.Step, FormerAttempts: uint32(e.Attempt),
+		Type: e.Actor.Type, Actor: e.Actor.ID, Method: e.Method, Step: e.Step,
 		ToType: e.To.Type, ToActor: e.To.ID, ToMethod: e.ToMethod, Operator: e.Operator, Kept: e.Kept,
 		Component: e.Component, Session: e.Session, Version: e.Version, Epoch: e.Epoch,
 		Name: e.Name, Due: e.Due, Writes: e.Writes, Keys: keysOf(e), Person: e.Person,
@@ -353,7 +350,6 @@ func eventOf(e *engine.Event, shard int, place eventPlace) *Event {
 	}
 	if e.Kind == engine.EventSend {
 		out.Form = view.FormOf(e.Form)
-		out.FormerForm = out.Form
 	}
 	if f := e.Failure; f != nil {
 		out.Error = &EventError{Code: f.Code, Message: f.Message}

@@ -2,6 +2,7 @@ package v1
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -156,7 +157,7 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	if allow != "" {
 		w.Header().Set("Allow", allow)
 	}
-	if err == nil {
+	if err = cmp.Or(checkCommand(r), err); err == nil {
 		limit := h.cfg.PayloadLimit + bodySlack
 		if r.URL.Path == settleManyPath {
 			limit = mostSettleBody

@@ -37,8 +37,6 @@ func gauges(ctx context.Context, s engine.Session) ([]gauge, error) {
 		{"pawl_journal_bytes", "Size of the journal.", float64(st.JournalBytes)},
 		{"pawl_last_position", "Position of the newest record in the journal.", float64(st.Last)},
 		{"pawl_committed_position", "Position of the newest committed record.", float64(st.Committed)},
-		{"pawl_pending", "Deprecated: use pawl_in_flow.", float64(st.InFlow)},
-		{"pawl_failed", "Deprecated, and 0: pawl_parked counts the tells that have failed.", 0},
 	}, nil
 }
 

@@ -2,7 +2,6 @@ package v1
 
 import (
 	"context"
-	"errors"
 	"net/http"
 
 	"github.com/pawl-go/pawl/engine"
@@ -13,9 +12,6 @@ import (
 // QuestionRelease asks a component for the release of Pawl in its process.
 const QuestionRelease = "release"
 
-// ReleaseUnstated stands for the releases that have no answer to QuestionRelease.
-const ReleaseUnstated = "0.4 or earlier"
-
 // AnswerRelease answers QuestionRelease.
 func AnswerRelease(context.Context, *dispatch.Component, []byte) ([]byte, error) {
 	return []byte(release.Version()), nil
@@ -23,10 +19,7 @@ func AnswerRelease(context.Context, *dispatch.Component, []byte) ([]byte, error)
 
 // releaseOf returns the release of a component, or "" if the component does not answer.
 func releaseOf(ctx context.Context, s engine.Session, component string) string {
-	b, err := s.Ask(ctx, &engine.Question{Component: component, Name: QuestionRelease})
-	if errors.Is(err, engine.ErrNoMethod) {
-		return ReleaseUnstated
-	}
+	b, _ := s.Ask(ctx, &engine.Question{Component: component, Name: QuestionRelease}) // an error comes without a release
 	return string(b)
 }
 

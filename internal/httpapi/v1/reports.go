@@ -3,7 +3,6 @@ package v1
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"time"
@@ -121,7 +120,7 @@ func addUndos(ctx context.Context, op engine.Operator, all []ActedOn, byID map[s
 		if q.Subject = engine.SubjectReach; err == nil {
 			below, err = engine.Inquire[report.Reach](ctx, op, q)
 		}
-		if err != nil && !errors.Is(err, engine.ErrNoMethod) { // an older engine has no such report
+		if err != nil {
 			return err
 		}
 		for path, n := range below {

@@ -15,7 +15,7 @@ func (h *Handler) start(w http.ResponseWriter, r *http.Request) error {
 	return h.tell(w, r)
 }
 
-// startNewRun serves POST /v1/workflows/{type}/{id}/runs. It has a route of its own, since an older server would ignore a parameter.
+// startNewRun serves POST /v1/workflows/{type}/{id}/runs.
 func (h *Handler) startNewRun(w http.ResponseWriter, r *http.Request) error {
 	r.SetPathValue("method", engine.WorkflowMethod)
 	c, err := h.tellOf(r)

@@ -39,14 +39,10 @@ type Invocation struct {
 	Doubts  []engine.Doubt     `json:"doubts,omitempty"`  // the actions that an operator can settle; lists leave them out
 
 	ValuesOmitted bool `json:"values_omitted,omitempty"` // a list with an order has had no room for input and value
-
-	FormerForm      string `json:"kind"`           // deprecated: form
-	FormerComponent string `json:"host,omitempty"` // deprecated: component
 }
 
 func invocationOf(in *engine.Info) Invocation {
 	out := Invocation{Invocation: view.Of(in), Path: ActorPath(in.Request.Actor), Doubts: in.Doubts, Passed: in.Passed}
-	out.FormerForm, out.FormerComponent = out.Form, out.Component
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)
 		_, out.Differs = o.Failure.DiffersAt()
@@ -132,9 +128,6 @@ type Stats struct {
 	Encrypted    bool   `json:"encrypted,omitempty"` // the data on PostgreSQL, or on Kafka and Redis
 
 	Findings []EngineFinding `json:"findings,omitempty"`
-
-	FormerInFlow int `json:"pending"` // deprecated: in_flow
-	FormerFailed int `json:"failed"`  // deprecated, and 0: parked counts the tells that have failed
 }
 
 // Type is an actor type that is hosted, stored or waited for.

@@ -56,7 +56,10 @@ func (p Protocol) check(greeting []byte) error {
 		return ErrPlaintext
 	case name != p.Name:
 		return fmt.Errorf("%w: %q, not %q", ErrProtocol, name, p.Name)
-	case version < p.Oldest || oldest > p.Version:
+	case version < p.Oldest:
+		return fmt.Errorf("%w, which speaks %d to %d, and this one %d to %d: back up, stop all processes of the older release, and start them with this one",
+			ErrOlder, oldest, version, p.Oldest, p.Version)
+	case oldest > p.Version:
 		return fmt.Errorf("%w: the other side speaks %d to %d, this one %d to %d: bring both to the same release", ErrVersion, oldest, version, p.Oldest, p.Version)
 	}
 	return nil

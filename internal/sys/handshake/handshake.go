@@ -25,6 +25,8 @@ var (
 	ErrProtocol = errors.New("the other side speaks another protocol")
 	// ErrVersion matches the error of a peer without a version in common.
 	ErrVersion = errors.New("no version of the protocol in common")
+	// ErrOlder matches the error of a peer whose versions are all too old. It matches ErrVersion too.
+	ErrOlder = fmt.Errorf("%w: the other side runs an older release of Pawl", ErrVersion)
 	// ErrSecret matches the error of a peer that does not know the secret, or that is at the other end of another TLS
 	// session.
 	ErrSecret = errors.New("the two sides have different secrets, or a proxy between them ends TLS")

@@ -121,6 +121,14 @@ func TestMisfits(t *testing.T) {
 	}
 }
 
+func TestOnlyTheNewerSideNamesAnOlderRelease(t *testing.T) {
+	older := side{handshake.Protocol{Name: protocol.Name, Version: 1, Oldest: 1}, string(secret), ""}
+	d, x := ends(t)
+	if _, _, ofNewer, ofOlder := both(side{protocol, string(secret), ""}, older, d, x); !errors.Is(ofNewer, handshake.ErrOlder) || errors.Is(ofOlder, handshake.ErrOlder) {
+		t.Errorf("the newer side gets %v, and the older side %v", ofNewer, ofOlder)
+	}
+}
+
 // TestLongText: a text over the limit is an error.
 func TestLongText(t *testing.T) {
 	d, x := ends(t)

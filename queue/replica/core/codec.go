@@ -74,7 +74,6 @@ func (m *Message) AppendTo(b []byte) []byte {
 		b = protowire.AppendString(b, m.Why[:min(len(m.Why), maxWhy)])
 	}
 	b = putEpoch(b, 27, m.Birth)
-	b = putFixed(b, 29, m.Rules)
 	if m.Quorums != "" {
 		b = protowire.AppendTag(b, 30, protowire.BytesType)
 		b = protowire.AppendString(b, string(m.Quorums))
@@ -291,8 +290,6 @@ func (d *decoder) setMore(f field) error {
 		m.Birth.Number = f.value
 	case 28:
 		m.Birth.Host = host(f.value)
-	case 29:
-		m.Rules = f.value
 	case 30:
 		m.Quorums = Quorums(f.bytes)
 	}

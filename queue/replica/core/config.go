@@ -122,14 +122,13 @@ func (c Config) CheckAutomatic() error {
 	return nil
 }
 
-// digest sums up the settings that must be the same at all hosts, and a master. Earlier releases compare it with
-// the configured master.
-func (c *Config) digest(master HostID) uint64 {
+// digest sums up the settings that must be the same at all hosts. The master is none of them.
+func (c *Config) digest() uint64 {
 	h := fnv.New64a()
 	for _, id := range c.Hosts {
 		h.Write([]byte{byte(id)})
 	}
-	b := binary.AppendUvarint([]byte{0, byte(master)}, uint64(c.counting()))
+	b := binary.AppendUvarint([]byte{0}, uint64(c.counting()))
 	b = binary.AppendUvarint(b, uint64(c.promising()))
 	for _, set := range []bool{c.Acknowledge, c.FlushToCount, c.AllowLoss} {
 		if set {

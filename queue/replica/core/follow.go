@@ -147,7 +147,7 @@ func (r *Replica) answerProbe(i queue.Index, sum uint64, err error) {
 }
 
 // whyLoss is the reason in the Stop of a host that has committed entries which its feeder lacks.
-// The feeder recognizes the text, also that of earlier releases.
+// The feeder recognizes the text.
 const whyLoss = "what counts here is missing there"
 
 // onBegin sets aside what the source does not have. An entry committed here is never set

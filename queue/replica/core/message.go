@@ -89,7 +89,6 @@ type Message struct {
 	Source   HostID      // State, Answer of a refusal: the living source, as the sender knows it; 0: none
 	Single   HostID      // State, Answer: the host that alone may hold the last entries
 	Config   uint64      // State: a digest of the settings that must be the same at all hosts
-	Rules    uint64      // State: the digest without the master; 0 from an earlier release
 	Quorums  Quorums     // State: Hard.Quorums of the sender
 	Birth    Epoch       // State: the epoch of the queue's first source
 

@@ -50,8 +50,7 @@ func (r Role) String() string { return [...]string{"sink", "candidate", "source"
 type Replica struct {
 	cfg    Config
 	w, q   int
-	config uint64 // digest with the master
-	rules  uint64 // digest without it
+	config uint64 // digest
 	quorum Quorums
 
 	h        *history
@@ -138,7 +137,7 @@ func New(cfg Config, start Start) (*Replica, error) {
 		return nil, fmt.Errorf("make replica: %w", err)
 	}
 	r := &Replica{
-		cfg: cfg, w: cfg.counting(), q: cfg.promising(), config: cfg.digest(cfg.Master), rules: cfg.digest(0), quorum: cfg.quorum(),
+		cfg: cfg, w: cfg.counting(), q: cfg.promising(), config: cfg.digest(), quorum: cfg.quorum(),
 		h: h, flushed: min(start.Flushed, h.last()), hard: start.Hard, written: start.Hard, now: start.Now,
 	}
 	r.counted = min(start.Hard.Counted, h.last())
@@ -313,7 +312,7 @@ func (r *Replica) onState(p *peer, m *Message) {
 	if !r.agrees(m) {
 		if !p.mismatch {
 			p.mismatch = true
-			r.notice(Notice{Kind: NoticeMismatch, Peer: p.id, Text: "the configuration of the queue differs: hosts, strategy, acknowledge, flush or allowLoss; with an earlier release also the master"})
+			r.notice(Notice{Kind: NoticeMismatch, Peer: p.id, Text: "the configuration of the queue differs: hosts, strategy, acknowledge, flush or allowLoss"})
 		}
 		return
 	}
@@ -519,7 +518,7 @@ func (r *Replica) reachable(p *peer) bool {
 
 // agrees reports whether the sender of a State has the same configuration, as far as that matters.
 func (r *Replica) agrees(state *Message) bool {
-	return state.Config == r.config || state.Rules == r.rules
+	return state.Config == r.config
 }
 
 func (r *Replica) emit(e Effect) { r.out = append(r.out, e) }

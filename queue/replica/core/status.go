@@ -166,7 +166,7 @@ func (r *Replica) tellWaits() {
 func (r *Replica) stateMessage() *Message {
 	return &Message{
 		Type: MsgState, Promised: r.written.Promised, Last: r.h.mark(), Counted: r.counted, Trust: r.hard.Trust,
-		Source: r.claimed(), OK: r.leased(), Single: r.singleHost(), Config: r.config, Rules: r.rules,
+		Source: r.claimed(), OK: r.leased(), Single: r.singleHost(), Config: r.config,
 		Quorums: r.hard.Quorums, Birth: r.hard.Birth,
 	}
 }

@@ -105,7 +105,7 @@ type pruner struct {
 	app    *client.Client
 	before time.Time
 	dryRun bool
-	// owner is that of the application; empty if its server is of an earlier release. With unowned, rows without one are its rows too.
+	// owner is that of the application. With unowned, rows without one are its rows too.
 	owner   string
 	unowned bool
 	held    map[string]bool // the roots of pending calls, and the keys that pending undos take back

@@ -150,7 +150,7 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 	}
 	out = append(out, finding{"operator", st.Parked == 0, says})
 	var problems report.Problems
-	if cl.Report(ctx, "/v1/problems", nil, &problems) == nil && problems.Dying { // an older engine has no such report
+	if cl.Report(ctx, "/v1/problems", nil, &problems) == nil && problems.Dying {
 		out = append(out, finding{"deaths", false, problems.DeathsText()})
 	}
 	types, err := cl.Types(ctx)

@@ -16,7 +16,7 @@ func examineReleases(components []v1.Component) []finding {
 			hosts[c.Release] = append(hosts[c.Release], c.Name)
 		}
 	}
-	if len(hosts) < 2 && hosts[v1.ReleaseUnstated] == nil {
+	if len(hosts) < 2 {
 		return nil
 	}
 	var groups []string

@@ -37,7 +37,7 @@ func weighForce(o *replica.Overview) (overruled, unknown string) {
 			away = append(away, h.Name)
 			continue
 		}
-		epoch, _ := core.ParseEpoch(h.LastIn) // a host of an earlier release does not tell it
+		epoch, _ := core.ParseEpoch(h.LastIn) // an empty queue has none
 		if end := (core.Mark{Epoch: epoch, Index: *h.Appended}); best.Compare(end) < 0 {
 			best = end
 		}

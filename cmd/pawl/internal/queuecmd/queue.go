@@ -4,7 +4,6 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
-	"strconv"
 
 	"github.com/spf13/cobra"
 
@@ -28,14 +27,6 @@ func (c *commands) queueCommand() *cobra.Command {
 		q.append(), byName(q.tail()), byName(q.dump()), byName(q.stats()), byName(q.verify()), byName(q.repair()), byName(q.aside()),
 		byName(q.positions()), q.serve(), q.replication())
 	cmd.PersistentFlags().BoolVar(&q.anyKind, "any-file-system", false, "allow file systems that cannot be mapped safely, such as NFS")
-	cmd.PersistentFlags().BoolFunc("json", "deprecated: use -o json", func(value string) error {
-		asJSON, err := strconv.ParseBool(value)
-		if asJSON {
-			c.Format = "json"
-		}
-		return err
-	})
-	_ = cmd.PersistentFlags().MarkHidden("json") // it is there
 	return cmd
 }
 

@@ -21,7 +21,7 @@ type Keeper struct {
 	Newest    Frame
 	Before    []Frame // the last frames of the tenures before, as the claims found them
 	Lease     time.Duration
-	Bulletins bool // it sends them; older releases do not
+	Bulletins bool // this process can read them
 }
 
 // State is that of one process. It is not safe for concurrent use.

@@ -4,8 +4,8 @@ import { parse } from './api.js'
 import { plain } from './names.js'
 import { html, isObject } from './parts.js'
 
-// The wording is that of replay.Conflict.Values. Release 0.8 has it in the message of the error. A browser test fails if it changes.
-const wording = /(the \w[\w -]* ".*?") has the (input|subject) (.*), and (?:is recorded with the input|was asked with the subject) (.*?)(?: \((\S+) is (.*), and was (.*)\)| \((the [^()]*)\))?(?:$|\. (?:Correct the code|Deploy code that fits|The same version|The run has gone on))/s
+// The wording is that of replay.Conflict.Values. A browser test fails if it changes.
+const wording = /(the \w[\w -]* ".*?") has the (input|subject) (.*), and (?:is recorded with the input|was asked with the subject) (.*?)(?: \((\S+) is (.*), and was (.*)\)| \((the [^()]*)\))?$/s
 
 function parsed(text) {
   try {
@@ -46,11 +46,11 @@ export function Fixes({ of }) {
 }
 
 /** Leaves out the sentences of an error that name flags of the command line. The Advice takes their place. */
-const withoutFlags = text => text.replace(/\. (?:Correct the code and resume|Deploy code that fits,|Deploy a release with that patch|Resume the run with --).*?(?=\. (?:New steps|Changed steps|Steps that|The run is canceled)|$)/s, '')
+const withoutFlags = text => text.replace(/\. Resume the run with --.*?(?=\. (?:New steps|Changed steps|Steps that|The run is canceled)|$)/s, '')
 
 /** Shows the text of an error, or else the difference in its data, which a monitor does not get. */
 export function Trouble({ text, stack, data }) {
-  const [, step, what, present, recorded, member, is, was, remark] = wording.exec(data?.difference ?? text) ?? []
+  const [, step, what, present, recorded, member, is, was, remark] = wording.exec(data?.difference ?? '') ?? []
   const more = stack ?? (typeof data?.difference === 'string' && data.difference)
   if (!step) return html`<pre class="trouble" tabindex="0"><span>${plain(withoutFlags(text))}</span>${more && html`<span class="third">${'\n\n' + more}</span>`}</pre>`
   return html`

@@ -20,6 +20,7 @@ import (
 	"net/url"
 	"path/filepath"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -50,6 +51,7 @@ type Client struct {
 	OnGaps func(shards string)
 
 	expiring atomic.Pointer[x509.Certificate] // see Expiring
+	checked  sync.Map                         // has the bases that checkServer has accepted
 }
 
 // Unreachable says that nobody answers where the application was looked for.
@@ -256,13 +258,15 @@ func (c *Client) send(ctx context.Context, method, path string, query url.Values
 		return nil, fmt.Errorf("make request: %w", err)
 	}
 	maps.Copy(r.Header, header)
-	if c.Token.Text != "" {
-		r.Header.Set("Authorization", "Bearer "+c.Token.Text)
-	}
+	c.authorize(r)
 	if len(body) > 0 && r.Header.Get("Content-Type") == "" {
 		r.Header.Set("Content-Type", "application/json")
 	}
 	if c.User != "" {
+		if err := c.checkServer(ctx, base); err != nil {
+			return nil, err
+		}
+		r.Header.Set("User-Agent", v1.CommandAgent)
 		r.Header.Set(v1.HeaderVia, audit.ViaCommand)
 		r.Header.Set(v1.HeaderUser, url.PathEscape(c.User))
 	}
@@ -280,6 +284,12 @@ func (c *Client) send(ctx context.Context, method, path string, query url.Values
 		c.OnGaps(missing)
 	}
 	return resp, nil
+}
+
+func (c *Client) authorize(r *http.Request) {
+	if c.Token.Text != "" {
+		r.Header.Set("Authorization", "Bearer "+c.Token.Text)
+	}
 }
 
 // lost tells a connection that never came about from one that broke with the

@@ -22,7 +22,6 @@ const titles = {
  */
 export const reportText = message => plain(message).replace(/^\w+: /, '').replace(/(?<!\. Invocation .*) \(key [^()]*\)/s, '').replace(/\d{4}-\d\d-\d\dT[\d:]{8}Z/, clock)
   .replace(/\. (To run the undo|It has no undo|Pawl saved its|Clean up by hand|Check what took effect).*/s, '.')
-  .replace(/\. (Resume this report|Its value is the input|Its input and its events|Undo by hand).*/s, '.') // as earlier releases stored it
   .replace(/^./, first => first.toUpperCase())
 
 /** The buttons of reports. `of` is one of them, or their cause. */
