@@ -18,7 +18,7 @@ var (
 	refusedLater   = fate{2, refused.escapes, refused.caught}
 	refusedInDoubt = fate{2, "failed: release, refund", "in doubt with 1 key, reported"}
 	unanswered     = fate{3, "failed: release, refund", "in doubt with 1 key, reported"}
-	interrupted    = fate{3, unanswered.escapes + ", reported", unanswered.caught} // the last attempt may still take effect
+	interrupted    = fate{3, unanswered.escapes + ", reported", unanswered.caught} // an attempt without a response may take effect after its undo
 	unexpected     = fate{3, stops, "parked"}
 	// The database has rolled the transaction back. Each resume tries it again.
 	rejected = fate{1, "parked; resumed: parked; resumed: paid with 3 keys; skipped: release", "failed with 1 key"}
@@ -37,7 +37,7 @@ type ending struct {
 var list = []ending{
 	{"action", "paid", "", recorded},
 	{"action", "declined", "", refused},
-	{"action", "network, declined", "", refusedInDoubt},
+	{"action", "network, declined", "", fate{2, interrupted.escapes, refusedInDoubt.caught}},
 	{"action", "network, stored", "", refusedLater},
 	{"action", "network", "", interrupted},
 	{"action", "time-out", "", interrupted},
@@ -45,7 +45,8 @@ var list = []ending{
 	{"action", "selected", "", unanswered},
 	{"action", "unknown", "", unexpected},
 	{"action", "unknown, paid", "", fate{2, recorded.escapes, recorded.caught}},
-	{"action", "sql 40001", "", unanswered},
+	{"action", "sql 40001", "go", unanswered},
+	{"action", "sql 40001", "typescript python java", interrupted}, // they count a conflict as a network error
 	{"action", "sql 55P03", "", unexpected},
 	{"action", "sql 42P01", "", unexpected},
 	{"action", "sql 23505", "", unexpected},
@@ -54,7 +55,7 @@ var list = []ending{
 	{"action", "not-done", "", fate{3, "failed: release", "failed with 1 key"}},
 	{"action", "not-done, paid", "", fate{2, recorded.escapes, recorded.caught}},
 	{"action", "not-done, declined", "", refusedLater},
-	{"action", "network, not-done, declined", "", fate{3, refusedInDoubt.escapes, refusedInDoubt.caught}},
+	{"action", "network, not-done, declined", "", fate{3, interrupted.escapes, refusedInDoubt.caught}},
 	{"blocking", "slow paid", "", recorded},
 	{"blocking", "slow declined", "", refused},
 	{"blocking", "slow not-done, slow declined", "", refusedLater},
@@ -91,8 +92,8 @@ var list = []ending{
 	{"tool", "declined", "", fate{1, "failed: release", "failed with 2 keys"}},
 	{"tool", "not-done, declined", "", fate{2, "failed: release", "failed with 2 keys"}},
 	{"tool", "network", "", fate{3, "failed: release, reported", "failed with 1 key, reported"}},
-	{"tool", "unknown", "", fate{1, toolStops, "failed with 1 key, reported"}},
-	{"tool", "network, unknown", "", fate{2, toolStops, "failed with 1 key, reported"}},
+	{"tool", "unknown", "", fate{3, toolStops, "parked"}},
+	{"tool", "network, unknown", "", fate{3, toolStops, "parked"}},
 	{"pydantic_ai", "signal, paid", "python", fate{2, "paid with 2 keys", "paid with 2 keys"}},
 }
 

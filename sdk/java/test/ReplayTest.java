@@ -166,12 +166,11 @@ class ReplayTest {
   }
 
   @Test
-  void theExceptionOfTheLastAttemptKeepsItsClassFieldsAndCause() {
+  void theCauseOfAFailureKeepsItsClassFieldsAndCause() {
     var thrown = new CardException("declined", "req_1", "card_declined", null, "stolen_card", null, 402, new Overdrawn(new BigDecimal("1.50")));
     gives("1 paid []", () -> {
-      var once = new Backoff().attempts(1).on(CardException.class);
-      var spent = assertThrows(RuntimeException.class, () -> actOn("charge", (order, key) -> { throw thrown; }, "order", null, once));
-      var e = assertInstanceOf(CardException.class, spent.getCause());
+      var declined = assertThrows(WorkflowTest.Declined.class, () -> act("charge", key -> { throw (Failure) new WorkflowTest.Declined().initCause(thrown); }));
+      var e = assertInstanceOf(CardException.class, declined.getCause());
       assertEquals(List.of(thrown.getMessage(), "stolen_card", 402, new BigDecimal("1.50"), "23514"),
           List.of(e.getMessage(), e.getDeclineCode(), e.getStatusCode(), ((Overdrawn) e.getCause()).by, ((SQLException) e.getCause().getCause()).getSQLState()));
       return nap(1);

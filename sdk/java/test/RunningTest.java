@@ -117,10 +117,11 @@ class RunningTest {
   }
 
   @Test
-  void anActionThatChangesAFieldIsLoggedAndFailsAnExploration() throws Exception {
+  void anActionThatChangesAFieldIsParked() {
     Script pushing = self -> act("a", Boolean.class, key -> self.push(1));
-    assertTrue(logged(inside("acting", pushing)::call).contains("the action \"a\" changes Case.items"));
-    assertEquals(List.of(1), of("acting").call(Case::peek));
+    var error = assertThrows(PawlError.class, inside("acting", pushing)::call);
+    assertTrue(error.code().equals("parked") && error.getMessage().contains("the action \"a\" changes Case.items"), error::toString);
+    assertEquals(List.of(), of("acting").call(Case::peek));
     failsAnExploration("changes Case.items", inside("acting", self -> assertThrows(PawlError.class, () -> pushing.run(self)).code())::call);
   }
 

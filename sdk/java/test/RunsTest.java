@@ -51,7 +51,7 @@ class RunsTest {
 
       while (orders.status("waiting").list().isEmpty()) Thread.sleep(10);
       Runs.RedoPlan plan = orders.planRedo("2", "charge");
-      assertEquals(new Runs.RedoStep("charge", "action", "report"), plan.steps().get(0));
+      assertEquals(new Runs.RedoStep("charge", "action", "asks"), plan.steps().get(0));
       Runs chosen = orders.repeating("charge");
       assertEquals("repeat", chosen.redo("2", "charge", chosen.planRedo("2", "charge")).steps().get(0).fate());
       ref(Order.class, "2").offer("packed", "box", "event-2");

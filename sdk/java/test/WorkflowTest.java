@@ -26,6 +26,7 @@ class WorkflowTest {
   static final Map<String, String> OUTSIDE = Collections.synchronizedMap(new LinkedHashMap<>()); // honours idempotency keys
   static volatile Code<Object, ?> code;
 
+  @HoldsForKey
   static class Declined extends Failure {
     Declined() { super("declined"); }
   }
@@ -145,7 +146,7 @@ class WorkflowTest {
         assertEquals(List.of("1", 1), List.of(result(run), TALLY.call(Tally::add, 0)));
       });
     }
-    assertEquals(List.of("top", "top"), seen);
+    assertEquals(List.of("top", "top", "top"), seen); // the exploration adds a replay
   }
 
   @Test
@@ -153,7 +154,7 @@ class WorkflowTest {
     world(0).explore(() -> {
       assertEquals("not_found", assertThrows(PawlError.class, ref(Child.class, "c").attach(Child::run)::result).code());
       String id = TALLY.call(Tally::launch, 1);
-      assertEquals(id, TALLY.call(Tally::launch, 2));
+      assertEquals(id, TALLY.call(Tally::launch, 1));
       advance(ofDays(29));
       assertEquals("slept 1", ref(Remote.class, "c").call(Remote::nap, 3));
       ref(Child.class, "c").target(Child::run, 4).schedule("again", When.at(now().plus(ofDays(5))));
@@ -247,13 +248,14 @@ class WorkflowTest {
     var seen = new CopyOnWriteArrayList<String>();
     play(0, () -> {
       for (var error : List.of(new Declined(), new Retry("busy"))) {
-        var e = assertThrows(RuntimeException.class, () -> act("charge", key -> { throw error; }, null, new Backoff().attempts(1)));
+        var e = assertThrows(RuntimeException.class, () -> act("charge", key -> { throw error; }, TALLY.target(Tally::add, 0), new Backoff().attempts(1)));
         seen.add(e.getClass().getSimpleName() + " " + outcomeUnknown(e));
       }
       sleep("nap", ofDays(1));
-      return null;
-    }, WorkflowTest::result);
-    assertEquals(List.of("Declined false", "InDoubt true", "Declined false", "InDoubt true"), seen);
+      throw new Declined(); // so the action in doubt is undone, and leaves no report
+    }, run -> assertThrows(Declined.class, run::result));
+    assertEquals(List.of("Declined false", "InDoubt true"), seen.stream().distinct().toList());
+    assertTrue(Collections.frequency(seen, "InDoubt true") > 1, seen::toString);
   }
 
   @Test
@@ -268,7 +270,6 @@ class WorkflowTest {
   @Test
   void mistakesInTheFunctionSayWhatToWrite() {
     Map<String, Block<?>> mistakes = Map.of(
-        "move the call out, after the action returns", () -> act("slow", key -> sleep("nap", ofDays(1))),
         "delegate to it", () -> ref(Child.class, "c").call(Child::run, 1),
         "first of an empty list", () -> any(List.<Question<?>>of()),
         "write a class that extends Workflow", () -> TALLY.call(Tally::nap));
@@ -279,6 +280,8 @@ class WorkflowTest {
       });
       return "all";
     }, run -> assertEquals("all", result(run)));
+    var nested = assertThrows(AssertionError.class, () -> play(0, () -> act("slow", Integer.class, key -> receive("go", Integer.class)), WorkflowTest::result));
+    assertTrue(nested.getMessage().contains("move the call out, after the action returns"), nested::getMessage);
     var stray = assertThrows(AssertionError.class, () -> play(0, () -> CompletableFuture.runAsync(() -> sleep("nap", ofDays(1))).exceptionally(e -> null).join(), WorkflowTest::result));
     assertTrue(stray.getMessage().contains("use parallel"), stray::getMessage);
   }

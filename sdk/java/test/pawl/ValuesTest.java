@@ -204,20 +204,16 @@ class ValuesTest {
   }
 
   @Test
-  void integerKeysIterateAsNumbersAndChangedCopiesFailAnExploration() {
+  void integerKeysIterateAsNumbersAndChangedCopiesAreRefused() {
     var keys = IntStream.range(-300, 3000).boxed().toList();
     inside("map", s -> keys.stream().peek(n -> s.seats.put(n, new Seat())).toList());
     assertEquals(keys, inside("map", s -> s.seats.entries().map(Map.Entry::getKey).toList()));
-    assertEquals(5, inside("map", s -> s.seats.get(1).n = 5));
-    assertEquals(0, inside("map", s -> s.seats.get(1).n));
     List<Function<Store, Object>> changes = List.of(s -> s.seats.get(1).n = 5, s -> s.seats.entries().map(e -> e.getValue().n = 5).toList());
     for (var change : changes) {
-      var report = assertThrows(AssertionError.class, () -> Exploration.of(Store.class).failures(0).explore(() -> {
-        inside("map", s -> Stream.of(1).peek(n -> s.seats.put(n, new Seat())).toList());
-        inside("map", change);
-      }));
-      assertTrue(report.getMessage().contains("seats[1] is a copy"), report::getMessage);
+      String message = assertThrows(PawlError.class, () -> inside("map", change)).getMessage();
+      assertTrue(message.matches("seats\\[-?\\d+] is a copy.*"), message);
     }
+    assertEquals(0, inside("map", s -> s.seats.get(1).n));
     assertEquals(5, inside("map", s -> {
       Seat seat = s.seats.get(1);
       seat.n = 5;
