@@ -17,11 +17,6 @@ func (l *Limit) CheckForRuns() error {
 	return l.Check()
 }
 
-// LimitsRuns reports whether the component has a limit on open runs, which needs format 46.
-func (c *Component) LimitsRuns() bool {
-	return slices.ContainsFunc(c.Types, func(t Type) bool { return t.OpenRuns != nil })
-}
-
 // Overlap says what becomes of the firing of a schedule while the run of an earlier firing is open. The numbers are stored.
 type Overlap uint8
 

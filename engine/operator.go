@@ -75,9 +75,6 @@ type Operator interface {
 	// open, and the error of Ask.Check.
 	Reply(ctx context.Context, question ID, answer []byte) error
 
-	// RaiseFormat gives the data the newest format of the keeper, after which no release with an older format opens them.
-	// It returns ErrUnavailable while a host of such a release runs.
-	RaiseFormat(ctx context.Context) error
 	// SetLimit replaces the override of a limit; the zero Override removes it. Code that runs
 	// continues.
 	SetLimit(ctx context.Context, name string, o Override) error

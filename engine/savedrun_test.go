@@ -27,3 +27,11 @@ func FuzzParseSavedRun(f *testing.F) {
 		}
 	})
 }
+
+// Releases 0.7 to 0.10 saved a run with the member edition.
+func TestASavedRunWithAnEditionIsRead(t *testing.T) {
+	saved, err := engine.ParseSavedRun([]byte(`{"pawl_run":1,"workflow":"order","id":"YQ==","step":1,"made":[],"edition":2}`))
+	if err != nil || saved.Actor() != (engine.Actor{Type: "order", ID: "a"}) {
+		t.Errorf("got %+v, %v", saved, err)
+	}
+}

@@ -43,6 +43,13 @@ func TestNewerDataAreRefused(t *testing.T) {
 		w.e.mu.Unlock()
 		staysClosed(t, w, "later release")
 	})
+	t.Run("an op format", func(t *testing.T) {
+		w := newWorld(t, "durability=process")
+		w.e.mu.Lock()
+		w.e.append(&record.Encoder{Buf: record.PutBytes(nil, record.OpFormat, next.Encode())})
+		w.e.mu.Unlock()
+		staysClosed(t, w, next.Release)
+	})
 	t.Run("a checkpoint", func(t *testing.T) {
 		w := newWorld(t, "durability=process")
 		w.e.mu.Lock()

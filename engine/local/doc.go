@@ -71,7 +71,7 @@
 //     engine_epoch.go.
 //   - The mutex, memory, the disk and readiness: engine_hold.go, engine_memory.go, engine_disk.go, engine_readiness.go.
 //   - Waiting for the sessions of the previous process, and delivering to new ones: engine_gather.go, engine_placement.go.
-//   - Formats and rolling upgrades: engine_format.go, engine_upgrade.go.
+//   - The format of the data, and hosts with an older one: engine_format.go, engine_upgrade.go.
 //   - The engine's own faults: engine_bug.go, engine_faults.go, engine_gap.go.
 //   - The store and its damaged files, and loading one invocation from it: store.go, store_damage.go, stored.go.
 //   - Traces: trace.go.

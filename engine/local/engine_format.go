@@ -1,9 +1,6 @@
 package local
 
 import (
-	"context"
-	"fmt"
-
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
@@ -18,15 +15,6 @@ import (
 
 // Format is the format of the data that this build writes, and the newest that it reads.
 const Format = record.Format
-
-// OldestFormat is for the claims of package keeper.
-const OldestFormat = 44
-
-// FormatAdvice is for package keeper.
-func FormatAdvice(format int) string { return fmt.Sprintf("the data has format %d", format) }
-
-// RaiseFormat implements engine.Operator.
-func (o operator) RaiseFormat(context.Context) error { return o.e.raiseFormat() }
 
 // delaysFormat reports whether this opening leaves older data at their format until it gets work. mu is held.
 func (e *Engine) delaysFormat() bool {

@@ -10,6 +10,9 @@ import (
 // Each host of a replicated journal applies every record, and ends at a format that its release does not know. So append refuses
 // a record that would end a running host, as on a full disk.
 
+// oldestOfHosts is the format of the oldest release that the handshake of the hosts admits. A lower format is that of a host's former process.
+const oldestOfHosts = 48
+
 // olderHosts yields the hosts that read an older format than this one.
 func (e *Engine) olderHosts(yield func(replica.HostFormat) bool) {
 	if e.copied == nil {
@@ -26,7 +29,7 @@ func (e *Engine) olderHosts(yield func(replica.HostFormat) bool) {
 // count, or its loss would block the application: that host continues after its upgrade.
 func (e *Engine) checkReadable() error {
 	for h := range e.olderHosts {
-		if e.copied.q.Connected(h.ID) {
+		if h.Format >= oldestOfHosts && e.copied.q.Connected(h.ID) {
 			return fmt.Errorf("the request needs a record of format %d, and the host %s reads up to format %d: upgrade that host, or stop it", Format, h.Addr, h.Format)
 		}
 	}

@@ -57,3 +57,40 @@ func TestParkedWorkStays(t *testing.T) {
 	w.crash()
 	has(many - 4)
 }
+
+// A resumed run of edition 1 made its parked call anew, where this build lets that call continue. After a replay of such
+// a journal, the parked call must not run beside its repetition.
+func TestAParkedCallThatAnOldJournalRepeats(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s, p := w.join("c", "A", "B")
+	run, bug := tell(s, "A", "1"), &engine.Failure{Kind: engine.FailurePanic, Message: "a bug"}
+	s.Origin().AsStart(run)
+	w.send(s, engine.Attempt{}, run)
+	pay := func(id engine.ID, n uint32) *engine.Request {
+		p.delivery(t, run.ID, int(n))
+		r := nested(s, run, "B", "1")
+		r.ID, r.Once = id, true
+		_, err := s.Send(attempt(run, n), &engine.Effects{Requests: []*engine.Request{r}, Announces: true})
+		w.succeeds(err)
+		return p.delivery(t, id, 1).Request
+	}
+	first := pay(engine.OnceID(run.Keys(), 1, "pay"), 1)
+	for _, r := range []*engine.Request{first, run} {
+		_, err := s.Park(attempt(r, 1), bug)
+		w.succeeds(err)
+	}
+	w.succeeds(s.Operator().Resume(bg, run.ID))
+	second := pay(first.ID.Again(), 2)
+	w.finish(s, attempt(second, 1), nil, value("paid"))
+
+	w.crash()
+	s, p = w.join("c", "A", "B")
+	if made := p.delivery(t, run.ID, 1).Made; len(made) != 1 || made[0].ID != second.ID {
+		t.Errorf("the run finds %+v, and not only its second call %v", made, second.ID)
+	}
+	w.e.mu.read(func() {
+		if parked := w.e.mu.flow.Requests[first.ID]; parked == nil || !parked.Repeated() {
+			t.Error("the first call is not marked as repeated")
+		}
+	})
+}

@@ -164,7 +164,3 @@ func (c contained) Purge(ctx context.Context, a engine.Actor) error {
 func (c contained) Write(ctx context.Context, a engine.Actor, writes []engine.Write) error {
 	return c.act("Write", a, func() error { return c.o.Write(ctx, a, writes) })
 }
-
-func (c contained) RaiseFormat(ctx context.Context) error {
-	return c.act("RaiseFormat", "the data", func() error { return c.o.RaiseFormat(ctx) })
-}

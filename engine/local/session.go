@@ -390,9 +390,6 @@ func (s *session) finisher(by engine.Attempt, o *engine.Outcome) (*flow.Pending,
 	if t := o.Tail; t != nil && (t.ID != by.ID || t.Step != by.Step+1 || t.InPlace && (t.Actor != p.Request.Actor || t.After != nil)) {
 		return nil, fmt.Errorf("finish %s: the tail call is not one of step %d", by.ID, by.Step)
 	}
-	if t := o.Tail; t != nil && t.StartToken != p.Request.StartToken { // a component of format 45 has dropped the token
-		t.StartToken = p.Request.StartToken
-	}
 	return p, nil
 }
 

@@ -175,7 +175,6 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 	ef.Crossing.SentBy(p)
 	for i, r := range ef.Requests {
 		between()
-		p.PassOnFiring(r)
 		k.found = nil
 		switch err := s.classify(&k, i, r, ef.Fingerprints[r], p, looked); {
 		case s.arrival != nil && errors.Is(err, engine.ErrKeyReused):
@@ -203,8 +202,7 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		if l := looked[r.ID]; l != nil && !k.skip[i] && r.IsRun() {
 			ef.CancelStart(r, l.cancel, s.e.set.Now)
 		}
-		// A component that announces nothing is of format 40, and would not use the keys.
-		if !k.skip[i] && r.Once && r.Nested() && p != nil && (ef.Announces || p.Announced != 0) {
+		if !k.skip[i] && r.Once && r.Nested() && p != nil {
 			if scope := p.KeyScope(r); scope != 0 { // only then: the sender may be reading r
 				if err := s.e.mu.flow.MayRepeat(p, r); err != nil {
 					return known{}, err

@@ -151,6 +151,6 @@ func (e *Engine) awaitAnswer(id engine.ID) error {
 	if p == nil || p.OpenAsk(id) == nil {
 		return nil
 	}
-	e.mu.flow.AwaitListed(p, a)
+	e.mu.flow.Await(a)
 	return nil
 }

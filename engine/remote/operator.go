@@ -239,8 +239,3 @@ func serveRedo(ctx context.Context, o engine.Operator, c *wire.Call) ([]byte, er
 	}
 	return json.Marshal(plan)
 }
-
-// RaiseFormat implements engine.Operator.
-func (o operator) RaiseFormat(context.Context) error {
-	return unavailable("the leader raises the format by itself")
-}

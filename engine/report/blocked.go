@@ -24,10 +24,9 @@ type LackKind uint8
 
 // The kinds of a Lack.
 const (
-	NoWorker      LackKind = iota // none has the type or the method
-	OnlyRetiring                  // an operator has rolled their releases back
-	OnlyBarred                    // an operator has barred their releases
-	OnlyOlderPawl                 // their Pawl would misread the record of the request
+	NoWorker     LackKind = iota // none has the type or the method
+	OnlyRetiring                 // an operator has rolled their releases back
+	OnlyBarred                   // an operator has barred their releases
 )
 
 func (l Lack) advice() *Advice {
@@ -41,9 +40,6 @@ func (l Lack) advice() *Advice {
 	case OnlyBarred:
 		a.Cause, a.Text = "Only workers of a barred release are up.", "Start a worker of another release. If "+l.Release+" should get the work, lift its bar."
 		a.Commands = []string{"pawl releases", shell.Command("pawl releases unbar", "", l.Release)}
-	case OnlyOlderPawl:
-		a.Cause, a.Text = "The workers that are up have an older Pawl than this work needs.", "Check the workers, and start a worker with the Pawl version that started "+
-			"the work, or a newer one."
 	}
 	return a
 }

@@ -32,7 +32,6 @@ func (o operator) Purge(context.Context, engine.Actor) error                  { 
 func (o operator) Write(context.Context, engine.Actor, []engine.Write) error  { return o() }
 func (o operator) SetLimit(context.Context, string, engine.Override) error    { return o() }
 func (o operator) UseRelease(context.Context, string) error                   { return o() }
-func (o operator) RaiseFormat(context.Context) error                          { return o() }
 func (o operator) Bar(context.Context, string, bool) error                    { return o() }
 func (o operator) Ready(context.Context) error                                { return o() }
 

@@ -146,11 +146,3 @@ func (o operator) Ready(ctx context.Context) error {
 func (o operator) Tail(context.Context, engine.Position, engine.EventFilter) (engine.Tail, error) {
 	return nil, &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("each shard has its own events: read them from the sessions of engine.Sharded")}
 }
-
-// RaiseFormat goes to all shards, like Bar.
-func (o operator) RaiseFormat(ctx context.Context) error {
-	_, err := askThoseWith(ctx, o.all(), func(ctx context.Context, shard int) (struct{}, error) {
-		return struct{}{}, o.at(shard).RaiseFormat(ctx)
-	})
-	return err
-}

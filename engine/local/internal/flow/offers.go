@@ -53,23 +53,6 @@ func (f *Flow) Await(a *engine.Ask, rivals ...engine.ID) {
 	}
 }
 
-// AwaitListed is Await for a question of p that a resumed component has listed. Only components of format 42 list the
-// questions of runs. They do not say which are in one wait for any, so all count as rivals until the run is suspended.
-func (f *Flow) AwaitListed(p *Pending, a *engine.Ask) {
-	if f.Await(a); !p.Request.IsRun() {
-		return
-	}
-	var rivals []engine.ID
-	for _, q := range p.Asks() {
-		if _, awaited := f.Awaited[q.ID]; awaited {
-			rivals = append(rivals, q.ID)
-		}
-	}
-	for _, id := range rivals {
-		f.Awaited[id] = rivals
-	}
-}
-
 // TakesOffers reports whether a step waits for an open question of p.
 func (f *Flow) TakesOffers(p *Pending, question engine.ID) bool {
 	if p.Suspended() {

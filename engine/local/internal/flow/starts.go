@@ -112,11 +112,3 @@ func (f *Flow) noteStarter(p *Pending, note *record.ProgressOp) {
 		f.Ledger.Workflows.AddStarter(ledger.Starter{Of: started, Run: p.Request.ID, Step: p.Request.Step, Group: f.Shard.groupOf(p.Request.Actor)})
 	}
 }
-
-// PassOnFiring gives the start of a run the fields of the firing p, which may be nil, that a component of format 46 or older leaves out.
-func (p *Pending) PassOnFiring(start *engine.Request) {
-	if p == nil || p.Request.Reminder == "" || p.Request.Method != engine.WorkflowMethod || start.StartToken != 0 {
-		return
-	}
-	start.Overlap, start.Release = p.Request.Overlap, p.Request.Release
-}

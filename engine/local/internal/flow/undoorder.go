@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/replay"
 )
 
-// The undos of a checked workflow run one after the other, the last one first. They are all sent in one record, in batches. The steps
+// The undos of a workflow run one after the other, the last one first. They are all sent in one record, in batches. The steps
 // of a batch ran side by side. The first undo of a batch awaits the batch before it, and each other one follows its neighbour, so the
 // record grows linearly. Such undos stay scheduled until the sweep lets them begin (undoturns.go).
 

@@ -15,7 +15,7 @@ type Eras struct {
 	numbers map[string]uint64 // has all entries of the map, so that a start reads nothing
 }
 
-// eraFirst, with the name of a workflow behind it, is the key of its lowest generation. Only format 43 reads other keys.
+// eraFirst, with the name of a workflow behind it, is the key of its lowest generation. Format 43 stored further keys.
 const eraFirst = "f"
 
 // First returns the lowest generation for a new run of a workflow.
