@@ -53,12 +53,6 @@ type Type struct {
 	// Opaque is true if the methods have effects that Pawl does not see, as behind the sidecar. Pawl then does not report a method
 	// as partly done, does not give a failed firing to each release, and does not move a method that waits for a retry.
 	Opaque bool `cbor:",omitempty"`
-	// Edition is that of the code. A component with the zero Edition gets no run of edition 2.
-	Edition Edition `cbor:",omitempty"`
-	// Patient is true if the code has a patient default policy, so that its waiting actions are tried on a new release.
-	Patient bool `cbor:",omitempty"`
-	// KnowsAtMostOnce is false for a build of format 46 or older, which ignores Made.AtMostOnce.
-	KnowsAtMostOnce bool `cbor:",omitempty" json:"-"`
 	// OpenRuns bounds the open runs of a workflow, together with those of the other workflows whose limits have its name. It is nil for no bound.
 	OpenRuns *Limit `cbor:",omitempty"`
 }
@@ -291,8 +285,6 @@ type Delivery struct {
 	FromOther bool
 	// NewerReleases has, for a run with undos, the releases of its workflow that are newer than the component's.
 	NewerReleases []string
-	// Edition is that of a run, or zero if the run has none above edition 1.
-	Edition Edition
 	// Crowded is true for a new run if many others have recorded nothing yet. The run then announces its first action too
 	// (Effects.Announces), since the engine cannot otherwise tell a slow action from a component that lags.
 	Crowded bool

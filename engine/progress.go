@@ -127,12 +127,6 @@ type Result struct {
 	Compressed *compressed.Value `cbor:"-" json:"-"`
 }
 
-// AtMostOnceLacker is an optional interface of a Session whose engine may be of format 46 or older.
-type AtMostOnceLacker interface {
-	// LacksAtMostOnce reports whether the engine would ignore Result.AtMostOnce.
-	LacksAtMostOnce() bool
-}
-
 type clearProgressKey struct{}
 
 // WithClearProgress returns a context in which Operator.TryNow, Resume and Redo first clear the saved progress of the actions with

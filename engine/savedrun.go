@@ -38,13 +38,12 @@ type SavedRun struct {
 
 	// These fields are those of the Delivery.
 
-	Attempts uint32  `json:"attempts,omitempty"`
-	Rests    uint32  `json:"rests,omitempty"`
-	Undos    bool    `json:"undos,omitempty"`
-	Mark     *Mark   `json:"cancel,omitempty"`
-	Made     []Made  `json:"made"`
-	Cut      bool    `json:"cut,omitempty"`
-	Edition  Edition `json:"edition,omitempty"`
+	Attempts uint32 `json:"attempts,omitempty"`
+	Rests    uint32 `json:"rests,omitempty"`
+	Undos    bool   `json:"undos,omitempty"`
+	Mark     *Mark  `json:"cancel,omitempty"`
+	Made     []Made `json:"made"`
+	Cut      bool   `json:"cut,omitempty"`
 
 	// Calls has the ID and the Result of each call that has ended.
 	Calls []Made `json:"calls,omitempty"`
@@ -101,7 +100,7 @@ func (s *SavedRun) Actor() Actor { return Actor{Type: s.Workflow, ID: string(s.I
 
 // Delivery returns a delivery of the run whose attempt begins at once.
 func (s *SavedRun) Delivery() Delivery {
-	return Delivery{Attempts: s.Attempts, Rests: s.Rests, Undos: s.Undos, Mark: s.Mark, Made: s.Made, Cut: s.Cut, Edition: s.Edition, Request: &Request{
+	return Delivery{Attempts: s.Attempts, Rests: s.Rests, Undos: s.Undos, Mark: s.Mark, Made: s.Made, Cut: s.Cut, Request: &Request{
 		Frame: Frame{ID: s.Origin.RunID(s.Actor()), Actor: s.Actor()}, Method: WorkflowMethod, Keyed: true,
 		Step: s.Step, Generation: s.Generation, Payload: s.Payload, Created: s.Created, NotBefore: s.NotBefore, Labels: Labels(s.Labels), Undo: s.Undo, Release: s.Release,
 	}}

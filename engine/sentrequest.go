@@ -43,9 +43,3 @@ func SentRequestIn(note *Outcome) *SentRequest {
 func (q *SentRequest) Withdrawal() Offer {
 	return Offer{Actor: q.To, Name: q.Name, Key: q.Key, Kind: OfferWithdrawal}
 }
-
-// RequestsLacker is an optional interface of a Session whose engine may be of format 44 or older.
-type RequestsLacker interface {
-	// LacksRequests reports whether the engine would misread OfferWithdrawal, OfferRejection, Offer.Sender and Progress.Refuses.
-	LacksRequests() bool
-}

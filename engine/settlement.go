@@ -21,8 +21,6 @@ type Settlement struct {
 	More []Settlement
 	// StaysParked is true if the settlement of another call of the same run follows, which resumes the run and all its calls.
 	StaysParked bool
-	// Examine lets the code examine the outcome in editions 1 and 2 too, where a settlement otherwise counts at once.
-	Examine bool
 }
 
 // Doubt describes an action of a parked invocation that an operator can settle.

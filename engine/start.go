@@ -118,9 +118,3 @@ func (id ID) StartToken() uint64 {
 func (e *Effects) AsksStartAnswer() bool {
 	return len(e.Requests) == 1 && len(e.Offers) == 0 && e.Requests[0].StartToken != 0
 }
-
-// PlacesLacker is an optional interface of a Session whose engine may be of format 45 or older.
-type PlacesLacker interface {
-	// LacksPlaces reports whether the engine would misread the fields of format 46, such as OfferStart.
-	LacksPlaces() bool
-}

@@ -64,18 +64,3 @@ const (
 func DeferredID(scope ID, a Actor, method string) ID {
 	return Derive("defer", scope.String(), a.Type, a.ID, method)
 }
-
-// Outdated is an optional interface of a Session whose engine may be of an earlier release, which
-// ignores the fields that it does not know.
-type Outdated interface {
-	// Outdated reports whether the engine lacks stops, deadlines and deferred methods, and all
-	// else of format 40.
-	Outdated() bool
-}
-
-// KeyForgetter is an optional interface of a Session whose engine may be of format 40 or older.
-type KeyForgetter interface {
-	// ForgetsKeys reports whether the engine does not keep the keys of a call made once for its next repetition
-	// (Request.KeyScope). The component then has to list them in the failure of the call.
-	ForgetsKeys() bool
-}

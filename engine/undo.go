@@ -16,9 +16,3 @@ const OpenUndosLimit = 100
 func (r *Request) AwaitsTurn() bool {
 	return r.Undo != nil && (r.Undo.Awaits != nil || !r.Undo.Follows.IsZero())
 }
-
-// LivesLacker is an optional interface of a Session whose engine may be of format 43 or older.
-type LivesLacker interface {
-	// LacksLives reports whether the engine would ignore the fields of format 44, such as Undo.Finally.
-	LacksLives() bool
-}

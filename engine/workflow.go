@@ -53,18 +53,6 @@ func (f *Failure) IsRejectedStart() bool {
 	return f.Is(ErrBadPayload) && slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(ErrParked) })
 }
 
-// WorkflowLacker is an optional interface of a Session whose engine may be of format 41 or older.
-type WorkflowLacker interface {
-	// LacksWorkflows reports whether the engine would run a workflow as an ordinary method.
-	LacksWorkflows() bool
-}
-
-// ReplayLacker is an optional interface of a Session whose engine may be of format 42 or older.
-type ReplayLacker interface {
-	// LacksReplay reports whether the engine would ignore the fields of format 43, such as Progress.Poll.
-	LacksReplay() bool
-}
-
 // Note says what a Result of a run is, if it is not that of an action.
 type Note uint8
 

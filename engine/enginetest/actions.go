@@ -77,13 +77,13 @@ var actions = []test{
 	}},
 	{"a retry repeats the refused action only", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			if got := s.Act("two", s.says([]string{"no", "2"}[s.try.Number()-1])) + s.Act("one", s.says("1")); got != "!no1" {
+			if got := s.Act("one", s.says("1")) + s.Act("two", s.says([]string{"no", "2"}[s.try.Number()-1])); got != "1!no" {
 				return value(got)
 			}
 			return retry(0)
 		})
-		w.gives(w.Node().Ask("A/a", "main", ""), "21")
-		w.Expect("no", "1", "2")
+		w.gives(w.Node().Ask("A/a", "main", ""), "12")
+		w.Expect("1", "no", "2")
 	}},
 	{"an action that is repeated shows why, and a cancel ends its wait", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result {

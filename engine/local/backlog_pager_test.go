@@ -78,7 +78,13 @@ func (d *drainer) inMemory() int {
 	if err := d.e.storeLeaving(0); err != nil {
 		d.t.Fatal(err)
 	}
-	return len(d.e.mu.flow.Requests)
+	n := 0
+	for _, p := range d.e.mu.flow.Requests {
+		if !p.Request.IsReport() { // a cancel after a crash leaves the report of a method that may be partly done
+			n++
+		}
+	}
+	return n
 }
 
 func (d *drainer) must(err error) {

@@ -12,7 +12,6 @@ import (
 	"path"
 	"path/filepath"
 	"slices"
-	"strings"
 	"sync"
 	"testing"
 	"time"
@@ -20,6 +19,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+	"github.com/google/go-cmp/cmp"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
@@ -38,11 +38,11 @@ type oldDisk struct {
 	files   *vfs.MemFS
 }
 
-// eachOldDisk runs a test on the directory of each release. With -short that is only release 0.9.
+// eachOldDisk runs a test on the directory of each release. With -short that is only release 0.10.
 func eachOldDisk(t *testing.T, test func(*testing.T, oldDisk)) {
 	pattern := "*.zip"
 	if testing.Short() {
-		pattern = "c8eb7493.zip"
+		pattern = "eccc8fce.zip"
 	}
 	archives, _ := filepath.Glob("../../cmd/pawl/testdata/golden/" + pattern)
 	if len(archives) == 0 {
@@ -191,12 +191,14 @@ func (f watchedFile) Sync() error {
 // upgrade lets a worker join that has none of the stored types, so that no code runs, and returns the invocations and the state.
 func (w *world) upgrade() (contents []string) {
 	w.join("new", "Unrelated")
+	w.e.pager.busy <- struct{}{} // a timer that moves to the backlog between two pages changes its place in the list
 	for _, in := range w.paged(engine.Query{}) {
 		contents = append(contents, fmt.Sprintf("invocation %v, step %d of %v", in.Request.ID, in.Request.Step, in.Request.Actor))
 	}
 	for _, status := range []engine.Status{engine.StatusParked, engine.StatusFailed, engine.StatusDone} {
 		contents = append(contents, fmt.Sprint(status, len(w.paged(engine.Query{Status: status}))))
 	}
+	<-w.e.pager.busy
 	w.succeeds(w.e.Checkpoint())
 	it, err := w.e.st.DB.NewIter(&pebble.IterOptions{LowerBound: []byte{keys.State}, UpperBound: []byte{keys.State + 1}})
 	w.succeeds(err)
@@ -246,8 +248,11 @@ func TestAKillDuringTheUpgradeLosesNothing(t *testing.T) {
 		}
 		t.Logf("%d writes, %d invocations and cells", len(deaths)/2, len(want))
 		for i, after := range deaths {
+			if testing.Short() && i%13 != 0 {
+				continue
+			}
 			if got := after.open(t, func() {}).upgrade(); !slices.Equal(got, want) {
-				t.Fatalf("after a death before write %d (power cut: %v) the data have\n%s\nwant\n%s", i/2, i%2 == 1, strings.Join(got, "\n"), strings.Join(want, "\n"))
+				t.Fatalf("after a death before write %d (power cut: %v) (-want +got):\n%s", i/2, i%2 == 1, cmp.Diff(want, got))
 			}
 		}
 	})

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/engine"
@@ -13,7 +14,6 @@ import (
 	"github.com/pawl-go/pawl/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/errmark"
-	"github.com/pawl-go/pawl/internal/replay"
 	"github.com/pawl-go/pawl/internal/testkit/mutant"
 )
 
@@ -524,7 +524,8 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 // beforeCleanUp explains why a canceled run is parked.
 func beforeCleanUp(fail *engine.Failure) *engine.Failure {
 	explained := *fail
-	explained.Message = replay.WithoutRedo(fail.Message) +
+	const redo = ", or redo the run from this action" // the SDK for Java advises that, but a canceled run cannot be redone
+	explained.Message = strings.ReplaceAll(fail.Message, redo, "") +
 		". The run is canceled, but stays parked, because this error keeps it from reaching its cleanup code. Deploy a fix. " +
 		"Or end the run with `pawl runs skip WORKFLOW/ID`, which runs its undos but not its cleanup code"
 	return &explained

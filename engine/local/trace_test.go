@@ -98,7 +98,7 @@ func TestNoRecordEscapesTheTrace(t *testing.T) {
 			kinds = append(kinds, string(e.Kind))
 		}
 		slices.Sort(kinds)
-		const made = "begun cancel counted epoch fail join leave outcome overrule park pause postpone purge remind resume send unpause write"
+		const made = "begun cancel counted epoch fail join leave note outcome overrule park pause postpone purge remind resume send unpause write"
 		if got := strings.Join(slices.Compact(kinds), " "); got != made {
 			t.Errorf("kinds %s, want %s", got, made)
 		}

@@ -60,7 +60,7 @@ func placeOrder(ctx context.Context, n int) (string, error) {
 	childKey, childErr := pawl.Delegate(ctx, "child", parcel.Ref(id), parcel.Run, n).Wait(ctx)
 	err = errors.Join(err, callErr, eventErr, methodErr, childErr, pawl.SetLabel(ctx, "customer", id), pawl.Tell(ctx, at, (*depot).Reserve, n))
 	if err == nil && n%3 == 2 {
-		err = errors.New("sold out")
+		err = pawl.Final(errors.New("sold out"))
 	}
 	return key + " " + childKey, err
 }

@@ -2,7 +2,6 @@ package replay
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/wording"
@@ -134,16 +133,6 @@ func (c *Conflict) Error() string {
 		again += " or --accept new"
 	}
 	return fmt.Sprintf("%s. Resume the run with %s to wait for a new event, or with --keep for %q to keep the old one", text, again, c.Step.Unique)
-}
-
-// WithoutRedo takes the remedies that are a redo out of the message of a canceled run, which cannot be redone. Workers of release 0.9 and
-// earlier write the first two into a message. The SDK for Java has the third, for a result that it cannot decode.
-func WithoutRedo(message string) string {
-	return strings.NewReplacer(
-		". If the recorded input was wrong, redo the run from this step", "",
-		"or redo the run from this question to ask again, ", "", // stored text: older workers write it
-		", or redo the run from this action", "",
-	).Replace(message)
 }
 
 // NewStep returns the name of the new step that the conflict is about, or "".
