@@ -20,7 +20,7 @@ var gate = []part{
 	{name: "released", tests: []selection{{
 		folders: "test/ordinary cmd/pawl api",
 		names: `TestNamesInGo TestNamesInTypeScript TestNamesInPython TestNamesInJava TestGoldenSystems TestGoldenShards TestGoldenRuns/go TestGoldenLives/go
-			TestUpgradeOfHosts/` + newestRelease + " TestUpgradeOnPostgres/" + newestRelease + " TestRenamedGoldenRuns/go/a6e1fcd9.zip TestRenamedGoldenRuns/go/" + newestRelease + "-edition2.zip" + newestGoldenOfSDKs(),
+			TestUpgrade TestMixedReleases TestRenamedGoldenRuns/go/a6e1fcd9.zip TestRenamedGoldenRuns/go/` + newestRelease + "-edition2.zip" + newestGoldenOfSDKs(),
 	}}},
 	{name: "servers", tests: []selection{{
 		folders: "engine/postgres test/failover test/starts cmd/pawl internal/testkit/sim/wallets",

@@ -11,8 +11,7 @@ var release = []part{
 	{name: "queue", tests: in("queue mesh service"), make: "plainfiles"},
 	{name: "mutants", make: "mutants"},
 	{name: "command", tests: in("cmd")},
-	{name: "upgrades", tests: named("cmd/pawl", "TestUpgradeOfHosts TestUpgradeOnPostgres TestEmptyDirectoryAmongOlderHosts TestRestoreIntoShards "+
-		"TestRollBackOfCanary TestRollBackOfRepairs TestRedoOfFailuresOf08 TestRollBackOfGoldenWork TestRaiseOfFormat TestFormatThatIsNotKept")},
+	{name: "upgrades", tests: named("cmd/pawl", "TestUpgrade TestMixedReleases TestRestoreIntoShards")},
 	{name: "kills", tests: in("test")},
 	// A named test must not be skipped, so this part fails on a machine that cannot make network namespaces.
 	{name: "apart", tests: append(named("test/apart", "TestScenes TestBadDays TestLanguages"), in("test/apart")...)},
