@@ -29,7 +29,7 @@ class Python(pawl.Actor):
                 time.sleep(0.01)
             return pawl.current().attempt
 
-        return pawl.act("hold", until_it_exists)
+        return pawl.act(self, "hold", until_it_exists)
 
     def pass_on(self, route: list[str]):
         try:

@@ -3,6 +3,7 @@
 import os
 import unittest
 import uuid
+from contextvars import ContextVar
 
 import pawl
 import psycopg
@@ -10,6 +11,7 @@ import psycopg
 URL = os.environ["DATABASE"]
 observer = psycopg.connect(URL, autocommit=True)
 bodies = {}
+_actor = ContextVar[pawl.Actor]("actor")
 
 
 class Refused(pawl.Failure):
@@ -18,9 +20,11 @@ class Refused(pawl.Failure):
 
 class Job(pawl.Actor):
     def plain(self) -> object:
+        _actor.set(self)
         return bodies[self.id]()
 
     async def awaited(self) -> object:
+        _actor.set(self)
         return await bodies[self.id]()
 
 
@@ -33,6 +37,11 @@ def job(body, kind=Job):
     """Returns a new actor or run whose code is the body."""
     bodies[id := str(uuid.uuid4())] = body
     return kind.ref(id)
+
+
+def owner() -> tuple[pawl.Actor, ...]:
+    """Returns the arguments before the name of an action: the actor in a method, and none in a workflow."""
+    return (actor,) if (actor := _actor.get(None)) else ()
 
 
 def column(statement):

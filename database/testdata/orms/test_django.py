@@ -9,7 +9,7 @@ import pawl
 from django.conf import settings
 from django.core.management import CommandError, call_command
 from django.db import IntegrityError, connection, models, transaction
-from jobs import Case, Job, Refused, column, flow, job, names, observer, told
+from jobs import Case, Job, Refused, column, flow, job, names, observer, owner, told
 from pawl.django._settings import _url_of
 from pawl.testing import advance, explore
 
@@ -41,7 +41,7 @@ def refuse():
 
 
 def transact(code):
-    return job(lambda: db.transact("write", lambda _: code())).plain()
+    return job(lambda: db.transact(*owner(), "write", lambda _: code())).plain()
 
 
 def until(condition):
@@ -90,7 +90,7 @@ class Transactions(Case):
     def test_a_violated_constraint_is_not_in_doubt(self):
         def body():
             with self.assertRaises(IntegrityError) as caught:
-                db.transact("write", lambda _: insert("forbidden"))
+                db.transact(*owner(), "write", lambda _: insert("forbidden"))
             return pawl.outcome_unknown(caught.exception)
 
         self.assertEqual([job(body).plain(), job(body, flow)()], [False, False])
@@ -118,8 +118,9 @@ class Transactions(Case):
         self.assertEqual(names(), [])
 
     def test_the_outbox_outside_of_atomic_is_reported(self):
-        with self.assertRaisesRegex(AssertionError, "outside of a transaction"):
-            explore([Job], lambda: pawl.outbox(connection, Job.ref("a").plain))
+        with self.assertRaisesRegex(pawl.PawlError, "outside of a transaction"):
+            pawl.outbox(connection, Job.ref("a").plain)
+        self.assertEqual(told(), [])
 
     def test_an_error_of_on_commit_is_no_refusal(self):
         with self.assertLogs("pawl", "ERROR"):
@@ -131,11 +132,13 @@ class Transactions(Case):
         self.assertEqual(names(), [])
 
     def test_an_async_method_has_plain_code(self):
-        self.assertEqual([asyncio.run(job(lambda: db.transact("write", lambda _: insert("a"))).awaited())], names())
+        self.assertEqual(
+            [asyncio.run(job(lambda: db.transact(*owner(), "write", lambda _: insert("a"))).awaited())], names()
+        )
 
     def test_no_step_begins_inside_atomic(self):
         with self.assertRaisesRegex(Exception, "inside atomic"):
-            job(transaction.atomic(lambda: pawl.act("write", lambda _: insert("a")))).plain()
+            job(transaction.atomic(lambda: pawl.act(*owner(), "write", lambda _: insert("a")))).plain()
         run = pawl.start(job(transaction.atomic(lambda: insert("b") and pawl.sleep("nap", 3600)), flow))
         until(lambda: run.status().status == "parked")
         self.assertIn("inside atomic", run.status().why)
@@ -181,7 +184,7 @@ class Explorations(Case):
         def scenario():
             Entry.objects.all().delete()
             with transaction.atomic():
-                pawl.outbox(connection, job(lambda: pawl.act("charge", lambda _: insert("payment"))).plain)
+                pawl.outbox(connection, job(lambda: pawl.act(*owner(), "charge", lambda _: insert("payment"))).plain)
             advance()
             self.assertEqual(names(), ["payment"])
 
@@ -210,7 +213,10 @@ class Connections(Case):
     def test_an_iterator_outlasts_steps(self):
         def body():
             entries = Entry.objects.order_by("n").iterator(chunk_size=1)
-            return [db.transact(entry.name, lambda _, entry=entry: insert(entry.name.upper())) for entry in entries]
+            return [
+                db.transact(*owner(), entry.name, lambda _, entry=entry: insert(entry.name.upper()))
+                for entry in entries
+            ]
 
         observer.execute("INSERT INTO entries (name) VALUES ('a'), ('b'), ('c')")
         self.assertEqual(job(body).plain(), ["A", "B", "C"])
@@ -222,5 +228,7 @@ class Connections(Case):
             return Entry.objects.extra(where=[next(conditions)])
 
         insert("a")
-        self.assertEqual(job(lambda: pawl.act("count", lambda _: entries().count())).plain(), 1)
-        self.assertEqual(asyncio.run(job(lambda: pawl.act("count", lambda _: entries().acount())).awaited()), 1)
+        self.assertEqual(job(lambda: pawl.act(*owner(), "count", lambda _: entries().count())).plain(), 1)
+        self.assertEqual(
+            asyncio.run(job(lambda: pawl.act(*owner(), "count", lambda _: entries().acount())).awaited()), 1
+        )

@@ -1,4 +1,4 @@
-"""In edition 3 the error of a constraint is no answer: code may catch it, and one that escapes parks its invocation."""
+"""The error of a constraint is no answer: code may catch it, and one that escapes parks its invocation."""
 
 import os
 import subprocess
@@ -6,9 +6,8 @@ from typing import Any
 
 import pawl
 import psycopg
-from psycopg_pool import ConnectionPool
-
 from jobs import URL, Case, flow, job, names, observer
+from psycopg_pool import ConnectionPool
 
 db = pawl.Database(ConnectionPool(URL, open=True))
 refunds: list[str] = []

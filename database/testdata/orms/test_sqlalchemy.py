@@ -4,7 +4,7 @@ import asyncio
 
 import pawl
 import psycopg
-from jobs import URL, Case, Job, job, names, observer, told
+from jobs import URL, Case, Job, job, names, observer, owner, told
 from pawl.testing import explore
 from sqlalchemy import create_engine, orm, select, text
 from sqlalchemy.ext.asyncio import async_sessionmaker, create_async_engine
@@ -43,7 +43,7 @@ def insert_and_lose_connection_once():
 
 
 def transact(sessions, code):
-    return job(lambda: pawl.Database(sessions).transact("write", code)).plain()
+    return job(lambda: pawl.Database(sessions).transact(*owner(), "write", code)).plain()
 
 
 class Binds(Case):
@@ -61,18 +61,16 @@ class Binds(Case):
     def test_an_async_session_leaves_one_row(self):
         own, code = create_async_engine(ADDRESS), insert_and_lose_connection_once()
         db = pawl.Database(async_sessionmaker(own, binds={Entry: own}))
-        asyncio.run(job(lambda: db.transact("write", lambda session: session.run_sync(code))).awaited())
+        asyncio.run(job(lambda: db.transact(*owner(), "write", lambda session: session.run_sync(code))).awaited())
         self.assertEqual(names(), ["run 2"])
 
     def test_a_write_through_a_second_engine_is_reported(self):
         sessions = orm.sessionmaker(engine, binds={Entry: create_engine(ADDRESS)})
         with self.assertNoLogs("pawl"):
             transact(sessions, lambda session: session.scalar(select(Entry.n)))
-        with self.assertLogs("pawl", "WARNING"):
-            transact(sessions, lambda session: session.add(Entry(name="warned")))
-        with self.assertRaisesRegex(AssertionError, "second engine"):
-            explore([Job], lambda: transact(sessions, lambda session: session.add(Entry(name="refused"))))
-        self.assertEqual(names(), ["warned"])
+        with self.assertRaisesRegex(pawl.PawlError, "second engine"):
+            transact(sessions, lambda session: session.add(Entry(name="refused")))
+        self.assertEqual(names(), [])
 
 
 class Autocommit(Case):
@@ -80,10 +78,10 @@ class Autocommit(Case):
         with self.assertRaisesRegex(Exception, "AUTOCOMMIT"):
             transact(orm.sessionmaker(autocommit), lambda session: session.add(Entry(name="x")))
 
-    def test_the_outbox_warns(self):
-        with self.assertLogs("pawl", "WARNING"):
+    def test_the_outbox_refuses_the_connection(self):
+        with self.assertRaisesRegex(pawl.PawlError, "outside of a transaction"):
             pawl.outbox_offer(observer, Job.ref("a"), "paid", 1)
-        self.assertEqual(told(), ["a"])
+        self.assertEqual(told(), [])
 
     def test_the_outbox_fails_an_exploration(self):
         async def awaited():

@@ -4,7 +4,8 @@ A workflow (`@workflow`) is a function that continues where it was after a crash
 outside world in actions (`act_on`), whose results Pawl records. An actor (`Actor`) is an object whose annotated fields
 are stored on disk.
 
-Call `edition(3, backoff(timeout="10s"))` first. Then host your code with `serve`, and start a run with `start`.
+Host your code with `serve`, and start a run with `start`. `default_policy(backoff(timeout="10s"))` gives each attempt
+of an action a time limit.
 """
 
 from ._app.app import close, connect, ready, serve, wait
@@ -52,7 +53,6 @@ from ._calls.workflow import Workflow, unique_id, workflow, workflow_id
 from ._running.backoff import Backoff, backoff, retried
 from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
 from ._running.default_policy import default_policy
-from ._running.edition import edition
 from ._running.limit import Limit, limited
 from ._running.log import Log
 from ._running.map import Map
@@ -145,7 +145,6 @@ __all__ = [
     "defer",
     "delegate",
     "drop_undos",
-    "edition",
     "finally_",
     "find",
     "follow",

@@ -67,7 +67,7 @@ def explore(
 
     `explore` also raises an AssertionError if a workflow is not deterministic: outside of an action, it uses the clock,
     a random value, a timer, a thread, the network, a database or the order of a set. The error names each line. If a
-    line is harmless, put `# pawl:ignore` and a reason on it or above it. In edition 2 these findings are only warnings.
+    line is harmless, put `# pawl:ignore` and a reason on it or above it.
 
     - classes: the workflows, actor classes and undo functions to host, as for `serve`.
     - failures: the most crashes in one run. With 0 the scenario runs once.

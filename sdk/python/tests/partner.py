@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from typing import Any
 
 import pawl
-from editions import Program
+from program import Program
 
 LATENCY = 0.2  # seconds
 PATIENCE = 120
@@ -72,9 +72,9 @@ class WithPartner(Program):
         self.addCleanup(self.partner.shutdown)
         self.addCleanup(self.partner.open.set)
 
-    def begin(self, function: Any, *others: Any, edition: int = 3) -> pawl.Invocation[Any]:
+    def begin(self, function: Any, *others: Any) -> pawl.Invocation[Any]:
         """Deploys a workflow, and starts its only run."""
-        self.order = self.release("v1", function, *others, edition=edition)
+        self.order = self.release("v1", function, *others)
         return pawl.start(self.order.ref("1"))
 
     def status(self) -> str:

@@ -60,7 +60,7 @@ async def async_steps(who: str, until: str, *actor: pawl.Actor) -> None:
 
 
 def define():
-    """Returns the types. They have the edition that is declared at the time of the call."""
+    """Returns the types."""
 
     class Desk(pawl.Actor):
         """Only the new process hosts it."""
@@ -123,7 +123,6 @@ def open_gates() -> None:
 
 
 if WHERE == "old":
-    pawl.edition(3)
     signal.signal(signal.SIGTERM, lambda *_: gate("terminated").set())
     threading.Thread(target=open_gates, daemon=True).start()
     pawl.serve(*define()[1:])

@@ -85,7 +85,7 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
         return [len(self.lines), self.lines.last(n)]
 
     def speak(self):
-        pawl.act("speak", lambda _: self.lines.preview("hi"))
+        pawl.act(self, "speak", lambda _: self.lines.preview("hi"))
 
     def observe(self, how: str):
         with pawl.outside():
@@ -205,11 +205,11 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
         return pawl.once("book", b.add, 1, pawl.undo(b.add, -1))
 
     def perform(self, how):
-        return pawl.act("work", lambda key: work(how, key), pawl.undo(b.add, -1))
+        return pawl.act(self, "work", lambda key: work(how, key), pawl.undo(b.add, -1))
 
     @pawl.limited(bank)
     def limited(self):
-        return pawl.act("charge", lambda key: key, limit=bank)
+        return pawl.act(self, "charge", lambda key: key, limit=bank)
 
     def persist(self, how):
         def hang(key):
@@ -218,7 +218,7 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
             return "late"
 
         try:
-            return pawl.act("work", hang if how == "hang" else lambda key: work(how, key), patient, bank, llm.cost(30))
+            return pawl.act(self, "work", hang if how == "hang" else lambda key: work(how, key), patient, bank, llm.cost(30))
         except pawl.Failure as e:
             return f"{e}, in doubt" if pawl.outcome_unknown(e) else str(e)
 
@@ -291,7 +291,7 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
             return "partial"
 
         try:
-            return b.echo(pawl.act("work", wait))
+            return b.echo(pawl.act(self, "work", wait))
         except pawl.PawlError as e:
             return b.echo(f"{e.code}: {e}")
 
@@ -360,14 +360,14 @@ class AsyncSuite(Suite, type="Suite", was={"sum": "total"}, idle=60, indexes=["s
         return await pawl.call(b.add, 1, once="book", undo=pawl.undo(b.add, -1))
 
     async def perform(self, how):
-        return await pawl.act("work", lambda key: asyncio.to_thread(work, how, key), pawl.undo(b.add, -1))
+        return await pawl.act(self, "work", lambda key: asyncio.to_thread(work, how, key), pawl.undo(b.add, -1))
 
     async def persist(self, how):
         async def code(key):
             return await asyncio.Event().wait() if how == "hang" else work(how, key)
 
         try:
-            return await pawl.act("work", code, patient, bank, llm.cost(30))
+            return await pawl.act(self, "work", code, patient, bank, llm.cost(30))
         except pawl.Failure as e:
             return f"{e}, in doubt" if pawl.outcome_unknown(e) else str(e)
 
@@ -395,7 +395,7 @@ class AsyncSuite(Suite, type="Suite", was={"sum": "total"}, idle=60, indexes=["s
             return "partial"
 
         try:
-            return await pawl.call(b.echo, await pawl.act("work", wait))
+            return await pawl.call(b.echo, await pawl.act(self, "work", wait))
         except pawl.PawlError as e:
             return await pawl.call(b.echo, f"{e.code}: {e}")
 

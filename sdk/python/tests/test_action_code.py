@@ -9,8 +9,8 @@ from typing import TYPE_CHECKING, Any
 from unittest import mock
 
 import pawl
-from editions import Program, restart
 from pawl.testing import explore
+from program import Program
 
 if TYPE_CHECKING:
     from decimal import Context, Decimal
@@ -55,7 +55,7 @@ class SpentAttempts(Program):
             pawl.sleep("on disk", "1ms")
             return caught
 
-        self.assertEqual(self.release("v1", order, edition=3).ref("1")(), [True, False])
+        self.assertEqual(self.release("v1", order).ref("1")(), [True, False])
         self.assertEqual(len(self.effects), 2)
 
     def test_a_method_catches_it_too(self) -> None:
@@ -72,7 +72,7 @@ class SpentAttempts(Program):
         def order() -> None:
             pawl.act("charge", self.fetch, pawl.backoff(attempts=2, first="1ms"), pawl.undo(refund))
 
-        pawl.start((workflow := self.release("v1", order, refund, edition=3)).ref("1"))
+        pawl.start((workflow := self.release("v1", order, refund)).ref("1"))
         self.assertEqual(self.settled(workflow).status, "failed")
         workflow.wait_undos("1")
         self.assertEqual(self.effects[2:], ["refund"])
@@ -100,7 +100,7 @@ class TypesForTheChecker(Program):
         def order() -> None:
             quote()
 
-        self.release("v1", order, edition=3)
+        self.release("v1", order)
         self.assertRegex("\n".join(self.lines()), r"test_action_code.py:\d+: .*price .*'Decimal'.*TYPE_CHECKING")
 
     def test_an_annotation_that_pawl_does_not_need_is_harmless(self) -> None:
@@ -110,20 +110,19 @@ class TypesForTheChecker(Program):
         def order() -> bool:
             return pawl.act_on("count", count, "vase") == (4, 0)
 
-        pawl.start((workflow := self.release("v1", order, edition=3)).ref("1"))
+        pawl.start((workflow := self.release("v1", order)).ref("1"))
         self.assertEqual((self.settled(workflow).status, self.lines()), ("done", []))
         self.assertTrue(workflow.ref("1")())
 
 
 class KeyInADefault(Program):
     def explore(self, code: Any, *input: object) -> None:
-        restart(3)
         act = pawl.act_on if input else pawl.act
         order = pawl.workflow(name="order")(lambda: act("embed", code, *input))
         explore([order], lambda: order.ref("1")(), failures=0)
 
     def test_production_warns_once(self) -> None:
-        order = self.release("v1", lambda: pawl.act_on("index", embed, "text"), edition=3)
+        order = self.release("v1", lambda: pawl.act_on("index", embed, "text"))
         self.assertNotEqual(order.ref("1")(), order.ref("2")())
         (record,) = self.records
         self.assertEqual(record.levelname, "WARNING")

@@ -5,7 +5,7 @@ from datetime import date
 from typing import TYPE_CHECKING
 
 import pawl
-from editions import Program
+from program import Program
 
 if TYPE_CHECKING:
     from decimal import Context, Decimal
@@ -53,14 +53,14 @@ class TypesForTheChecker(Program):
         def order() -> None:
             pawl.act_on("price", price, "vase")
 
-        self.release("v1", order, edition=3)
+        self.release("v1", order)
         self.assertRegex("\n".join(self.lines()), r"test_annotations.py:\d+: .*price .*'Decimal'.*TYPE_CHECKING")
 
     def test_a_parameter_that_pawl_does_not_pass_is_harmless(self) -> None:
         def order() -> bool:
             return pawl.act_on("count", count, {7: "vase"}) == (1, 0)
 
-        pawl.start((workflow := self.release("v1", order, edition=3)).ref("1"))
+        pawl.start((workflow := self.release("v1", order)).ref("1"))
         self.assertEqual((self.settled(workflow).status, self.lines()), ("done", []))
         self.assertTrue(workflow.ref("1")())
 
@@ -106,7 +106,7 @@ class Names(Program):
         def order() -> int:
             return pawl.act("list", Client().list)[0].year
 
-        self.assertEqual(self.release("v1", order, edition=3).ref("1")(), 2030)
+        self.assertEqual(self.release("v1", order).ref("1")(), 2030)
 
     def test_a_dataclass_may_have_such_a_method_too(self) -> None:
         @dataclass
@@ -124,7 +124,7 @@ class Names(Program):
             return tour
 
         tour = Tour(date(2030, 1, 2), {"Rome": date(2030, 1, 3)})
-        self.assertEqual(self.release("v1", order, edition=3).ref("1")(tour), tour)
+        self.assertEqual(self.release("v1", order).ref("1")(tour), tour)
 
     def test_a_class_inside_the_actor_is_a_type(self) -> None:
         class Shelf(pawl.Actor):

@@ -22,10 +22,10 @@ class Order(pawl.Actor):
                 lambda key: charge(len(charges) if how == "keyless" else key, "first"),
                 pawl.undo(self.refund),
             )
-        except pawl.Failure as e:
+        except Exception as e:
             if how == "careful" and pawl.outcome_unknown(e):
                 raise
-            return pawl.act(name="second", code=lambda key: charge(key, "second"), undo=pawl.undo(self.refund))
+            return pawl.act(self, "second", lambda key: charge(key, "second"), undo=pawl.undo(self.refund))
 
     async def refund(self) -> None:
         async def code(_):
@@ -63,7 +63,7 @@ class BooksTest(unittest.TestCase):
             refunded.clear()
             try:
                 paid = Order.ref("1").pay(how)
-            except pawl.Failure as e:
+            except Exception as e:  # noqa: BLE001 - an error in doubt is no Failure
                 self.assertTrue(pawl.outcome_unknown(e))
                 doubts.append(e)
                 paid = ""

@@ -30,7 +30,7 @@ class Chat(pawl.Actor):
                     await asyncio.sleep(0)
             return text
 
-        self.said.append(await pawl.act("reply", reply))
+        self.said.append(await pawl.act(self, "reply", reply))
 
     def heard(self, answer: pawl.Answer[str]) -> None:
         self.said.append(answer.value)

@@ -19,17 +19,15 @@ class DefaultOutput(unittest.TestCase):
         self.addCleanup(directory.cleanup)
         self.directory = directory.name
 
-    def stderr(self, code: str, edition: str = "pawl.edition(2)", engine: str = "") -> str:
-        command = [sys.executable, "-c", f"import pawl\n{edition}{WORKFLOWS}{code}\npawl.close()"]
+    def stderr(self, code: str, engine: str = "") -> str:
+        command = [sys.executable, "-c", f"import pawl{WORKFLOWS}{code}\npawl.close()"]
         env = os.environ | {"PAWL_ENGINE": engine}
         done = subprocess.run(command, cwd=self.directory, env=env, capture_output=True, text=True, check=False)
         self.assertEqual(done.returncode, 0, done.stderr)
         return done.stderr
 
-    def test_workflows_without_an_edition_get_one_warning(self) -> None:
-        serve = "pawl.serve(order); pawl.serve(refund)"
-        self.assertEqual(self.stderr(serve, edition="").count("pay twice"), 1)
-        self.assertEqual(self.stderr(serve), "")
+    def test_serving_prints_nothing(self) -> None:
+        self.assertEqual(self.stderr("pawl.serve(order); pawl.serve(refund)"), "")
 
     def test_a_check_creates_no_data_directory(self) -> None:
         for engine in "", "local:my%20data?durability=process":

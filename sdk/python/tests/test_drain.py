@@ -8,7 +8,7 @@ import unittest
 
 import pawl
 import replica
-from editions import Program, restart
+from program import Program
 from replica import gate
 
 PATIENCE = 120  # seconds
@@ -43,7 +43,6 @@ class Drain(Program):
         self.assertEqual({invocation.result() for invocation in invocations}, {"new"})
 
     def test_a_drain_holds_up_only_the_slow_run_and_repeats_no_action(self):
-        restart(3)
         desk, meter, order, async_order = replica.define()
         engine = f"unix:{self.data}/pawl.sock"
         server = self.spawn(

@@ -8,10 +8,10 @@ from unittest import mock
 from uuid import UUID, uuid4
 
 import pawl
-from editions import Program
 from pawl._calls import flow
 from pawl._running.method import method_of
 from pawl._values.decoders import decoder_of, verdict
+from program import Program
 
 
 @dataclass
@@ -47,13 +47,13 @@ class Upgrade(Program):
             self.effects.append(input.id)
             pawl.receive("go", bool)
 
-        workflow = self.release("v1", order, edition=3)
+        workflow = self.release("v1", order)
         method = method_of(order, True)
         with mock.patch.object(method, "parser", digest), mock.patch.object(method, "input", lambda *_: {"input": {}}):
             pawl.start(workflow.ref("1"), None)
             self.settled(workflow, "waiting")
             pawl.close()
-        workflow = self.release("v2", order, edition=3)
+        workflow = self.release("v2", order)
         pawl.offer(workflow.ref("1"), "go", True)
         self.assertEqual(self.settled(workflow).status, "done")
         self.assertGreater(len(self.effects), 1)
@@ -72,12 +72,12 @@ class Upgrade(Program):
         def order() -> int:
             return pawl.receive("count", Optional[Odd]).number
 
-        workflow = self.release("v1", order, edition=3)
+        workflow = self.release("v1", order)
         with mock.patch.object(flow, "decoder_of", lambda _: f"typing.Optional[{__name__}.Odd]"):
             pawl.start(workflow.ref("1"))
             self.settled(workflow, "waiting")
             pawl.close()
-        workflow = self.release("v2", order, edition=3)
+        workflow = self.release("v2", order)
         decoder_of(Optional[Odd])  # the new process learns the type from any run that reaches the wait
         with self.assertRaisesRegex(pawl.PawlError, "2 is even"):
             pawl.answer(workflow.ref("1"), "count", {"number": 2})

@@ -169,7 +169,7 @@ class Engine(unittest.TestCase):
 
         pawl.around(hook)
         with pawl.with_label("path", "/"):
-            inside("x", lambda _: pawl.tail(Box.ref("y").push, pawl.act("a", len)))
+            inside("x", lambda box: pawl.tail(Box.ref("y").push, pawl.act(box, "a", len)))
         self.assertEqual(seen, ["Box/x /", "Box/x /c", "Box/x /cm", "Box/y /cm"])
 
     def test_mistakes_say_what_to_do(self):
@@ -188,8 +188,8 @@ class Engine(unittest.TestCase):
             (on_loop(lambda _: b.arun("")), "does not await its call of Box.arun: add await"),
             (on_loop(lambda _: pawl.start(b.push, 1)), "does not await start"),
             (lambda _: b.arun(""), "make the method async"),
-            (lambda _: pawl.act("a", lambda key: asyncio.sleep(0)), "make Box.run async"),
-            (lambda _: pawl.act("a", lambda key: Decimal(1)), "returns="),
+            (lambda box: pawl.act(box, "a", lambda key: asyncio.sleep(0)), "make Box.run async"),
+            (lambda box: pawl.act(box, "a", lambda key: Decimal(1)), "returns="),
             (lambda box: setattr(box, "count", 1), "Box.count would be lost: .* annotate"),
             (lambda box: setattr(box, "either", Decimal(1)), "would come back as '1'"),
             (lambda box: box.push(True), r"Box.items\[0\] is True, not int"),

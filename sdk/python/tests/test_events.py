@@ -14,7 +14,7 @@ from pawl.testing import advance, explore
 mails: dict[str, str] = {}
 
 
-@workflow(checked=True)
+@workflow
 async def sums(total: int) -> int:
     while True:
         add = await ask("add", int)
@@ -24,12 +24,12 @@ async def sums(total: int) -> int:
         await add.reply(total)
 
 
-@workflow(checked=True)
+@workflow
 def asker() -> int:
     return act("ask", lambda key: request(sums.ref("a"), "add", 5, int, key=key))
 
 
-@workflow(checked=True)
+@workflow
 def digest(to: str) -> None:
     notes = receive_batch("note", date, most=2, quiet="5m")
     act("mail", lambda key: mails.update({key: f"{to} {[note.day for note in notes]}"}))
@@ -45,7 +45,7 @@ class Odd:
             raise ValueError(f"{self.number} is even")
 
 
-@workflow(checked=True)
+@workflow
 def tally() -> str:
     try:
         return str(receive_batch("count", Odd, most=3, quiet="1m"))
@@ -53,12 +53,12 @@ def tally() -> str:
         return f"{error.code} {[odd.number for odd in error.accepted]} {error.rejected}"
 
 
-@workflow(checked=True)
+@workflow
 def claim() -> None:
     sleep("review", "1d")
 
 
-@workflow(checked=True)
+@workflow
 async def clerk() -> bool:
     return bool(await cancel_run(claim.ref("c"), "withdrawn", or_wait=True))
 

@@ -1,11 +1,11 @@
-"""Careless releases under runs of edition 3, with the habits of asyncio. Each case is judged by the effects that the outside has seen."""
+"""Careless releases under open runs, with the habits of asyncio. Each case is judged by the effects that the outside has seen."""
 
 import asyncio
 from dataclasses import dataclass
 
 import pawl
-from editions import Program
 from pawl import act_on, receive
+from program import Program
 
 
 @dataclass
@@ -36,11 +36,11 @@ class ExactReplays(Program):
         async def old():
             await self.post()
 
-        order = self.release("v1", old, Board, edition=3)
+        order = self.release("v1", old, Board)
         pawl.start(order.ref("1"))
         self.eventually(lambda: order.runs(at="go"))
         self.effects.clear()
-        order = self.release("v2", new, Board, edition=3)
+        order = self.release("v2", new, Board)
         pawl.offer(order.ref("1"), "go", True)
         return self.settled(order).status, self.effects
 
@@ -94,12 +94,12 @@ class ExactReplays(Program):
             return order
 
         yen = BillInCurrency(5, "JPY")
-        order = self.release("v3", charges(yen), edition=3)
+        order = self.release("v3", charges(yen))
         pawl.start(order.ref("1"))
         self.eventually(lambda: order.runs(at="first"))
-        order = self.release("v2", charges(Bill(5)), edition=3)
+        order = self.release("v2", charges(Bill(5)))
         pawl.offer(order.ref("1"), "first", True)
         self.eventually(lambda: order.runs(at="second"))
-        order = self.release("v3", charges(yen), edition=3)
+        order = self.release("v3", charges(yen))
         pawl.offer(order.ref("1"), "second", True)
         self.assertEqual((self.settled(order).status, self.effects), ("done", [yen]))

@@ -21,12 +21,12 @@ class Order(pawl.Actor):
         stock.take(1)
 
     def charge(self):
-        pawl.act("charge", bank.append)
+        pawl.act(self, "charge", bank.append)
 
     async def place(self):
         await asyncio.gather(
             pawl.call(stock.take, 1, once="take", undo=pawl.undo(stock.take, -1)),
-            pawl.act("charge", lambda key: asyncio.to_thread(bank.append, key), pawl.undo(self.refund)),
+            pawl.act(self, "charge", lambda key: asyncio.to_thread(bank.append, key), pawl.undo(self.refund)),
         )
         return pawl.on_answer(await pawl.ask("ok", bool, within=timedelta(days=30)), self.decided)
 

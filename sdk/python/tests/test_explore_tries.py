@@ -3,13 +3,12 @@
 from typing import Any
 
 import pawl
-from editions import Program, restart
 from pawl.testing import advance, explore
+from program import Program
 
 
 class SlowRequests(Program):
     def explore_sale(self, policy: pawl.Backoff, **faults: Any) -> None:
-        restart(3)
         landings: dict[str, float] = {}
 
         async def charge(_cents: int, key: str) -> None:
@@ -44,7 +43,6 @@ class SlowRequests(Program):
 
 class AtMostOnce(Program):
     def explore_post(self, *options: Any, catches: bool = False, waits: bool = False, **faults: Any) -> int:
-        restart(3)
 
         async def post(text: str, _key: str) -> None:
             self.effects.append(text)

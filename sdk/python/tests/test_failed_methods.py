@@ -7,8 +7,8 @@ from datetime import timedelta
 from types import SimpleNamespace
 
 import pawl
-from editions import Program, restart
 from pawl.testing import advance, explore
+from program import Program
 
 outside = SimpleNamespace(seen=[], down_until=None)
 
@@ -108,7 +108,6 @@ class Shop(pawl.Actor):
 class FailedMethods(Program):
     def setUp(self):
         super().setUp()
-        restart(3)
         self.ann = Wallet.ref("ann")
 
     def play(self, scenario, failures=0):

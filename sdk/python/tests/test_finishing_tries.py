@@ -1,11 +1,10 @@
-"""In edition 3 an undo does not overtake its action, and a late ending counts."""
+"""An undo does not overtake its action, and a late ending counts."""
 
 import asyncio
 import contextlib
 from typing import Any
 
 import pawl
-from editions import restart
 from partner import PATIENCE, WithPartner
 
 LONG = pawl.backoff(timeout="1h")
@@ -37,8 +36,8 @@ class Undos(WithPartner):
         self.partner.open.set()
         return task
 
-    def cancel(self, order: Any, edition: int = 3) -> None:
-        run = self.begin(order, self.refund, edition=edition)
+    def cancel(self, order: Any) -> None:
+        run = self.begin(order, self.refund)
         self.eventually(lambda: self.partner.arrived)
         run.cancel()
 
@@ -66,13 +65,6 @@ class Undos(WithPartner):
         self.cancel(order)
         self.assert_refunded()
         self.assertEqual(self.status(), "canceled")
-
-    def test_edition_2_interrupts_the_try(self) -> None:
-        async def order() -> None:
-            await self.charge()
-
-        self.cancel(order, edition=2)
-        self.assertEqual(self.eventually(lambda: self.effects), [([], None)])
 
     def test_a_try_with_a_progress_timeout_is_interrupted(self) -> None:
         async def order() -> None:
@@ -115,12 +107,11 @@ class Undos(WithPartner):
 
         self.begin(order, self.refund)
         self.assertEqual(self.status(), "parked")
-        self.settled(self.release("v2", order, self.refund, edition=3), "done")
+        self.settled(self.release("v2", order, self.refund), "done")
         self.assertNotIn("refund", self.command("invocations", "ls", "-o", "json"))
         self.assertEqual((self.partner.landed, self.effects), (["charge"], []))
 
     def test_a_method_that_runs_again_keeps_its_charge(self) -> None:
-        restart(3)
         test, troubles = self, [pawl.Retry("a sibling has failed", after=0)]
 
         class Till(pawl.Actor):
@@ -152,7 +143,6 @@ class Undos(WithPartner):
         self.assert_refunded()
 
     def test_a_canceled_task_of_a_method_is_undone(self) -> None:
-        restart(3)
         charging = self.charging
 
         class Till(pawl.Actor):
@@ -180,7 +170,7 @@ class Undos(WithPartner):
 
 
 class LateEndings(WithPartner):
-    def outcome(self, code: Any, edition: int = 3) -> str:
+    def outcome(self, code: Any) -> str:
         async def order() -> str:
             try:
                 return await pawl.act_on("send", code, "mail", SHORT)
@@ -191,7 +181,7 @@ class LateEndings(WithPartner):
                     raise
                 return "unknown"
 
-        return self.begin(order, edition=edition).result()
+        return self.begin(order).result()
 
     def test_a_blocking_library_sends_once(self) -> None:
         def order() -> str:
@@ -236,6 +226,3 @@ class LateEndings(WithPartner):
             return "half"
 
         self.assertEqual(self.outcome(export), "unknown")
-
-    def test_edition_2_drops_a_late_value(self) -> None:
-        self.assertEqual(self.outcome(self.partner.send, edition=2), "unknown")

@@ -9,7 +9,6 @@ from pathlib import Path
 
 SHOP = """
 import os, pawl
-pawl.edition(3)
 pawl.connect(os.environ["SHOP_ENGINE"], outbox=os.environ.get("PAWL_OUTBOX"))
 class Stock(pawl.Actor):
     left: int = 3

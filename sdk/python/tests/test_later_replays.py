@@ -49,7 +49,7 @@ class Replayed(unittest.TestCase):
         """Returns a function that wakes a run behind the code, and returns that run, which then goes to disk twice more."""
         suspensions = queue.Queue[None]()
 
-        @pawl.workflow(checked=True)
+        @pawl.workflow
         async def flow() -> str:
             result = await code()
             try:

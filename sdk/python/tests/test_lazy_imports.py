@@ -6,14 +6,13 @@ from types import LazyImportType
 
 import lazily
 import pawl
-from editions import Program, restart
+from program import Program
 from test_slips import report_of
 
 
 class LazyImports(Program):
     def setUp(self) -> None:
         super().setUp()
-        restart(3)
         importlib.reload(lazily)
 
     def test_a_type_may_be_imported_lazily(self) -> None:

@@ -57,7 +57,7 @@ class Talk(pawl.Actor, was={"messages": "said"}):
                     raise ConnectionResetError
             return f"{text} after {len(history)}"
 
-        self.messages.append(Said(await pawl.act("reply", reply)))
+        self.messages.append(Said(await pawl.act(self, "reply", reply)))
 
     async def halves(self) -> None:
         async def reply(key: str) -> None:
@@ -66,7 +66,7 @@ class Talk(pawl.Actor, was={"messages": "said"}):
             with contextlib.suppress(asyncio.CancelledError):
                 await asyncio.Event().wait()
 
-        await pawl.act("reply", reply)
+        await pawl.act(self, "reply", reply)
 
     async def ramble(self) -> None:
         async def reply(key: str) -> str:
@@ -75,7 +75,7 @@ class Talk(pawl.Actor, was={"messages": "said"}):
                 await asyncio.Event().wait()
             return "so far"
 
-        self.messages.append(Said(await pawl.act("reply", reply)))
+        self.messages.append(Said(await pawl.act(self, "reply", reply)))
 
 
 class Live(unittest.TestCase):

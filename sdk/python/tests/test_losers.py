@@ -1,4 +1,4 @@
-"""A task that loses an `asyncio.wait` and then takes an event, in edition 2 on the real engine."""
+"""A task that loses an `asyncio.wait` and then takes an event, on the real engine."""
 
 import asyncio
 import os
@@ -7,7 +7,7 @@ import tempfile
 from collections.abc import Awaitable, Callable
 
 import pawl
-from editions import Program
+from program import Program
 
 
 class Losers(Program):

@@ -127,14 +127,14 @@ class Models(OnEngine):
         self.assertEqual(Agent.ref("old").greet(), "hi!!")
 
     def test_an_answer_must_fit_the_model(self):
-        def ask(_):
+        def ask(actor):
             question = pawl.ask("approval", list[Chat])
 
             def answer(_):
                 self.assertRaises(pawl.PawlError, pawl.answer, question.id, [{"messages": [{"role": 1}]}])
                 pawl.answer(question.id, [{"at": "2026-01-02T09:00:00"}])
 
-            pawl.act("answer", answer)
+            pawl.act(actor, "answer", answer)
             return question.wait()
 
         self.assertEqual(inside("ask", ask)[0].at.hour, 9)

@@ -16,17 +16,13 @@ class Payment(pawl.Actor):
     refunds: int = 0
 
     def run(self, index: int):
-        return scripts[index](lambda code, **options: pawl.act("charge", code, pawl.undo(self.refund), **options))
+        return scripts[index](lambda code, **options: pawl.act(self, "charge", code, pawl.undo(self.refund), **options))
 
     def refund(self):
         self.refunds += 1
 
     def count(self) -> int:
         return self.refunds
-
-
-class HeldPayment(Payment, park_on_panic=True):
-    pass
 
 
 def throw(e):
@@ -40,12 +36,12 @@ class Money(unittest.TestCase):
         cls.addClassCleanup(directory.cleanup)
         pawl.connect(f"local:{directory.name}?durability=process")
         cls.addClassCleanup(pawl.close)
-        pawl.serve(Payment, HeldPayment)
+        pawl.serve(Payment)
 
-    def fails(self, script, of=Payment):
+    def fails(self, script):
         """Returns the error of a script, and the number of refunds after it."""
         scripts.append(script)
-        actor = of.ref(str(len(scripts)))
+        actor = Payment.ref(str(len(scripts)))
         with self.assertRaises(pawl.Failure) as raised:
             actor.run(len(scripts) - 1)
         return raised.exception, actor.count()
@@ -98,6 +94,5 @@ class Money(unittest.TestCase):
             self.assertEqual((error.code, refunds), ("parked", 0))
 
     def test_unexpected_exception(self):
-        for of, want in ((Payment, ("", 1)), (HeldPayment, ("parked", 0))):
-            error, refunds = self.fails(lambda charge: charge(lambda key: 1) / 0, of)
-            self.assertEqual((error.code, refunds), want)
+        error, refunds = self.fails(lambda charge: charge(lambda key: 1) / 0)
+        self.assertEqual((error.code, refunds), ("parked", 0))

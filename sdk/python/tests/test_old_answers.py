@@ -5,7 +5,7 @@ import subprocess
 from typing import Any
 
 import pawl
-from editions import Program
+from program import Program
 
 
 class OldAnswers(Program):

@@ -64,11 +64,11 @@ class OpenRuns(unittest.TestCase):
         world.clear()
         seen.clear()
 
-    def release(self, function, checked=True):
+    def release(self, function):
         pawl.close()
-        flow = workflow(name="flow", checked=checked)(function)
+        flow = workflow(name="flow")(function)
         pawl.serve(Mailer, flow)
-        return flow.ref(str(checked))
+        return flow.ref("1")
 
     @contextlib.contextmanager
     def suspension(self):
@@ -82,11 +82,11 @@ class OpenRuns(unittest.TestCase):
         with self.suspension():
             receive("go", bool)
 
-    def upgraded(self, first, second, checked=True):
+    def upgraded(self, first, second):
         """Runs one release up to its pause, and returns the result of the run under another."""
-        pawl.start(self.release(first, checked))
+        pawl.start(self.release(first))
         self.suspensions.get(timeout=PATIENCE)
-        ref = self.release(second, checked)
+        ref = self.release(second)
         pawl.offer(ref, "go", True)
         return pawl.attach(ref).result()
 
@@ -129,7 +129,7 @@ class OpenRuns(unittest.TestCase):
                 act_on("refund", plain_do, "refund")
 
         with self.assertRaisesRegex(pawl.PawlError, r'"charge"\.cents is recorded') as raised:
-            self.upgraded(first, second, checked=False)
+            self.upgraded(first, second)
         self.assertEqual((raised.exception.code, world), ("parked", {}))
 
     def test_a_time_out_of_asyncio_comes_in_each_attempt(self):

@@ -1,12 +1,12 @@
-"""The starts of edition 3: their answers, their ids, their handles and their inputs."""
+"""Starts: their answers, their ids, their handles and their inputs."""
 
 import asyncio
 from dataclasses import dataclass
 from typing import Any
 
 import pawl
-from editions import Program, restart
 from pawl.testing import advance, explore
+from program import Program
 
 
 @dataclass
@@ -28,7 +28,6 @@ class RenamedFee:
 class OwnRuns(Program):
     def setUp(self) -> None:
         super().setUp()
-        restart(3)
 
         @pawl.workflow
         def parcel(hours: int) -> int:
@@ -101,10 +100,10 @@ class OwnRuns(Program):
             ship("old")
             ship("new")
 
-        order = self.release("v1", before, self.parcel, edition=3)
+        order = self.release("v1", before, self.parcel)
         pawl.start(order.ref("a"))
         self.eventually(lambda: order.runs(at="go"))
-        order = self.release("v2", after, self.parcel, edition=3)
+        order = self.release("v2", after, self.parcel)
         pawl.offer(order.ref("a"), "go", True)
         self.assertEqual((self.settled(order).status, answers), ("parked", {("old", True)}))
         self.assertEqual((self.effects, [run.id for run in self.parcel.runs()]), (["pack"], ["old"]))
@@ -170,7 +169,7 @@ class OwnRuns(Program):
         def charge(fee: kind) -> None:
             pawl.act_on("charge", self.do, repr(fee))
 
-        return self.release(version, charge, edition=3)
+        return self.release(version, charge)
 
     def fire_on_other_release(self, fee: Any, declaring: str, other: str, lost: str, **kinds: Any) -> None:
         workflows = {version: self.host_fee(version, kind) for version, kind in kinds.items()}

@@ -1,7 +1,7 @@
-"""In edition 2, a run stops and goes on with its parked callee."""
+"""A run stops and goes on with its parked callee."""
 
 import pawl
-from editions import Program
+from program import Program
 
 
 class ParkedCallee(Program):

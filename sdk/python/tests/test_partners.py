@@ -8,13 +8,11 @@ from datetime import timedelta
 from typing import Any
 
 import pawl
-from editions import restart
 from partner import NO_ANSWER, QUICK, WithPartner
 from pawl.testing import explore
 
 POSTER = """
 import sys, urllib.request, pawl
-pawl.edition(3)
 
 @pawl.workflow
 def order() -> str:
@@ -69,7 +67,6 @@ class AtMostOnce(Posting):
         self.assertEqual(self.partner.arrived, ["post"])
 
     def test_no_exploration_posts_twice(self) -> None:
-        restart(3)
         order, seen = pawl.workflow(self.posting(pawl.AT_MOST_ONCE)), set()
 
         def scenario() -> None:
@@ -83,7 +80,7 @@ class AtMostOnce(Posting):
     def test_only_not_done_leads_to_another_try(self) -> None:
         self.partner.statuses = [401, 503]
         order = self.posting(pawl.AT_MOST_ONCE, pawl.KEEP_STEP, QUICK)
-        self.assertEqual((self.begin(order, edition=2).result(), len(self.partner.arrived)), ("unconfirmed", 2))
+        self.assertEqual((self.begin(order).result(), len(self.partner.arrived)), ("unconfirmed", 2))
 
     def test_an_error_that_escapes_waits_for_a_settlement(self) -> None:
         async def order() -> str:
@@ -108,11 +105,6 @@ class AtMostOnce(Posting):
         run = pawl.start(Account.ref("1").publish)
         self.eventually(lambda: run.status().status == "parked")
         self.assertEqual(self.partner.arrived, ["post"])
-
-    def test_edition_1_refuses_it(self) -> None:
-        self.assertRaisesRegex(
-            pawl.PawlError, "edition 2", self.begin(self.posting(pawl.AT_MOST_ONCE), edition=1).result
-        )
 
     def test_a_tell_refuses_it(self) -> None:
         def order() -> None:
@@ -139,7 +131,6 @@ class NotDone(Posting):
 
     def duration(self, policy: pawl.Backoff, *statuses: int) -> timedelta:
         """Returns the virtual time that a post needs."""
-        restart(3)
         order, times = pawl.workflow(self.posting(policy)), []
 
         def scenario() -> None:

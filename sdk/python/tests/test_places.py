@@ -1,7 +1,7 @@
 """Limits on open runs, and schedules that do not overlap, on the real engine."""
 
 import pawl
-from editions import Program
+from program import Program
 
 
 class Places(Program):

@@ -8,8 +8,8 @@ import sys
 from typing import Any
 
 import pawl
-from editions import Program, restart
 from pawl.testing import advance, explore
+from program import Program
 
 
 class Tally(pawl.Actor):
@@ -44,7 +44,7 @@ asyncio.run(main())
 class PlainHelpers(Program):
     def setUp(self) -> None:
         super().setUp()
-        self.order = self.release("v1", collect, Tally, edition=3)
+        self.order = self.release("v1", collect, Tally)
         self.ref, self.tally = self.order.ref("1"), Tally.ref("t")
 
     def under_handler(self, helper: Any) -> Any:
@@ -217,5 +217,4 @@ class PlainHelpers(Program):
             await advance()
             self.assertEqual(await pawl.call(self.tally.read), 1)
 
-        restart(3)
         self.assertGreater(explore([Tally], scenario, failures=1).runs, 1)

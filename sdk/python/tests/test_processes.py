@@ -10,11 +10,10 @@ from collections.abc import Callable
 from typing import Any
 
 import pawl
-from editions import Program
+from program import Program
 
 POOL = """
 import asyncio, multiprocessing, os, signal, sys, threading, time, pawl
-pawl.edition(3)
 def render(key):
     for _ in range(10):
         with multiprocessing.get_context("fork").Pool(2) as pool:
@@ -41,7 +40,6 @@ else:
 
 HANDLER = """
 import asyncio, signal, sys, pawl
-pawl.edition(3)
 signal.signal(signal.SIGTERM, lambda *_: sys.exit(7))
 async def work(key):
     signal.raise_signal(signal.SIGTERM)
@@ -90,18 +88,18 @@ class Exits(Program):
     async def parse_in_task(self, key: str) -> str:
         return await asyncio.create_task(self.aparse(key))
 
-    def check(self, function: object, edition: int = 3) -> None:
-        order = self.release("v1", function, edition=edition)
+    def check(self, function: object) -> None:
+        order = self.release("v1", function)
         pawl.start(order.ref("1"))
         self.assertEqual(self.settled(order).status, "done")
         self.assertEqual(self.effects, [self.effects[0]] * 2)
         self.logged("SystemExit(2)")
 
-    def check_async(self, code: Callable[[str], Any], edition: int = 3) -> None:
+    def check_async(self, code: Callable[[str], Any]) -> None:
         async def order() -> Any:
             return await pawl.act("parse", code)
 
-        self.check(order, edition)
+        self.check(order)
 
     def test_in_a_plain_workflow(self) -> None:
         self.check(lambda: pawl.act("parse", self.parse))
@@ -114,9 +112,6 @@ class Exits(Program):
 
     def test_in_a_task(self) -> None:
         self.check_async(self.parse_in_task)
-
-    def test_edition_1_tries_again_too(self) -> None:
-        self.check_async(self.aparse, edition=1)
 
     def test_outside_of_actions_other_runs_go_on(self) -> None:
         async def order() -> str:

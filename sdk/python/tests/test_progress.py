@@ -35,12 +35,12 @@ async def import_pages_async(commits: bool, key: str) -> int:
     raise pawl.Retry("busy", after="1h")
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 def copy(commits: bool) -> int:
     return pawl.act_on("copy", import_pages, commits)
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def copy_async(commits: bool) -> int:
     return await pawl.act_on("copy", import_pages_async, commits)
 
@@ -70,12 +70,12 @@ async def stall_async(key: str) -> str:
     return "late"
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 def stalls() -> str:
     return pawl.act("copy", stall, impatient)
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 async def stalls_async() -> str:
     return await pawl.act("copy", stall_async, impatient)
 
@@ -95,7 +95,7 @@ class Progress(unittest.TestCase):
             pawl.commit_progress(Position(3))
             raise pawl.Failure("no quota")
 
-        @pawl.workflow(checked=True)
+        @pawl.workflow
         def renders() -> None:
             pawl.act("done", finish, pawl.undo(stop))
             pawl.act("render", render, pawl.undo(stop))

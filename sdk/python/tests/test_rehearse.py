@@ -26,7 +26,7 @@ class Prices(pawl.Actor):
 
 
 def release(function: Callable[[int], Any]) -> Any:
-    return workflow(name="order", checked=True)(function)
+    return workflow(name="order")(function)
 
 
 async def present(item: int) -> None:

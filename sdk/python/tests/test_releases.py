@@ -86,7 +86,7 @@ class Releases(unittest.TestCase):
     def deploy(self, version, code, **options):
         pawl.close()
         pawl.connect(f"local:{self.data}?durability=process", version=version)
-        pawl.serve(order := workflow(name="order", checked=True, **options)(code))
+        pawl.serve(order := workflow(name="order", **options)(code))
         return order
 
     def settled(self, order, *statuses):
@@ -111,7 +111,7 @@ class Releases(unittest.TestCase):
         order = self.deploy("v1", charge("paid"))
         pawl.start(order.ref("1"))
         self.settled(order, "waiting")
-        (misfit,) = pawl.check(workflow(name="order", checked=True)(typo))
+        (misfit,) = pawl.check(workflow(name="order")(typo))
         self.assertRegex(misfit, 'would park at "charge".*claen')
 
     def test_a_new_step_whose_result_is_read_runs(self):

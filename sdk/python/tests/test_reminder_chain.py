@@ -3,12 +3,11 @@
 from datetime import UTC, datetime
 
 import pawl
-from editions import Program, restart
+from program import Program
 
 
 class ReminderChain(Program):
     def test_a_fixed_release_resumes_a_chain_that_an_exception_has_ended(self) -> None:
-        restart(3)
         effects, has_bug = self.effects, True
 
         class Meter(pawl.Actor):

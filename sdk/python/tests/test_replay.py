@@ -54,9 +54,9 @@ class Booking:
 
 
 class Explored(unittest.TestCase):
-    def play(self, function, judge, *input, checked=True, failures=1):
+    def play(self, function, judge, *input, failures=1):
         """Runs a workflow for a month in each schedule, and passes its result to judge."""
-        flow = workflow(checked=checked)(function)
+        flow = workflow(function)
 
         def scenario():
             world.clear()
@@ -102,7 +102,7 @@ class Branches(Explored):
                 await act("charge", partial(do, item))
                 await sleep("pause", "1d")
 
-        self.play(flow, self.effects(1, 2, 3), checked=False)
+        self.play(flow, self.effects(1, 2, 3))
 
     def test_a_cancelled_branch_does_not_go_on_in_a_replay(self):
         async def ship():
@@ -236,12 +236,11 @@ class Mistakes(Explored):
             sleep("later", "1d")
 
         texts = {unanswered: "as a condition", pooled: "copy_context", unawaited: "if await", unsteady: '"charge"'}
-        for (function, text), checked in itertools.product(texts.items(), (False, True)):
-            with self.subTest(function.__name__, checked=checked):
+        for function, text in texts.items():
+            with self.subTest(function.__name__):
                 with self.assertRaisesRegex(AssertionError, text):
-                    self.play(function, lambda _: None, checked=checked, failures=0)
-                if checked:
-                    self.assertEqual(world, {})
+                    self.play(function, lambda _: None, failures=0)
+                self.assertEqual(world, {})
 
 
 class Explorer(Explored):
@@ -249,6 +248,5 @@ class Explorer(Explored):
         def flow():
             act_on("book", plain_do, uuid4().hex)
 
-        for checked in True, False:
-            with self.assertRaisesRegex(AssertionError, 'the action "book" has the input'):
-                self.play(flow, lambda _: None, checked=checked)
+        with self.assertRaisesRegex(AssertionError, 'the action "book" has the input'):
+            self.play(flow, lambda _: None)

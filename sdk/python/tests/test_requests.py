@@ -1,11 +1,11 @@
-"""Requests between runs, and the ends of requests, in edition 2 on virtual time."""
+"""Requests between runs, and the ends of requests, on virtual time."""
 
 from collections.abc import Callable
 from dataclasses import dataclass
 
 import pawl
-from editions import Program
 from pawl.testing import advance, explore
+from program import Program
 
 
 @dataclass

@@ -27,16 +27,16 @@ class Payer(pawl.Actor):
 
     def pay(self):
         self.paid += 1
-        pawl.act("charge", charge)
+        pawl.act(self, "charge", charge)
         return [self.paid, pawl.current().attempt]
 
     async def pay_async(self):
         self.paid += 1
-        await pawl.act("charge", charge)
+        await pawl.act(self, "charge", charge)
         return [self.paid, pawl.current().attempt]
 
     async def pay_in_time(self):
-        await asyncio.wait_for(pawl.act("charge", charge), 1000)
+        await asyncio.wait_for(pawl.act(self, "charge", charge), 1000)
         return pawl.current().attempt
 
 

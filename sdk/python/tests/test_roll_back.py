@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from typing import Any
 
 import pawl
-from editions import Program
+from program import Program
 
 
 @dataclass

@@ -70,7 +70,7 @@ class Running(unittest.TestCase):
         warnings.simplefilter("ignore")
 
     def test_actions_that_wait_for_their_next_try_stop_no_other_call(self):
-        scripts["down"] = lambda _: act("a", unavailable)
+        scripts["down"] = lambda case: act(case, "a", unavailable)
         for n in range(80):
             pawl.start(Case.ref(f"down {n}").run, "down")
         self.assertEqual(inside("quiet", lambda _: 1), 1)
@@ -93,33 +93,30 @@ class Running(unittest.TestCase):
         inside("waits", script)
         self.assertEqual(Case.ref("waits").peek(), [5, []])
 
-    def test_an_action_that_changes_a_field_is_a_warning_and_an_error_in_explore(self):
+    def test_an_action_that_changes_a_field_fails_its_method(self):
         def caught(case):
             with contextlib.suppress(pawl.PawlError):
-                act("a", lambda key: case.add(1))
+                act(case, "a", lambda key: case.add(1))
 
         async def appending(case):
             async def code(key):
                 await asyncio.sleep(0)
                 case.items.append(1)
 
-            await asyncio.gather(act("a", code), act("b", code))
+            await asyncio.gather(act(case, "a", code), act(case, "b", code))
 
         async def threaded(case):
-            await act("a", lambda key: asyncio.to_thread(case.add, 1))
+            await act(case, "a", lambda key: asyncio.to_thread(case.add, 1))
 
         def scenario():
             for script in changing:
                 with self.assertRaisesRegex(pawl.PawlError, r'the action "[ab]" changes Case\.'):
                     inside("acting", script)
 
-        changing = caught, appending, threaded, lambda case: act("a", lambda key: case.items.append(1))
+        changing = caught, appending, threaded, lambda case: act(case, "a", lambda key: case.items.append(1))
         explore([Case], scenario, failures=0)
-        with self.assertLogs("pawl", "WARNING") as logs:
-            for script in changing:
-                inside("acting", script)
-        self.assertEqual(Case.ref("acting").peek(), [2, [1, 1, 1]])
-        self.assertIn("an action of Case.run changes Case.n", logs.output[0])
+        scenario()
+        self.assertEqual(Case.ref("acting").peek(), [0, []])
 
     def test_a_method_changes_its_fields_beside_its_actions_and_in_its_threads(self):
         async def script(case):
@@ -134,7 +131,7 @@ class Running(unittest.TestCase):
                 case.items.append(1)
                 done.set()
 
-            await asyncio.gather(act("slow", slow), beside())
+            await asyncio.gather(act(case, "slow", slow), beside())
 
         inside("beside", script)
         Case.ref("beside").add_in_thread()
@@ -186,7 +183,9 @@ class Running(unittest.TestCase):
                 with self.subTest(client=name, cut=cut):
                     answers[:] = cut, head + b"Content-Length: 2\r\n\r\nok"
                     module = importlib.import_module(name)
-                    self.assertEqual(inside("client", lambda _, c=client, m=module: act("get", lambda key: c(m))), "ok")
+                    self.assertEqual(
+                        inside("client", lambda case, c=client, m=module: act(case, "get", lambda key: c(m))), "ok"
+                    )
 
     def test_explore_ends_if_an_action_calls_from_outside(self):
         def add_once(key):
@@ -194,7 +193,7 @@ class Running(unittest.TestCase):
                 return pawl.start(Case.ref("b").add, 1, key=key).result()
 
         def scenario():
-            assert inside("a", lambda _: act("a", add_once)) == 1
+            assert inside("a", lambda case: act(case, "a", add_once)) == 1
 
         report = explore([Case], scenario, failures=1)
         self.assertTrue(report.complete and report.runs > 5)

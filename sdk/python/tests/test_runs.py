@@ -9,7 +9,7 @@ import pawl
 from pawl.testing import advance, explore
 
 
-@pawl.workflow(checked=True)
+@pawl.workflow
 def order(customer: str) -> str:
     pawl.set_label("customer", customer)
     pawl.act_on("charge", lambda cents, key: cents + 1, 5)

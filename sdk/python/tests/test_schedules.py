@@ -3,7 +3,7 @@
 from datetime import timedelta
 
 import pawl
-from editions import Program
+from program import Program
 
 
 class Schedules(Program):

@@ -13,8 +13,8 @@ from unittest import mock
 
 import pawl
 import slipping
-from editions import Program, restart
 from pawl.testing import advance, explore
+from program import Program
 
 LIST = (Path(__file__).parent / "../../conform/slips.txt").read_text().splitlines()
 SLIPS = {row[0]: row[3] for row in map(str.split, LIST) if row and row[0] != "#"}
@@ -53,10 +53,6 @@ class Slips(Program):
         cls.addClassCleanup(server.shutdown)
         slipping.partner = server.server_address
 
-    def setUp(self) -> None:
-        super().setUp()
-        restart(3)
-
     def test_each_slip_of_the_list_is_named_with_its_line_and_advice(self) -> None:
         for slip, promise in SLIPS.items():
             with self.subTest(slip):
@@ -89,11 +85,6 @@ class Slips(Program):
         scenario = mock.patch("slipping.post", int)(lambda: order.ref("1")())
         self.assertRaisesRegex(AssertionError, "uses the network", explore, [order], scenario)
 
-    def test_edition_2_only_warns(self) -> None:
-        restart(2)
-        self.assertEqual(report_of(slipping.clock_behind_a_value), "")
-        self.assertEqual(self.logged("reads the clock with datetime.now").levelno, logging.WARNING)
-
     def test_a_tracer_and_a_profiler_keep_their_events(self) -> None:
         for install, earlier in (
             (threading.settrace, threading.gettrace()),
@@ -124,11 +115,10 @@ class Slips(Program):
             pawl.receive("go", bool)
             slipping.uuid_in_an_input()
 
-        order = self.release("v1", waits, edition=3)
+        order = self.release("v1", waits)
         pawl.start(order.ref("1"))
         self.settled(order, "waiting")
         self.assertEqual((set(self.effects), self.lines()), ({None}, []))
         findings = pawl.check(order)
         self.assertRegex("\n".join(findings), r"slipping.py:\d+: .*uuid4.*\n.*test_slips.py:\d+: .*time.time")
         self.assertEqual(pawl.rehearse(order).misfits, findings)
-        self.assertEqual(pawl.check(self.release("v2", waits, edition=2)), [])

@@ -1,8 +1,8 @@
-"""In edition 2, a wait for the result of a start gets the result of no other run."""
+"""A wait for the result of a start gets the result of no other run."""
 
 import pawl
-from editions import Program
 from pawl.testing import advance, explore
+from program import Program
 
 
 class StartResult(Program):

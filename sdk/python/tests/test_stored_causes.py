@@ -3,8 +3,8 @@
 from unittest import mock
 
 import pawl
-from editions import Program
 from pawl._running.waivers import Waivers
+from program import Program
 
 
 class StoredCauses(Program):
@@ -13,6 +13,6 @@ class StoredCauses(Program):
             "the workflow order tests a question, which is true whatever its answer: "
             "test its answer, from receive, wait or aresult, or write `is not None`"
         )
-        order = self.release("v1", lambda: "yes" if pawl.ask("approved", bool) else "no", edition=3)
+        order = self.release("v1", lambda: "yes" if pawl.ask("approved", bool) else "no")
         with mock.patch.object(Waivers, "has", lambda _, cause: cause == stored):
             self.assertEqual(pawl.start(order.ref("1")).result(), "yes")

@@ -10,7 +10,7 @@ from typing import Any
 from unittest import mock
 
 import pawl
-from editions import Program
+from program import Program
 
 
 @dataclass

@@ -54,7 +54,6 @@ class Thrown(Explored):
 
         want = "card_declined", Decimal("1.10"), Receipt(5), 402, True, Order.DoesNotExist, (17,)
         self.play(flow, self.same_in_each_attempt((*want, "declined", False)))
-        self.play(flow, self.same_in_each_attempt((*want, "CardError: declined", True)), checked=False)
 
     def test_only_a_certain_failure_is_a_refusal(self):
         def outage(key):
@@ -73,8 +72,7 @@ class Thrown(Explored):
                     found.append(pawl.is_refusal(e))
             return found
 
-        for checked in True, False:
-            self.play(flow, lambda got: self.assertEqual(got, [True, False, False, False]), checked=checked, failures=0)
+        self.play(flow, lambda got: self.assertEqual(got, [True, False, False, False]), failures=0)
 
     def test_a_failure_keeps_the_types_of_its_attributes(self):
         def amount() -> str:

@@ -1,4 +1,4 @@
-"""In edition 3 each try gets its own copy of the input."""
+"""Each try gets its own copy of the input."""
 
 import asyncio
 import collections
@@ -42,11 +42,6 @@ class Inputs(WithPartner):
 
     def test_each_try_sends_the_same_amount(self) -> None:
         self.assertEqual((self.begin(self.paying()).result(), self.partner.arrived), (1000, ["970"] * 3))
-
-    def test_edition_2_warns_once(self) -> None:
-        self.begin(self.paying(), edition=2).result()
-        self.assertEqual(self.partner.arrived, ["970", "940", "910"])
-        self.assertEqual(sum("changed the input" in line for line in self.lines()), 1)
 
     def test_a_later_change_by_the_workflow_reaches_no_try(self) -> None:
         async def order() -> None:

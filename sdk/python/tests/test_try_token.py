@@ -34,7 +34,7 @@ def set_store(value: int, key: str) -> bool:
 
 class Accumulator(pawl.Actor):
     def set(self, value: int) -> bool:
-        return pawl.act_on("set", set_store, value, pawl.backoff(first="1ms", timeout="200ms"))
+        return pawl.act_on(self, "set", set_store, value, pawl.backoff(first="1ms", timeout="200ms"))
 
     def outside(self) -> str:
         return pawl.try_token()

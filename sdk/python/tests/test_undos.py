@@ -44,7 +44,7 @@ class Porter(pawl.Actor):
         pawl.act(self, "close", lambda key: done.setdefault(key, f"close {door}"))
 
 
-@workflow(checked=True)
+@workflow
 def order(cents: int) -> None:
     act_on("lock", lock, "a", finally_(unlock))
     act_on("charge", charge, cents, undo(refund))
@@ -54,14 +54,14 @@ def order(cents: int) -> None:
         raise pawl.Failure("too little")
 
 
-@workflow(checked=True)
+@workflow
 def rounds() -> None:
     for door in "ab":
         act_on("lock", lock, door, finally_(unlock))
         pawl.drop_undos()
 
 
-@workflow(checked=True)
+@workflow
 def silent() -> None:
     def unanswered(cents: int, key: str) -> Receipt:
         raise ConnectionError

@@ -1,13 +1,12 @@
 """Work that code returns instead of doing it does not count as done."""
 
 import asyncio
-import time
 from collections.abc import AsyncIterator, Callable, Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from typing import Any
 
 import pawl
-from editions import Program, restart
+from program import Program
 
 Effect = Callable[[], None]
 
@@ -74,39 +73,6 @@ class Unfinished(Program):
         never: Future[None] = Future()
         self.undo_with(lambda: None if never.cancelled() else never, "a", timeout="200ms")
         self.assertTrue(never.cancelled())
-
-    def outlast_time_out(self, refund: Callable[[], object], edition: int = 2) -> None:
-        """Checks that an undo ends with its job. A busy machine may make a try late before its job, so there are further tries."""
-        pawl.close()
-        restart(edition)
-        self.effects.clear()
-        undo = pawl.undo_function(pawl.backoff(first="1ms", timeout="200ms", attempts=5), name="refund")(refund)
-
-        def pay() -> None:
-            pawl.act("charge", lambda key: None, pawl.finally_(undo))
-            pawl.drop_undos()
-            pawl.act("mail", lambda key: self.effects.append("mail"))
-
-        self.deploy(order := pawl.workflow(name="order")(pay), undo)
-        pawl.start(order.ref(str(edition)))
-        self.eventually(lambda: "mail" in self.effects or self.effects.count("begun") >= 5)
-        self.assertEqual(self.effects[-2:], ["ended", "mail"])
-
-    def long_job(self) -> None:
-        self.effects.append("begun")
-        time.sleep(0.4)
-        self.effects.append("ended")
-
-    def test_before_edition_3_a_time_out_spares_the_jobs_of_a_pool(self) -> None:
-        with ThreadPoolExecutor(1) as pool:
-            for edition in 1, 2:
-                self.outlast_time_out(lambda: [pool.submit(self.long_job), pool.submit(lambda: None)], edition)
-
-    def test_before_edition_3_a_time_out_spares_a_task(self) -> None:
-        async def refund() -> asyncio.Task[None]:
-            return asyncio.create_task(asyncio.to_thread(self.long_job))
-
-        self.outlast_time_out(refund)
 
     def test_an_action_that_returns_work_is_parked(self) -> None:
         def pay(form: str) -> None:

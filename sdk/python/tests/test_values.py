@@ -167,8 +167,8 @@ class Values(OnEngine):
         def travel(store):
             store.at, store.points["k"] = point.at, point
             question = pawl.ask("q", Point, point)
-            pawl.act("answer", lambda _: pawl.answer(question.id, point) and None)
-            return [pawl.act("a", lambda _: point, returns=Point), question.wait()]
+            pawl.act(store, "answer", lambda _: pawl.answer(question.id, point) and None)
+            return [pawl.act(store, "a", lambda _: point, returns=Point), question.wait()]
 
         got = [*inside("zone", travel), Store.ref("zone").echo(point)]
         pawl.Topic("t").subscribe(Store.ref("zone").hear)
@@ -207,7 +207,7 @@ class Values(OnEngine):
             (Seat, noted, "note would be lost"),
         ]:
             with self.subTest(says), self.assertRaisesRegex(pawl.PawlError, says):
-                inside("refused", lambda _, k=kind, v=value: pawl.act("a", lambda _: v, returns=k))
+                inside("refused", lambda store, k=kind, v=value: pawl.act(store, "a", lambda _: v, returns=k))
 
     def test_deep_nesting_and_huge_numbers_fail_their_own_call_only(self):
         for text in "[" * 600 + "]" * 600, "[" * 5000 + "]" * 5000, "9" * 4301, '{"a":"\\"}","b":[1e999]}':
@@ -333,7 +333,7 @@ class Values(OnEngine):
             self.assertIn(says, "\n".join(logs.output))
 
     def test_an_answer_must_fit_the_declared_type(self):
-        def ask(_):
+        def ask(store):
             question = pawl.ask("approval", Decision)
 
             def answer(_):
@@ -341,7 +341,7 @@ class Values(OnEngine):
                     self.assertRaises(pawl.PawlError, pawl.answer, question.id, wrong)
                 pawl.answer(question.id, {"ok": True, "seats": {"1": {"below": {"n": 2}}}, "webhook": 1})
 
-            pawl.act("answer", answer)
+            pawl.act(store, "answer", answer)
             return question.wait()
 
         self.assertEqual(inside("ask", ask), Decision(True, seats={1: Seat(0, Seat(2))}))

@@ -1,4 +1,4 @@
-"""The loop with an approval of docs/guides/agents.md, over releases and redos: python approvals.py EDITION."""
+"""The loop with an approval of docs/guides/agents.md, over releases and redos: python approvals.py."""
 
 import asyncio
 import contextlib
@@ -7,7 +7,6 @@ import json
 import os
 import queue
 import subprocess
-import sys
 import tempfile
 import time
 import unittest
@@ -24,7 +23,6 @@ from scripted_model import PATIENCE, environment
 server = Model()
 os.environ |= environment(server) | {"PAWL_SUSPEND_AFTER": "0"}
 agents.set_default_openai_api("chat_completions")
-pawl.edition(int(sys.argv.pop(1)))
 
 PROMPT = "refund | say done"
 keys: list[str] = []

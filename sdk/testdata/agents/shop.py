@@ -2,6 +2,7 @@
 
 import asyncio
 import os
+from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import date
 
@@ -12,6 +13,7 @@ from pawl.agents import tool_key
 QUICK = pawl.Backoff(attempts=4, first="10ms")
 IMPATIENT = pawl.Backoff(attempts=1, timeout="200ms")
 TLS = httpx2.create_ssl_context()  # loading it for each request would take most of the tests' time
+_chat = ContextVar[pawl.Actor]("chat")  # whose method runs the agent
 
 
 class Counter(pawl.Actor):
@@ -47,7 +49,7 @@ def weigh(order: int) -> Weight:
 
 async def wait(order: int) -> str:
     """A plain tool with an action of its own."""
-    return await pawl.act("wait", lambda key: post("wait", key))
+    return await pawl.act(_chat.get(), "wait", lambda key: post("wait", key))
 
 
 async def think_it_over(order: int) -> str:
@@ -67,7 +69,8 @@ async def run_late(run, unanswered):
 
 
 def options(chat):
-    """Returns the options of an adapter."""
+    """Returns the options of an adapter, and gives the plain tools their actor."""
+    _chat.set(chat)
     return {
         "preview": None if "whole" in chat.id else chat.events,
         "plain_tools": ["count", "wait"],

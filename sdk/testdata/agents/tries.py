@@ -1,4 +1,4 @@
-"""The tries of tools and models in edition 3: python tries.py."""
+"""The tries of tools and models: python tries.py."""
 
 import asyncio
 import contextlib

@@ -73,7 +73,7 @@ SITUATIONS |= {
     "You send a tell from a client": lambda: pawl.tell(Cart.ref("ann").add, 1),
     "You misspell a duration": lambda: pawl.backoff(timeout="10 sek"),
     "You pass a datetime without a time zone": lambda: pawl.start(order.ref("1"), 100, after=datetime(2030, 1, 1)),
-    "You declare two different editions": lambda: pawl.edition(2),
+    "You set two different default policies": lambda: pawl.default_policy(pawl.backoff(timeout="1h")),
     "You attach to an invocation without a type": lambda: pawl.attach("some-id"),
     "You pass or_start an input that is not a tuple": lambda: pawl.offer(order.ref("1"), "paid", True, or_start=100),
     "You call connect after serve": lambda: pawl.connect("./other"),

@@ -1,4 +1,4 @@
-"""The programs of test_tools.py: `programs.py NAME EDITION` prints the JSON of its result."""
+"""The programs of test_tools.py: `programs.py NAME` prints the JSON of its result."""
 
 import asyncio
 import contextlib
@@ -20,7 +20,6 @@ import pawl
 from pawl.testing import explore
 
 PATIENCE = 120  # seconds
-pawl.edition(int(sys.argv[2]))
 
 
 def with_fastapi() -> object:
@@ -147,7 +146,7 @@ def with_sentry() -> object:
     def parse(document: dict[str, str], key: str) -> str:
         return document["title"]
 
-    @pawl.workflow(checked=sys.argv[2] == "1")
+    @pawl.workflow
     def ingest() -> str:
         return pawl.act_on("parse", parse, dict[str, str](), pawl.backoff(first="1ms", max="1ms"))
 
@@ -171,8 +170,7 @@ def with_logging() -> object:
 
     class Handler(logging.Handler):
         def emit(self, record: logging.LogRecord) -> None:
-            if "edition" not in record.getMessage():
-                lines.put(f"{record.levelname} {record.getMessage()}")
+            lines.put(f"{record.levelname} {record.getMessage()}")
 
     def fetch(key: str) -> None:
         if errors:

@@ -12,8 +12,7 @@ import psycopg_pool
 import pydantic_ai
 from pawl.agents import tool_key
 
-RULES = os.environ["RULES"]
-pawl.edition(3 if RULES == "3" else 2, pawl.backoff(patient=True, max="2ms", timeout="5s") if RULES else None)
+pawl.default_policy(pawl.backoff(max="2ms", timeout="5s"))
 
 pool = psycopg_pool.ConnectionPool(os.environ["DATABASE"], open=True)
 locked_out = psycopg_pool.NullConnectionPool(os.environ["LOCKED_OUT"], open=True)

@@ -81,7 +81,5 @@ async def _relay(scope: _Fields, user: ConsoleUser | None, body: bytes) -> _Fiel
     }
     if user:
         request |= {"name": user.name, "role": user.role}
-    engine = link()
-    engine.need("console")
-    answer: _Fields = (await engine.request({"op": "console", "value": request}))["value"]
+    answer: _Fields = (await link().request({"op": "console", "value": request}))["value"]
     return answer

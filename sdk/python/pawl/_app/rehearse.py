@@ -75,7 +75,6 @@ def rehearse(
     if file is not None:
         request["file"] = Path(file).read_text("utf-8", "replace")
     with reading_link() if file is None else _temporary_link() as own:
-        own.need("rehearse")
         found = request_with_code(own, [Type(cls) for cls in classes], request)
     verdicts = [Verdict(**{f.name: v[f.name] for f in fields(Verdict)}) for v in found["verdicts"]]
     return Rehearsal(found["summary"], found["misfits"], verdicts, found["omitted"])
@@ -88,8 +87,6 @@ def request_with_code(own: Link, types: list[Type], request: Message) -> Any:
     """
     if any(WORKFLOW in t.methods for t in types):
         watch_pools()
-    if any("edition" in t.description for t in types):
-        own.need("edition")
     search = Search(types, _OBSERVED_REPLAYS)
     own.rehearsals[number := next(_numbers)] = {t.name: t for t in types}
     described = request | {"types": {t.name: t.description for t in types}, "rehearsal": number}

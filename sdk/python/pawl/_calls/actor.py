@@ -44,7 +44,6 @@ class Actor:
     - indexes: the fields by which `find` and `count` can look up actors.
     - actions_only: your promise that the methods touch the outside world only in actions. A call then needs one commit
       instead of two.
-    - park_on_panic: deprecated. With `edition(3)`, an unexpected exception always parks an invocation that has undos.
     """
 
     id: str
@@ -58,14 +57,11 @@ class Actor:
         was: dict[str, str] | None = None,
         idle: Duration = 0,
         indexes: Sequence[str] = (),
-        park_on_panic: bool = False,
         actions_only: bool = False,
     ) -> None:
         super().__init_subclass__()
         cls.__pawl_type__ = type or cls.__name__
         cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str) else list(indexes)}
-        if park_on_panic:
-            cls.__pawl_options__["park_on_panic"] = True
         if actions_only:
             cls.__pawl_options__["actions_only"] = True
         cls.__pawl_reference__ = _reference_class(cls)

@@ -3,7 +3,6 @@ from datetime import datetime
 from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar, overload
 
 from .._running.context import hooked, maybe_running, replay_here, running
-from .._running.edition import Rules
 from .._running.placeholder import placeholder
 from .._running.recorded import decode_result
 from .._running.waiting import Done, Pending, Work, block, tracked
@@ -87,7 +86,6 @@ class WorkflowRef(Remote, Generic[P, R]):
 def deadline_members(within: Duration | None) -> Message:
     if within is None:
         return {}
-    link().need("cancel")
     return {"within": max(seconds(within), 1e-6)}  # 0 is no deadline
 
 
@@ -97,7 +95,7 @@ async def stop(ids: list[str], reason: str, **members: str) -> None:
 
 def _once(name: str | None, target: Target, m: Message, undo: Undo | None, declared: Declaration | None) -> Message:
     run = running("once", ": elsewhere use start(method, input, key=...)")
-    options = undo_members(run, undo, m, target.method.result_type) | declared_members(run, declared)
+    options = undo_members(run, undo, m, target.method.result_type) | declared_members(declared)
     if name is None and run.is_workflow:  # the engine names the call
         return options
     return {"name": text("the name of a call made once", name), **options}
@@ -178,7 +176,7 @@ def tell(method: Any, /, *args: Any, **kwargs: Any) -> None:
     run = running("tell", ": elsewhere use start(method, input)")
     options: Message = {}
     if isinstance(method, Declaration):
-        options, method, args = declared_members(run, method), args[0], args[1:]
+        options, method, args = declared_members(method), args[0], args[1:]
     run.effect({"op": "tell", **target_of(method).members(args, kwargs), **options})
 
 
@@ -245,7 +243,7 @@ class Invocation(Done, Generic[R]):
     def began(self) -> bool:
         """True if your `start` created the run. False if a run with this id existed, so that your input was ignored.
 
-        In a workflow of edition 3, each read of `began` is a recorded step, and async code must use
+        In a workflow, each read of `began` is a recorded step, and async code must use
         `await has_begun()`. Suppose a workflow's start finds a run that has ended or has a different input. That is
         often a mistake, so unless the workflow reads `began`, Pawl lists a `dropped_start` in `pawl problems`.
 
@@ -264,14 +262,12 @@ class Invocation(Done, Generic[R]):
         self._id()
         if "began" in self._answer:
             return
-        run = maybe_running("began") if self._start else None
-        if not run or not Rules.START_REPLIES.holds(run.message.get("edition")):
+        if not (self._start and maybe_running("began")):
             raise PawlError(
                 "bad_method",
                 "it is unknown whether this start created a run: began works only after the start of a workflow, in "
-                "a client with an engine newer than 0.7, or in a workflow of edition 3",
+                "a client or in a workflow",
             )
-        run.link.need("own_runs")
 
     async def _began(self) -> bool:
         if self._start:
@@ -305,7 +301,6 @@ class Invocation(Done, Generic[R]):
 
     def astatus(self) -> Work[Status]:
         """The async form of `status`: returns the current status."""
-        link().need("cancel")
         return tracked("astatus", _status(self.id, **self._own_run()))
 
     def cancel(self, reason: str = "") -> Done:
@@ -315,7 +310,6 @@ class Invocation(Done, Generic[R]):
         invocation to end, and does nothing if it has already ended. Inside a method, the cancellation is recorded with
         the method's outcome. In async code, await it.
         """
-        link().need("cancel")
         return Done("cancel", sending("cancel", stop([self.id], reason, **self._own_run())))
 
 
@@ -359,7 +353,6 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
                 "only the start of a workflow can have new_run: remove the option. To deduplicate the starts of a "
                 "method, pass key="
             )
-        link().need("new_run")
         m |= {"key": text("the key in new_run", new_run), "new_run": True}
     answer: Message = {}
     work = sending("start", request(m, answer=answer), waits_for_code=new_run is not None)

@@ -9,7 +9,6 @@ from .._running.waiting import Done, Work
 from .._wire.messages import Message, text
 from .actor import Actor
 from .calls import WorkflowRef, request, stop
-from .process import link
 from .sending import sending
 from .target import target_of
 
@@ -38,8 +37,6 @@ def cancel_run(run: WorkflowRef[..., Any], reason: str = "", *, or_wait: bool = 
     canceled before its code executes. If the run has already ended, or does not start within 7 days, Pawl lists the
     stored cancellation in `pawl problems`. In async code, await it.
     """
-    if or_wait:
-        link().need("replies")
     return Canceled("cancel_run", sending("cancel_run", _cancel_holders(run, reason, waits=or_wait)))
 
 
@@ -48,7 +45,6 @@ def _cancel_holders(actor: Actor | WorkflowRef[..., Any], reason: str, *, waits:
         raise TypeError(
             "cancel needs an actor, such as Chat.ref(id), or the ref of a workflow. For an invocation write invocation.cancel()"
         )
-    link().need("cancel")
     to = [actor.__pawl_type__, actor.id]
 
     async def work() -> bool:
@@ -72,6 +68,4 @@ def defer(method: Callable[[Answer[None]], object] | Callable[[], object]) -> No
     parameter, an `Answer[None]`, whose `error` is the invocation's error or None. If the invocation's last step is on
     this actor, the method runs before the actor's next request.
     """
-    run = running("defer")
-    run.link.need("cancel")
-    run.effect({"op": "defer", **target_of(method).named()})
+    running("defer").effect({"op": "defer", **target_of(method).named()})

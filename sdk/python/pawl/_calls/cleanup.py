@@ -14,7 +14,7 @@ def clean_up() -> AbstractContextManager[None]:
     put `with clean_up():` around the steps in a `finally` block. Actions, calls, sleeps, waits for events and child
     workflows then work as usual. Only a forced cancellation stops the block, so give its waits a time limit.
     """
-    running("clean_up").link.need("replay")
+    running("clean_up")
     return within(context.get()._replace(cleans_up=True))
 
 
@@ -27,5 +27,5 @@ def drop_undos() -> Done:
     It covers all parallel branches, and the undos from before a tail call. A step that has not returned yet keeps its
     undo. Each `finally_` among the dropped undos runs now, and `drop_undos` waits for it.
     """
-    running("drop_undos").link.need("replay")
+    running("drop_undos")
     return Done("drop_undos", request({"op": "drop_undos"}))

@@ -20,7 +20,6 @@ def clear_state() -> None:
     if run.is_workflow:
         advice = "use the option keep to limit how long an ended run stays"
         raise misuse("bad_method", f"clear_state is for actors, and a workflow has no state: {advice}")
-    run.link.need("clear_state")
     assert run.instance.state
     for name in run.type.maps:
         getattr(run.actor, name).clear()

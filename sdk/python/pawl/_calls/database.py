@@ -11,8 +11,7 @@ from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args
 from .._running.callers import caller, place_of
 from .._running.context import context
 from .._running.drivers import driver_of, execute, has_autocommitted
-from .._running.edition import Rules
-from .._running.misuse import misuse, suspect
+from .._running.misuse import misuse
 from .._running.pruned import check_not_pruned
 from .._running.readings import lost_by
 from .._running.transaction import Transaction, Work, try_transaction
@@ -27,7 +26,6 @@ from .actor import Actor
 from .calls import WorkflowRef
 from .flow import TRANSACTION, Option, act, act_on, undone_id
 from .many import start_members
-from .process import Process
 from .sending import Unsent
 from .target import target_of
 
@@ -210,7 +208,7 @@ def _committing(name: str, returns: object, code: Callable[..., Any]) -> Callabl
     async def work(tx: Transaction, *input: object) -> Any:
         if tx.state != "new":
             return at(what, kind.decode, _result_of(tx))
-        value = await tx.run(code, *(copy_of(input) if Rules.OWN_INPUTS.holds() else input))  # a conflict repeats it
+        value = await tx.run(code, *copy_of(input))  # a conflict repeats it
         await tx.store(recorded(at(what, kind.encode, value)))
         return value
 
@@ -302,23 +300,20 @@ def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
     A rejection must come before the insert.
     """
     insert = functools.partial(execute, tx, _INSERT_TELL, row | {"app": os.environ.get("PAWL_APP", "")})
-    probes = Rules.MISUSE_IS_ERROR.holds()
-    first = execute(tx, "SELECT 1", {}) if probes else insert()
+    first = execute(tx, "SELECT 1", {})
 
     def check(result: object) -> None:
         if has_autocommitted(tx, result):
             advice = "call it inside connection.transaction() or Django's atomic(), or switch autocommit off"
             problem = f"{what} is used outside of a transaction, so a rollback would not remove its row"
-            suspect(f"{problem}: {advice}", explores=Process.exploration is not None)
+            raise misuse("bad_method", f"{problem}: {advice}")
 
     async def finish() -> None:
         check(await first)
-        if probes:
-            await insert()
+        await insert()
 
     if inspect.isawaitable(first):
         return Done(what, finish() if context.get().run else Unsent(what, place_of(caller()), finish()))
     check(first)
-    if probes:
-        insert()
+    insert()
     return Done()

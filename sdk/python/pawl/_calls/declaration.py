@@ -3,9 +3,7 @@
 import enum
 from collections.abc import Sequence
 
-from .._running.edition import Rules
 from .._running.misuse import misuse
-from .._running.run import Run
 from .._wire.messages import Message
 
 
@@ -32,7 +30,7 @@ class Declaration(enum.Enum):
     response, your code gets an error for which `outcome_unknown` is true. If you do not catch that error, the
     invocation is parked until an operator settles the action, that is, records whether it took effect.
 
-    It implies KEEP_STEP, and needs edition 2 or later.
+    It implies KEEP_STEP.
     """
 
 
@@ -41,24 +39,22 @@ AT_MOST_ONCE = Declaration.AT_MOST_ONCE
 
 
 class Hint(enum.Enum):
-    """A declaration of an agent's adapter, which an older engine may ignore."""
+    """A declaration of an agent's adapter."""
 
     READ = "read"
     CALLBACK = "callback"  # no cancellation reaches the step, although it is no clean-up
     TOOL = "tool"
 
 
-def declared_members(run: Run, declared: Declaration | Hint | None) -> Message:
+def declared_members(declared: Declaration | Hint | None) -> Message:
     if declared is None:
         return {}
     if declared is AT_MOST_ONCE:
         raise misuse("bad_method", "only an action can be AT_MOST_ONCE: declare this step with KEEP_STEP")
-    if not isinstance(declared, Hint):
-        run.link.need("declare")
     return {"declared": declared.value}
 
 
-def declared_members_of_action(run: Run, what: str, given: Sequence[Declaration | Hint]) -> Message:
+def declared_members_of_action(what: str, given: Sequence[Declaration | Hint]) -> Message:
     members: Message = {"tool": True} if Hint.TOOL in given else {}
     declared = [d for d in given if d is not Hint.TOOL and not (d is KEEP_STEP and AT_MOST_ONCE in given)]
     if len(declared) > 1:
@@ -66,8 +62,5 @@ def declared_members_of_action(run: Run, what: str, given: Sequence[Declaration 
             f"{what} can have only one of READ_STEP, REPEAT_STEP and KEEP_STEP, and AT_MOST_ONCE counts as KEEP_STEP"
         )
     if AT_MOST_ONCE not in declared:
-        return members | declared_members(run, next(iter(declared), None))
-    if not Rules.AT_MOST_ONCE.holds():
-        raise misuse("bad_method", f"{what} is AT_MOST_ONCE, which needs edition 2 or later: declare pawl.edition(3)")
-    run.link.need("tries")
+        return members | declared_members(next(iter(declared), None))
     return members | {"at_most_once": True}

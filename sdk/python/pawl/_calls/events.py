@@ -30,8 +30,7 @@ def _request(
         m["within"] = seconds(timeout)
     if code.run and code.run.is_workflow and not code.action:
         run = running("request")
-        run.link.need("requests")
-        m |= undo_members(run, undo, {"input": m["value"]}, reply) | declared_members(run, declared)
+        m |= undo_members(run, undo, {"input": m["value"]}, reply) | declared_members(declared)
         return send(m | {"op": "request"}, kind)
     if code.run and not code.action:
         advice = "make it inside act, or in a workflow"
@@ -44,7 +43,6 @@ def _request(
         raise misuse("bad_method", "request takes undo= and declared= only inside a workflow: remove the option")
     if code.run and code.own:
         m |= {"of": code.run.message["run"], "action": code.own.key}
-    link().need("replies")
     return _as_client(m | {"reply": True}, kind, is_repeatable="key" in m and bool(code.run and code.run.is_workflow))
 
 
@@ -125,7 +123,7 @@ def refuse_requests(name: str) -> Done:
     long as the run is open. Both waiting and later requests get the error `not_found`. That lasts across tail calls,
     until the run waits for this name again. Events from `offer` are still buffered. In async code, await it.
     """
-    running("refuse_requests").link.need("requests")
+    running("refuse_requests")
     return Done("refuse_requests", send({"op": "refuse", "name": text("the name of a request", name)}))
 
 
@@ -146,7 +144,7 @@ def ask_batch(
     """
     if type(most) is not int:
         raise TypeError(f"most must be an int, the number of events in a full batch; it is {most!r}")
-    running("ask_batch").link.need("replies")
+    running("ask_batch")
     m, kind = ask_members(name, event, None, within, None)
     times: Message = {
         limit: seconds(time) for limit, time in (("quiet", quiet), ("longest", longest)) if time is not None

@@ -1,6 +1,5 @@
 """Actions, and waits for events."""
 
-import functools
 from collections.abc import Callable, Iterable
 from typing import Any, Generic, TypeVar, overload
 
@@ -8,7 +7,6 @@ from .._running.action import Action
 from .._running.backoff import Backoff, merged
 from .._running.context import context, running, within
 from .._running.default_policy import Default
-from .._running.edition import Rules
 from .._running.guard import context_of
 from .._running.key_parameter import check_key_parameter
 from .._running.limit import Limit, limit_members
@@ -93,8 +91,7 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
       `returns`. A value that does not match its type parks the invocation.
     - It raises a `Failure` (a declared error), which says that nothing happened: Pawl records the error, and `act`
       raises it.
-    - It raises anything else: Pawl retries with the same key. In edition 2, the tenth unexpected exception parks
-      the invocation, unless the policy has `patient=True`. A network error and `Retry` are not unexpected.
+    - It raises anything else: Pawl retries with the same key.
 
     Pawl does not trust a Failure that follows a lost response, because the earlier attempt may have taken effect. It
     keeps the undo and the key, and `act` raises an error that is not a Failure. See `outcome_unknown`, and
@@ -110,7 +107,7 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
     or failed. If the method fails, or you cancel the task that awaits `act`, Pawl stops the running attempt and records
     no value.
 
-    In edition 3, one kind of attempt is never stopped early: it has a `timeout`, no `progress_timeout`, and an undo or
+    One kind of attempt is never stopped early: it has a `timeout`, no `progress_timeout`, and an undo or
     `AT_MOST_ONCE`. It runs until it ends or times out, so that the undo cannot overtake it, and its value is recorded
     for the undo.
     """
@@ -141,8 +138,8 @@ def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, ret
     raise a `Failure`. In a method of an actor, pass `self` first. `act` describes the options, errors and cancellation.
 
     The input must be serializable. A workflow matches the recorded action by its name and its input. If a replay passes
-    a different input, Pawl parks the run instead of returning the wrong result. In edition 3, each attempt of the
-    action gets its own copy of the input.
+    a different input, Pawl parks the run instead of returning the wrong result. Each attempt of the action gets
+    its own copy of the input.
     """
     if args and isinstance(args[0], Actor):
         with within(context_of(args[0], "act_on", context.get())):
@@ -154,7 +151,7 @@ def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, ret
 def _check_needs_no_actor() -> None:
     """A shared queue runs the job of one method in the context of another, which would then record the action."""
     run = context.get().run
-    if Rules.MISUSE_IS_ERROR.holds() and run and not run.is_workflow and run.message["method"] != UNDO:
+    if run and not run.is_workflow and run.message["method"] != UNDO:
         advice = "write act(self, name, ...), and likewise for act_on and the methods of a Database"
         raise misuse(
             "bad_method",
@@ -178,39 +175,31 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
     begin: Message = {"op": "act", "name": name}
     each_try = None
     if input:
-        run.link.need("replay")
-        encode = functools.partial(encode_input, f"the input of {what}", code)
-        begin["input"] = encode(input[0])
+        begin["input"] = encode_input(f"the input of {what}", code, input[0])
         described(begin, input[0])
-        each_try = TryInput(what, input[0], encode, begin["input"])
+        each_try = TryInput(input[0])
     policy = _add_options(run, what, begin, options, undo, limit, returns) if options or undo is not None or limit is not None else Default.policy
-    if policy and policy.members:
-        begin["backoff"] = policy.members
-        if "patient" in policy.members or "key_life" in policy.members:
-            run.link.need("patience")
+    begin["backoff"] = policy.members
     if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
         begin["stay"] = True
     work = Action(run, begin, code, each_try, policy, at(f"the result of {what}", codec, returns)).perform()
     return tracked(what, work) if running_loop() else block(work)
 
 
-def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...], undo: Undo | None, limit: Limit | None, returns: object) -> Backoff | None:
+def _add_options(run: Run, what: str, begin: Message, options: tuple[Option, ...], undo: Undo | None, limit: Limit | None, returns: object) -> Backoff:
     """Adds the fields for the options of an action to its message, and returns its policy."""
     if any(o is TRANSACTION for o in options):
         begin["transaction"], options = True, tuple(o for o in options if o is not TRANSACTION)
     policies = [o for o in options if isinstance(o, Backoff)]
     limits = [limit_members(o) for o in (*(o for o in options if isinstance(o, Limit)), limit) if o is not None]
     undos = [o for o in (*options, undo) if o is not None and not isinstance(o, (Backoff, Limit, Declaration, Hint))]
-    begin |= declared_members_of_action(run, what, [o for o in options if isinstance(o, (Declaration, Hint))])
+    begin |= declared_members_of_action(what, [o for o in options if isinstance(o, (Declaration, Hint))])
     if len(policies) > 1 or len(undos) > 1:
         raise TypeError(f"{what} can have one undo(...) and one backoff(...) at most: remove the second")
     begin |= undo_members(run, next(iter(undos), None), begin, returns)
-    policy = merged(policies[0], Default.policy) if policies else Default.policy
     members: Message = {"under": limits and limits[0], "also": limits[1:]}
     begin |= {member: value for member, value in members.items() if value}
-    if policy or len(limits) > 1 or any("cost" in m or "rate_each" in m for m in limits):
-        run.link.need("retries")
-    return policy
+    return merged(policies[0], Default.policy) if policies else Default.policy
 
 
 class Question(Done, Generic[T]):
@@ -259,7 +248,7 @@ class Question(Done, Generic[T]):
         the next wait with the same name. `close` does nothing for a timer, or if your code has already received the
         event. In async code, await it.
         """
-        running("close").link.need("events")
+        running("close")
         return Done("close", request({"op": "close", "inv": self.id}))
 
     def reply(self, value: object) -> Done:
@@ -267,7 +256,7 @@ class Question(Done, Generic[T]):
 
         You can reply once. For a batch, every event gets the same reply. In async code, await it.
         """
-        running("reply").link.need("replies")
+        running("reply")
         return Done("reply", request({"op": "reply", "inv": self.id, "value": loose("the reply", value)}))
 
     async def _wait_in(self, run: Run, parts: list[int | str]) -> T:
@@ -279,7 +268,7 @@ def answer_of(run: Run, question: Question[T], one: Message) -> Answer[T]:
     kind, one = question._answer, restored(one)  # pyright: ignore[reportPrivateUsage]
     if isinstance(question, Delegated) and one.get("guess"):
         return Answer(placeholder(question.run, one, kind), name=one["name"])
-    if isinstance(question, Delegated) and question.run.checks_replay and "error" not in one:
+    if isinstance(question, Delegated) and question.run.replays and "error" not in one:
         return Answer(decode_result(question.run, kind, one.get("value")), name=one["name"])
     events = [restored(event) for event in one["answers"]] if "answers" in one else [one]
     answers = [decode_answer(kind, event) for event in events]
@@ -287,7 +276,7 @@ def answer_of(run: Run, question: Question[T], one: Message) -> Answer[T]:
         readings = [(e.get("value"), REJECTED if a.error else a.value) for e, a in zip(events, answers)]
         report_reading(run, question.id, kind, readings)
         note_answer(run, question.id)
-        if answers[0].error and "error" not in one and run.is_workflow and run.link.can("requests"):
+        if answers[0].error and "error" not in one and run.is_workflow:
             run.link.notify(run, {"op": "reject", "inv": question.id, "text": str(answers[0].error)})
     return _batch_of(events, answers, one["name"]) if "answers" in one else answers[0]
 
@@ -340,7 +329,6 @@ def parts_of(what: str, run: Run, questions: Iterable[object]) -> list[int | str
 def wait_for(what: str, member: str, questions: Iterable[object], method: object) -> Any:
     """Ends the method with a wait for all or any of some questions and delegates."""
     run = running(what)
-    run.link.need("offers")
     parts = parts_of(what, run, questions)
     return run.tail({"tail": target_of(method).named(), member: parts})
 
@@ -371,7 +359,7 @@ def ask_members(name: str, answer: Any, subject: object, within: Duration | None
         m["input"] = loose("the subject", subject)
         described(m, subject)
     if within is not None:
-        m["within"] = max(seconds(within), 1e-6)  # an older engine takes 0 for no limit
+        m["within"] = max(seconds(within), 1e-6)  # 0 is no limit
     if example is not None:
         m["value"] = at("the example", kind.encode, example)
     return m, kind

@@ -60,8 +60,7 @@ class Stream(Generic[T]):
         self.request, self._values = request, values
 
     def _open(self) -> tuple[Link, Message]:
-        (own := link()).need("live")
-        return own, self.request | {"reader": next(_readers)}
+        return link(), self.request | {"reader": next(_readers)}
 
     async def _next(self, own: Link, m: Message) -> list[T]:
         if updates := (await own.request(dict(m)))["value"]:

@@ -8,12 +8,11 @@ import itertools
 import os
 import threading
 import time
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Any
 
 from .._running.context import context
 from .._running.deactivations import Deactivations
-from .._running.edition import Rules
 from .._running.execution import Execution, Instance
 from .._running.idle import IdleRuns, answers_itself
 from .._running.method import WORKFLOW
@@ -34,7 +33,7 @@ from .enginelog import EngineLog
 _RECONNECT_SECONDS = 300
 _DEACTIVATE_SECONDS = 10
 _LOG_SECONDS = 2
-_ABILITIES = ["cancel", "decode", "replay", "ahead", "skip", "dry_pass", "defaults", "edition", "log", "undone_progress", "endings", "tries", "sources", "findings"]  # the newer ops that this package understands
+_PROTOCOL = 2
 _OF_ACTIONS = ("act", "acted")  # an action tracks its own requests
 _UNTRACKED = ("await", "wait", "attach", "began")  # a step does not wait for answers
 
@@ -43,7 +42,7 @@ class Link:
     """One thread connects and reads, and runs no code of the application. Any thread may send."""
 
     explores = False
-    is_of_test = False  # the tests have Pawl's fixture. Released tests lack it, so new checks only warn there
+    is_of_test = False  # the tests have Pawl's fixture, so a suspicious action fails them instead of logging a warning
 
     def __init__(self, dial: Callable[[], Connection], max_runs: int | None = None, version: str = "") -> None:
         self.workers = Workers()
@@ -67,8 +66,6 @@ class Link:
         self._writer: Writer | None = None
         self._hellos = 0  # unanswered
         self._serves = False
-        self._abilities: list[str] | None = None  # of the engine; None until it has answered on this connection
-        self._needed: list[str] = []  # while those are unknown
         self.deactivations = Deactivations(self.workers)
 
     def start(self) -> None:
@@ -76,7 +73,6 @@ class Link:
 
     def host(self, types: list[Type]) -> None:
         with self._lock:
-            self._need_limits_on_runs(types)
             for t in types:
                 if self.types.setdefault(t.name, t).cls is not t.cls:
                     if WORKFLOW in t.methods:
@@ -87,27 +83,12 @@ class Link:
                     raise TypeError(f'two classes have the name {t.name}: declare one as class {t.name}(Actor, type="...")')
             self._serves = True
             self._hello()
-            if any("backoff" in t.description or any("rate_each" in limit for limit in t.description.get("limits", {}).values()) for t in types):
-                self.need("retries")
             if any(WORKFLOW in t.methods for t in types):
-                self.need("workflows")
                 watch_pools()
-                if Rules.WATCHED_BRANCHES.holds():
-                    watch_threads()
-                    watch_races()
-            if any("edition" in t.description for t in types):
-                self.need("edition")
-            if any("patient" in t.description for t in types):
-                self.need("patience")
-            if any("checked" in t.description for t in types):
-                self.need("replay")
+                watch_threads()
+                watch_races()
             if self._writer:
                 self._writer.flush()
-
-    def _need_limits_on_runs(self, types: Iterable[Type]) -> None:
-        """An older engine would ignore such a limit, so each connection checks for the ability."""
-        if any("limit_runs" in t.description for t in types):
-            self.need("limit_runs")
 
     def greeted(self) -> None:
         """Waits until the engine knows all hosted types."""
@@ -126,26 +107,7 @@ class Link:
         threads = any(not m.is_async for t in self.types.values() for m in t.methods.values())
         types = {name: t.description for name, t in self.types.items()}
         if self._writer:
-            self._writer.add(line_of({"op": "hello", "v": 2, "full": True, "defaults": True, "sdk": "python", "can": _ABILITIES, "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
-
-    def can(self, ability: str) -> bool:
-        return ability in (self._abilities or ())
-
-    def need(self, ability: str) -> None:
-        """Raises if the engine lacks an ability.
-
-        Call it before sending an op or a field that older engines do not know.
-        """
-        with self._lock:
-            if self._abilities is not None and ability not in self._abilities:
-                raise PawlError(
-                    "bad_method",
-                    f"the engine lacks the ability {ability}, because it is older than this package: use an engine "
-                    "that is as new as the SDK",
-                )
-            if self._abilities is None and ability not in self._needed:
-                self._needed.append(ability)
-                self.send({"op": "need", "name": ability})
+            self._writer.add(line_of({"op": "hello", "v": _PROTOCOL, "sdk": "python", "full": True, "defaults": True, "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
 
     def send(self, m: Message) -> None:
         with self._lock:
@@ -171,8 +133,6 @@ class Link:
 
     def addressed(self, m: Message, run: Run | None) -> Message:
         """Adds the run and the labels of the calling code to a message."""
-        if WORKFLOW in (m.get("method"), m.get("undo", m).get("method")):
-            self.need("workflows")
         if run:
             m["run"] = run.message["run"]
             if context.get().cleans_up:
@@ -314,11 +274,7 @@ class Link:
             if self.leaving.is_set():
                 raise ConnectionError
             self._writer, self._hellos = Writer(self.connection), 0
-            self._abilities = None
             self._hello()
-            for ability in self._needed:
-                self._writer.add(line_of({"op": "need", "name": ability}))
-            self._need_limits_on_runs(self.types.values())
             for reply in self._waits.values():
                 self._writer.add(reply.line or b"")
             self._writer.flush()
@@ -373,7 +329,6 @@ class Link:
             case "hello":
                 with self._lock:
                     self._hellos, self._lost_at = self._hellos - 1, None
-                    self._abilities, self._needed = m.get("can", []), []
                     self._changed.notify_all()
             case "drain":
                 self.leave(m.get("within", 10))

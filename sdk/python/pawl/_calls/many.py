@@ -12,7 +12,6 @@ from .actor import Actor
 from .calls import After, WorkflowRef, deadline_members, request
 from .declaration import Declaration, declared_members
 from .flow import Delegated, Question, wait_for
-from .process import link
 from .sending import sending
 from .target import Undo, target_of, undo_members
 
@@ -53,12 +52,9 @@ def offer(
     if unless_ended:
         m["unless_ended"] = True
     run = maybe_running("offer")
-    (run.link if run else link()).need(
-        "replies" if next_run else "events" if unless_ended or or_start is not None else "offers"
-    )
     if not run:
         return Done("offer", sending("offer", request(m)))
-    run.effect(m | declared_members(run, declared))
+    run.effect(m | declared_members(declared))
     return Done()
 
 
@@ -162,12 +158,9 @@ def delegate(
     - declared: says whether the child may be repeated when the parent is rewound. See `Declaration`.
     """
     run, target = running("delegate"), target_of(method)
-    run.link.need("offers")
-    if undo is not None:
-        run.link.need("delegate_undo")
     m = {"op": "delegate", "name": text("the name of a child", name), **target.members(input)}
     m |= moment(after) | deadline_members(within) | undo_members(run, undo, m, target.method.result_type)
-    run.effect(m | declared_members(run, declared))
+    run.effect(m | declared_members(declared))
     run.delegates += 1
     return Delegated(run, run.delegates - 1, target.method.result)
 

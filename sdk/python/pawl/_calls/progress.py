@@ -1,13 +1,11 @@
 """The progress of a long action, with which its next attempt begins."""
 
 import asyncio
-import logging
 import time
 from typing import TypeVar
 
 from .._running.context import Try, acting_context
-from .._running.edition import Rules
-from .._running.misuse import log_once, misuse
+from .._running.misuse import misuse
 from .._running.readings import lost_by
 from .._running.run import Run
 from .._running.waiting import Done
@@ -28,7 +26,6 @@ def running_try(what: str) -> tuple[Run, str, Try]:
 def _saving(what: str, progress: object) -> tuple[Run, Message]:
     """Returns the message that saves a value, and restarts the progress_timeout of the attempt."""
     run, action, own = running_try(what)
-    run.link.need("progress")
     value = loose("the progress", progress)
     if own.progressed:
         own.progressed()
@@ -43,16 +40,9 @@ def _stop_if_over() -> None:
     c = acting_context()
     assert c.run and c.own
     is_over = c.own.ended or c.run.is_over_for(c.own.key)
-    if not (c.own.stop or is_over or c.interrupted or time.monotonic() >= c.own.deadline):
-        return
-    if Rules.PROGRESS_STOPS_TRY.holds():
+    if c.own.stop or is_over or c.interrupted or time.monotonic() >= c.own.deadline:
         c.own.stopped = True
         raise asyncio.CancelledError
-    advice = "ask cancelled() in its loop, or declare pawl.edition(3), in which the save raises"
-    log_once(
-        logging.WARNING,
-        f'the action "{c.action}" of {c.run.name} saves progress after the end of its attempt: {advice}',
-    )
 
 
 def save_progress(progress: object) -> None:
@@ -100,11 +90,9 @@ def undone_progress(of: type[T]) -> T | None:
     Call it in an undo function, or inside an action of a method that runs as an undo. It returns None if the original
     action saved nothing, or returned a value. For the undo's own progress, use `saved_progress`.
 
-    Pawl parks the undo if the value does not decode as the type `of`, or, from edition 2, if the type lacks one of its
-    fields.
+    Pawl parks the undo if the value does not decode as the type `of`, or if the type lacks one of its fields.
     """
     run = running_try("undone_progress")[0]
-    run.link.need("undone_progress")
     return _decoded("the progress of the undone action", run.message.get("progress"), of)
 
 
@@ -114,6 +102,6 @@ def _decoded(what: str, saved: object, of: type[T]) -> T | None:
         progress: T | None = None if saved is None else at(what, decoder.decode, saved)
     except Exception as e:
         raise ActionFault(str(e)) from e
-    for lost in lost_by("progress", decoder, saved, progress) if Rules.WHOLE_READINGS.holds() else ():
+    for lost in lost_by("progress", decoder, saved, progress):
         raise ActionFault(f"{lost.path} is saved, but its type lacks that field: restore the field")
     return progress

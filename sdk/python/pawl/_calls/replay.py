@@ -19,12 +19,9 @@ _OWN_FOLDER = os.path.join(os.path.dirname(os.path.dirname(__file__)), "_")
 
 
 def _in_workflow() -> bool:
-    """Reports whether the caller is the code of a workflow, and raises if the engine is too old for that code."""
+    """Reports whether the caller is the code of a workflow."""
     c = context.get()
-    if c.run is None or not c.run.is_workflow or (c.action and not leave_action()):
-        return False
-    c.run.link.need("replay")
-    return True
+    return c.run is not None and c.run.is_workflow and (not c.action or leave_action())
 
 
 def _draw(name: str) -> bytes:

@@ -12,7 +12,6 @@ from .._running.waiting import Work, tracked
 from .._values.data import codec
 from .._wire.messages import Message, stamp, text
 from .calls import request
-from .process import link
 
 
 @dataclass(frozen=True)
@@ -68,7 +67,6 @@ _TIMES = ("created", "began", "ended", "until")
 
 async def operate(name: str, arguments: Message) -> Any:
     """Calls a function of operators in the engine."""
-    link().need("operate")
     return await request({"op": "operate", "name": name, "input": arguments})
 
 
@@ -125,6 +123,5 @@ def set_label(key: str, value: str | None) -> None:
             "set_label works only in a workflow. To find actors, list a field in the class's option indexes, and "
             "use pawl.find",
         )
-    run.link.need("operate")
     given = "" if value is None or value == "" else text(f"the label {key}", value)
     run.effect({"op": "label", "name": text("the key of a label", key), "text": given})

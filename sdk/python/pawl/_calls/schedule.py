@@ -12,7 +12,6 @@ from .._wire.duration import is_duration
 from .._wire.messages import Duration, Message, moment, seconds, text
 from .actor import Actor
 from .calls import WorkflowRef, request
-from .process import link
 from .sending import sending
 from .target import target_of
 
@@ -25,11 +24,6 @@ def _change(m: Message) -> Done:
         run.effect(m)
         return Done()
     return Done(m["op"], sending(m["op"], request(m)))
-
-
-def _need(ability: str) -> None:
-    run = maybe_running("schedule")
-    (run.link if run else link()).need(ability)
 
 
 def _actor_or_self(what: str, actor: Actor | WorkflowRef[..., Any] | None) -> list[str]:
@@ -96,13 +90,10 @@ def schedule(
     if misfire != "once":
         m["misfire"] = str(misfire)
     if overlap != "allow":
-        _need("overlap")
         m["overlap"] = str(overlap)
     if within is not None:
-        _need("schedules")
         m["each_within"] = seconds(within)
     if isinstance(when, Months):
-        _need("retries")
         return _change(m | {"months": when.n} | moment(when.start))
     if isinstance(when, str) and not is_duration(when):
         return _change(m | {"cron": when})

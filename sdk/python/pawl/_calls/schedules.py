@@ -10,7 +10,6 @@ from .._values.data import codec
 from .._wire.messages import Message, stamp, text
 from .actor import Actor
 from .calls import WorkflowRef
-from .process import link
 from .runs import read
 from .schedule import Overlap
 from .sending import sending
@@ -48,7 +47,6 @@ class Backfilled:
 
 
 async def _operate(operation: str, arguments: Message) -> Any:
-    link().need("schedules")
     return await read(operation, arguments)
 
 

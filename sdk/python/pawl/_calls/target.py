@@ -7,8 +7,7 @@ from dataclasses import dataclass
 from typing import Any
 
 from .._running.context import context
-from .._running.edition import Rules
-from .._running.method import UNDO, Method, method_of
+from .._running.method import Method, method_of
 from .._running.misuse import misuse
 from .._running.run import Run
 from .._values.defaults import defaults_of
@@ -99,8 +98,6 @@ def undo_members(run: Run, option: object, step: Message, result_type: object) -
     if option.actor is not None and option.actor is not run.actor:
         text = f"an undo of another actor is used in the context of {run.name}, as happens behind a shared queue"
         raise misuse("bad_method", f"{text}: write act(self, name, ...)")
-    if option.check_step and Rules.WHOLE_READINGS.holds() and not run.checks_replay:
+    if option.check_step and not run.replays:
         option.check_step(step.get("input"), result_type)
-    if "finally" in option.members or option.members["method"] == UNDO:
-        run.link.need("finally")
     return {"undo": option.members}

@@ -12,6 +12,4 @@ def try_token() -> str:
 
     A token has 36 characters. Store and compare it as a string.
     """
-    run, _, own = running_try("try_token")
-    run.link.need("try_token")
-    return own.token
+    return running_try("try_token")[2].token

@@ -81,7 +81,7 @@ class UndoFunction:
             arguments = (input, key, None if value is None else at("the result", result.decode, value))[
                 : len(self._parameters)
             ]
-            each_try = TryInput(f"the undo function {self.name}", arguments)
+            each_try = TryInput(arguments)
 
             def plain(_: str) -> None:
                 finish(self._function(*each_try.take()))
@@ -167,7 +167,7 @@ def undo(method: Any, /, *args: Any, **kwargs: Any) -> Undo:
     """Attaches an undo (compensation) to a step: `act_on("charge", charge, cents, undo(refund))`.
 
     Pawl runs the undo if the run later fails with a `Failure` or is canceled. An unexpected exception does not run it:
-    in edition 3, Pawl parks the run with nothing undone, so that you can deploy a fix.
+    Pawl parks the run with nothing undone, so that you can deploy a fix.
 
     Pass a function decorated with `@undo_function`, or a method of an actor and its input: `undo(stock.release, 2)`.
     The result is an option for `act`, `act_on`, `once`, `call` and `delegate`.

@@ -164,7 +164,7 @@ def any_of(questions: Iterable[Question[Any]]) -> First[Any]:
     Pass results of `ask`, `timer` and `delegate`. The first outcome may be an error. Pawl records which one won, so
     every replay agrees. In async code, await it.
 
-    Pawl cancels the other children, and in edition 3 waits until they have ended. The other waits for events and the
+    Pawl cancels the other children, and waits until they have ended. The other waits for events and the
     other timers stay open, so you can wait for them again, or `close` them.
     """
     run, listed = _in_workflow("any_of", "on_any"), list(questions)

@@ -141,10 +141,8 @@ def workflow(function: Callable[P, R], /) -> Workflow[P, R]: ...
 def workflow(
     *,
     name: str | None = None,
-    checked: bool = False,
     keep: Duration | None = None,
     limit_runs: Limit | None = None,
-    park_on_panic: bool = False,
     was: dict[str, str] | None = None,
 ) -> _Decorator: ...
 def workflow(
@@ -152,10 +150,8 @@ def workflow(
     /,
     *,
     name: str | None = None,
-    checked: bool = False,
     keep: Duration | None = None,
     limit_runs: Limit | None = None,
-    park_on_panic: bool = False,
     was: dict[str, str] | None = None,
 ) -> Any:
     """Declares a plain or an async function as a workflow: it survives crashes, and can wait for months.
@@ -180,14 +176,11 @@ def workflow(
     - was: maps the current names of renamed actions, sleeps, children and named calls to their former names:
       `{"collect": "charge"}`. An open run keeps the name and the result that it recorded. If the names contain ids, end
       both with *: `{"collect/*": "charge/*"}`.
-    - checked, park_on_panic: deprecated, because `edition(3)` includes both.
 
     `@retried` and `@limited` work as on a method. A process that only starts the workflow can declare it with the body
     `...`, and must not serve it.
     """
-    options: Message = {"park_on_panic": True} if park_on_panic else {}
-    if checked:
-        options["checked"] = True
+    options: Message = {}
     if was:
         options["former_steps"] = {
             text("the name of a step", now): text("a former name", old) for now, old in was.items()
@@ -222,6 +215,4 @@ def unique_id() -> str:
         raise misuse(
             "not_in_method", "unique_id works only in a workflow: in a method, count the starts in the actor's state"
         )
-    if "unique_id" not in run.message:
-        raise misuse("bad_method", "the engine has no unique ids: use an engine that is as new as the SDK")
     return str(run.message["unique_id"])

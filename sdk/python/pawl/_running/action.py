@@ -15,14 +15,13 @@ from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
 from .context import Clock, Context, Try, context, hooked
-from .edition import Rules
-from .endings import STANDS_FOR, describe, for_older_engine, is_unexplained, with_wait_of_server
+from .endings import STANDS_FOR, describe, is_unexplained, with_wait_of_server
 from .exits import as_failed_try
 from .finding import verdict_on
 from .guard import Watch
 from .idle import answers_itself
 from .misuse import misuse
-from .offloop import Outcome, call_on_loop, start_in_thread, value_of
+from .offloop import Outcome, start_in_thread, value_of
 from .placeholder import placeholder
 from .problems import is_news, log_exception, note_origin
 from .readings import lost_by
@@ -43,7 +42,7 @@ class Action:
         begin: Message,
         code: Callable[..., Any],
         input: TryInput[Any] | None,
-        policy: Backoff | None,
+        policy: Backoff,
         result: Codec,
     ):
         self._run, self._begin, self._code, self._policy, self._result = run, begin, code, policy, result
@@ -185,7 +184,7 @@ class Action:
             if not task.done():
                 self._cancel(own)
 
-        if not Rules.LATE_ENDINGS_COUNT.holds() or "transaction" in self._begin:
+        if "transaction" in self._begin:
             self._cancel(own)
         elif thread := blocking_call():
             thread.add_done_callback(stop)
@@ -195,7 +194,7 @@ class Action:
     async def _tries(self) -> Any:
         reply = await self._next_try(self._begin)
         if "finding" in reply:
-            reply = await self._acted(verdict_on(reply, self._result, self._run.checked))
+            reply = await self._acted(verdict_on(reply, self._result))
         while reply["op"] == "done" and reply.get("key"):  # a quiet report comes back with its own key
             self._tried, own = True, Try(reply.get("turn", 0), reply["key"], reply.get("value"), reply.get("fence", ""))
             own.closes_unless, own.finishes = reply.get("closes_unless", ""), "finishes" in reply
@@ -220,11 +219,9 @@ class Action:
             return placeholder(self._run, reply, self._result)
         if self._run.replay and not self._tried:
             what = f'the result of the action "{self._name}"'
-            return decode_or_park(self._run, what, self._result, reply.get("value"), only_renamed=not self._run.checked)
-        is_recorded = Rules.WHOLE_READINGS.holds() and not self._tried
-        return await self._convert(
-            self._decode_unless_renamed if is_recorded else self._result.decode, reply.get("value")
-        )
+            return decode_or_park(self._run, what, self._result, reply.get("value"), only_renamed=False)
+        decode = self._result.decode if self._tried else self._decode_unless_renamed
+        return await self._convert(decode, reply.get("value"))
 
     def _unused(self) -> Message:
         """Returns the field of an `acted` which says why the code will not get the value."""
@@ -270,11 +267,9 @@ class Action:
         """
         run, (cause, described) = self._run, vars(e).pop(STANDS_FOR, None) or (e, describe(e, self._policy))
         described |= own.facts
-        if described.get("place") == "model" and Rules.SERVERS_ONLY_LENGTHEN.holds():
+        if described.get("place") == "model":
             described = with_wait_of_server(described)
-        if described["kind"] == "not_done" and not run.link.can("tries"):
-            described["kind"] = "retry"
-        if is_unexplained(described, cause):
+        if is_unexplained(described):
             if self._must_stop(own):
                 described["kind"] = "abandoned"
             elif run.link.explores:
@@ -282,15 +277,14 @@ class Action:
             elif is_news(own.key, cause):
                 log_exception(run, cause, self._name)
         set_doubt(e, False)
-        older = {} if run.link.can("endings") else for_older_engine(described, cause)
-        problem = ending(cause if "retry" in older else e)["error"]
-        is_recorded = run.replay or (isinstance(e, Failure) and run.link.can("replay"))
+        problem = ending(e)["error"]
+        is_recorded = run.is_workflow or isinstance(e, Failure)
         if is_recorded and "pawl" not in problem and not isinstance(e, Retry):
             problem |= thrown_of(e)
-        if self._policy and "attempts" in self._policy.members and not isinstance(e, (Failure, Retry)):
+        if "attempts" in self._policy.members and not isinstance(e, (Failure, Retry)):
             # This attempt may be the last.
             described |= {"thrown": problem["thrown"]} if "thrown" in problem else thrown_of(e)
-        return {"error": problem, "ending": described} | older
+        return {"error": problem, "ending": described}
 
     def _succeeded(self, result: Message, quiet: bool) -> Awaitable[Message]:
         """Reports a value. A workflow with other open steps waits for its turn, whatever the engine has allowed."""
@@ -310,7 +304,7 @@ class Action:
 
         The step does not wait for it unless that attempt may begin.
         """
-        self._waiting = not self._tried or "retry" in m  # else the engine says so, by `again`
+        self._waiting = not self._tried  # else the engine says so, by `again`
         if self._tried:
             self._react()
         reply = await self._run.request(m)
@@ -332,7 +326,7 @@ class Action:
 
     async def _one_try(self, own: Try) -> Any:
         """Runs the code once. The result of stopped code counts only after a cancellation of the invocation."""
-        run, limit = self._run, self._policy and TimeLimit.of(self._policy, own)
+        run, limit = self._run, TimeLimit.of(self._policy, own)
         self._try, value, error = own, None, None
         if self._must_stop(own):
             self._notice()
@@ -357,10 +351,10 @@ class Action:
                 pass
         if self._must_stop(own) and ((own.stopped and self._unwanted()) or self._abandoned()):
             raise self._error()
-        counts_late = Rules.LATE_ENDINGS_COUNT.holds() and not own.stopped
-        if limit and not counts_late and (own.is_late() or (own.stopped and not own.stop)):
-            if run.link.can("tries"):
-                own.facts["timed_out"] = True
+        if (
+            limit and own.stopped and (own.is_late() or not own.stop)
+        ):  # a late result counts unless the code was stopped
+            own.facts["timed_out"] = True
             raise limit.error()
         if isinstance(error, asyncio.CancelledError):
             stray = Retry("the code of the action has raised CancelledError")
@@ -382,12 +376,9 @@ class Action:
         if not self._loop or inspect.iscoroutinefunction(code):
             with self._watch:
                 value = code()
-        elif Rules.PLAIN_CODE_OFF_LOOP.holds():
+        else:
             with self._watch if self._awaited_by_method else contextlib.nullcontext():  # other tasks may change fields
                 value = await self._call_in_thread(code)
-        else:
-            with self._watch:
-                value = call_on_loop(code, f'the action "{self._name}" of {self._run.name}')
         if not inspect.isawaitable(value):
             return value
         if not self._loop:

@@ -17,25 +17,25 @@ Selection = type[Exception] | tuple[type[Exception], ...] | Callable[[Exception]
 class Backoff:
     """A retry policy: `backoff(attempts=8, first="1s", timeout="10s")`. `backoff` is another name for this class.
 
-    Pass it to `act` or `act_on` for one action, to `edition` as the default for all actions, or to `@retried` for a
-    method.
+    Pass it to `act` or `act_on` for one action, to `default_policy` as the default for all actions, or to `@retried`
+    for a method.
 
     - attempts: the most attempts. If an action's last attempt ends with a network error, a timeout, a `Retry`, a
       `NotDone` or an error that `on` selects, your code gets the error. After any other exception that is not a
-      Failure, edition 3 parks the run.
+      Failure, Pawl parks the run.
     - first, max: the wait between attempts doubles from `first` to `max`, by default from 100 ms to a minute.
     - timeout: the time limit for one attempt. When it passes, Pawl cancels async code; plain code should poll
-      `cancelled()`. The attempt has then failed, whatever it returns. In edition 3, though, an action's late result
-      counts if its code never noticed the timeout.
+      `cancelled()`. The attempt has then failed, whatever it returns. An action's late result counts, though, if
+      its code never noticed the timeout.
     - progress_timeout: ends an attempt of an action in the same way, if the attempt has not called `save_progress` or
       `commit_progress` for this long.
     - on: further exceptions to retry, as a class, a tuple of classes, or a function that tests the exception.
     - `patient`: retries an action after any exception, until it returns a value or raises a Failure. This is the
-      default in edition 3. Without `max`, the longest wait then grows to a tenth of the time since the trouble started,
+      default. Without `max`, the longest wait then grows to a tenth of the time since the trouble started,
       up to 15 minutes. If the provider takes no idempotency key, give the action `AT_MOST_ONCE`.
-    - key_life: how long the provider remembers an idempotency key. Default: 23 hours in edition 3 or with `patient`,
-      and otherwise unlimited. After that a retry could repeat the effect. So if the action may have taken effect, Pawl
-      parks the invocation until an operator records what happened.
+    - key_life: how long the provider remembers an idempotency key. Default: 23 hours, or unlimited with
+      `patient=False`. After that a retry could repeat the effect. So if the action may have taken effect, Pawl parks
+      the invocation until an operator records what happened.
     """
 
     def __init__(
@@ -86,12 +86,12 @@ class _Complete(Backoff):
     """A policy that takes nothing from a default policy."""
 
 
-def merged(own: Backoff, default: Backoff | None, inherits_time_limits: bool = True) -> Backoff:
+def merged(own: Backoff, default: Backoff, inherits_time_limits: bool = True) -> Backoff:
     """Returns a policy with the fields that it leaves to a default.
 
     A default wait yields to a contradicting own wait.
     """
-    if not default or type(own) is _Complete:
+    if type(own) is _Complete:
         return own
     mine, theirs = own.members, default.members
     yields = {

@@ -2,8 +2,7 @@
 
 from typing import Any
 
-from .context import context
-from .misuse import suspect
+from .misuse import misuse
 
 
 def main_engine(sessions: Any) -> Any:
@@ -18,7 +17,7 @@ def main_engine(sessions: Any) -> Any:
 
 def route_to_transaction(session: Any) -> None:
     """Makes a plain session use its connection wherever it would take another connection from the same engine."""
-    connection, choose, run = session.bind, session.get_bind, context.get().run
+    connection, choose = session.bind, session.get_bind
 
     def get_bind(*args: Any, **kwargs: Any) -> Any:
         bind = choose(*args, **kwargs)
@@ -29,7 +28,7 @@ def route_to_transaction(session: Any) -> None:
                 f"the session of transact writes through a second engine, {bind.engine.url!r}. That write commits by "
                 "itself, and a retry would repeat it: use a Database and a transact for each engine"
             )
-            suspect(text, explores=bool(run and run.link.explores))
+            raise misuse("bad_method", text)
         return bind
 
     session.get_bind = get_bind

@@ -13,7 +13,6 @@ from typing import Any, Literal, NamedTuple
 
 from .._values.times import read_datetime
 from .._wire.messages import text
-from .edition import Rules
 from .misuse import misuse
 from .replay import Replay
 from .run import Run
@@ -42,14 +41,9 @@ class Try:
     apart: "tuple[asyncio.Future[Any], Callable[[], asyncio.Future[Any] | None]] | None" = None  # the task of its code, with `Watch.blocking_call`
     leave: "Callable[[], Context] | None" = None  # ends the action, and returns the context in which its code continues
     continued: "Context | None" = None  # of the later action under which the code runs now
-    job_has_begun: Callable[[], bool] | None = None  # see unfinished._spare
-
-    def is_spared(self) -> bool:
-        """Reports whether the attempt is waiting for a job that its timeout must not repeat."""
-        return bool(self.job_has_begun and self.job_has_begun())
 
     def is_late(self) -> bool:
-        return time.monotonic() >= self.deadline and not self.is_spared()
+        return time.monotonic() >= self.deadline
 
 
 class Context(NamedTuple):
@@ -102,9 +96,8 @@ def maybe_running(what: str) -> "Run | None":
     run, _, action, _, _, submitter, _ = context.get()
     if submitter and not run:
         advice = "write pool.submit(contextvars.copy_context().run, job), or put the job's code in `with outside()`"
-        thread = "a thread without its context" if Rules.WATCHED_BRANCHES.holds() else "a pool's thread"
         # stored text: the record of a run has it once an operator accepted this mistake
-        submitter.complain("bad_method", f"{submitter.name} uses {what} in {thread}, where each replay repeats it: {advice}")
+        submitter.complain("bad_method", f"{submitter.name} uses {what} in a thread without its context, where each replay repeats it: {advice}")
     if run and run.is_workflow and (run.over or run.failed):
         run.refusals.count()
         if run.refusals.ignored:

@@ -1,12 +1,10 @@
 """Describes how an attempt of an action has ended. The engine decides what follows."""
 
 from .._values.network import of_network, retry_after, status_of
-from .._values.sqlstate import class_of, state_of
+from .._values.sqlstate import state_of
 from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, NotDone, PawlError, Retry
 from .._wire.messages import Message
 from .backoff import Backoff
-from .default_policy import Default
-from .edition import Rules
 
 STANDS_FOR = "_pawl_stands_for"
 """The attribute of a Failure that records the exception of an agent's step. It has that exception and its description."""
@@ -16,7 +14,6 @@ _MISUSES = (
     *("bad_payload", "too_large", "bad_method", "no_method", "read_only"),
     *("tail_misuse", "not_in_method", "key_reused", "other_group"),
 )
-_OF_AGENTS = "agent", "model"
 
 
 def kind_of(e: BaseException) -> str:
@@ -31,12 +28,12 @@ def kind_of(e: BaseException) -> str:
     return "refusal" if isinstance(e, Failure) and e.code else "unknown"  # a bare Failure stands for a callee's bug
 
 
-def describe(e: Exception, policy: Backoff | None) -> Message:
+def describe(e: Exception, policy: Backoff) -> Message:
     """Returns the field `ending` of an `acted`."""
     answer = e.args[0] if isinstance(e, NotDone) and isinstance(e.args[0], Exception) else e
     facts = {
         "kind": kind_of(e),
-        "selected": (policy and policy.selects(e)) or None,
+        "selected": policy.selects(e) or None,
         "after": e.after if isinstance(e, Retry) else None,
         "retry_after": retry_after(answer),
         "sqlstate": state_of(e) or None,
@@ -53,24 +50,8 @@ def with_wait_of_server(ending: Message) -> Message:
     return rest | {"retry_after": ending["after"]} if "after" in ending else ending
 
 
-def is_unexplained(ending: Message, e: Exception) -> bool:
+def is_unexplained(ending: Message) -> bool:
     """Reports whether nothing is known of an exception, so that it belongs in the log."""
-    place = ending.get("place")
-    is_of_database = "sqlstate" in ending and (place == "transaction" or class_of(e) == "final")
-    reaches_code = is_of_database or place in _OF_AGENTS
-    if Default.policy.members["patient"]:
-        reaches_code = bool(ending.get("rolled_back") or ending.get("framework")) or place == "model"
+    reaches_code = ending.get("rolled_back") or ending.get("framework") or ending.get("place") == "model"
     is_known = reaches_code or "selected" in ending or "retry_after" in ending
-    return Rules.DECLARED_REFUSALS.holds() and ending["kind"] == "unknown" and not is_known
-
-
-def for_older_engine(ending: Message, e: Exception) -> Message:
-    """Returns the fields of an `acted` for an engine up to 0.7, which leaves the decision to the SDK."""
-    if is_unexplained(ending, e):
-        return {"retry": True, "unexpected": True}
-    place, wait = ending.get("place"), ending.get("after", ending.get("retry_after") or None)
-    is_busy = Rules.DECLARED_REFUSALS.holds() and "retry_after" in ending and place not in _OF_AGENTS
-    is_overloaded = place == "transaction" and class_of(e) != "final"
-    if ending["kind"] in ("retry", "network") or "selected" in ending or is_busy or is_overloaded:
-        return {"retry": True} if wait is None else {"retry": True, "after": wait}
-    return {"rolled_back": True} if "rolled_back" in ending else {}
+    return ending["kind"] == "unknown" and not is_known

@@ -17,7 +17,6 @@ from .._wire.sources import steps_of
 from .._wire.transport import Writer
 from .backoff import policy_of
 from .context import Context, context, hooked
-from .edition import Rules
 from .guard import Guard
 from .losers import report_unread
 from .method import Method
@@ -48,9 +47,8 @@ class Execution(Run):
         self.guard: Guard | None = None
         self._begun = False
         self._left: Message = {}  # the fields of a failed end that say what the failure leaves behind
-        if "seed" in message:
-            edition = max(of.description.get("edition", 1), message.get("edition", 1))  # a run keeps its edition
-            self.replay = Replay(message, "checked" in of.description or Rules.CHECKED_REPLAYS.holds(edition))
+        if self.is_workflow:
+            self.replay = Replay(message)
 
     def begin(self) -> None:
         method = self.type.methods.get(self.message["method"])
@@ -125,7 +123,7 @@ class Execution(Run):
             if "key" in m and "answer" not in m:
                 check_undo_argument(self, "input", method.parameter_codec, m.get("input"))
             return method.arguments(m)
-        arguments = await parsed_arguments(self, method) if self.replay and method.parser else method.arguments(m)
+        arguments = await parsed_arguments(self, method) if method.parser else method.arguments(m)
         if "from_newer" in m:
             park_if_input_is_lossy(self, method, arguments)
         report_reading(self, "", method.parameter_codec, [(m.get("input"), value) for value in arguments])
@@ -178,7 +176,7 @@ class Execution(Run):
 
     async def _call_activate(self) -> object:
         activate = self.actor.activate
-        if self.loop and Rules.PLAIN_CODE_OFF_LOOP.holds() and not inspect.iscoroutinefunction(activate):
+        if self.loop and not inspect.iscoroutinefunction(activate):
             return value_of(await start_in_thread(self.link.workers, activate))
         return activate()
 

@@ -4,9 +4,6 @@ import signal
 import threading
 import traceback
 
-from .._wire.errors import Retry
-from .edition import Rules
-
 
 def as_failed_try(e: BaseException) -> BaseException:
     """Returns the exception of a failed attempt for the SystemExit of an action's code.
@@ -15,8 +12,7 @@ def as_failed_try(e: BaseException) -> BaseException:
     """
     if not isinstance(e, SystemExit) or _is_of_signal_handler(e):
         return e
-    kind = RuntimeError if Rules.DECLARED_REFUSALS.holds() else Retry  # in edition 1 a RuntimeError is final
-    error = kind(f"the code of the action raised SystemExit({e.code!r}): return or raise instead of sys.exit")
+    error = RuntimeError(f"the code of the action raised SystemExit({e.code!r}): return or raise instead of sys.exit")
     error.__cause__ = e
     return error
 

@@ -6,9 +6,9 @@ from .._wire.messages import Message
 from .readings import lost_by
 
 
-def verdict_on(finding: Message, result: Codec, checked: bool) -> Message:
+def verdict_on(finding: Message, result: Codec) -> Message:
     """Returns the fields of the `acted`."""
-    reason = _unknown_class(finding["refusal"]) if "refusal" in finding else _unfit_value(finding, result, checked)
+    reason = _unknown_class(finding["refusal"]) if "refusal" in finding else _unfit_value(finding, result)
     return {"finding": True, "text": reason} if reason else {"finding": True}
 
 
@@ -19,13 +19,12 @@ def _unknown_class(code: str) -> str:
     return f"no Failure has the code {code}: use {choices}"
 
 
-def _unfit_value(finding: Message, result: Codec, checked: bool) -> str:
+def _unfit_value(finding: Message, result: Codec) -> str:
     plain = finding.get("value")
     try:
         value = at("the result", result.decode, plain)
     except Exception as e:  # noqa: BLE001 - a validator may raise anything
         return str(e) or repr(e)
     for lost in lost_by("the result", result, plain, value):
-        if lost.is_renamed or checked or "strict" in finding:
-            return f"{lost.path} is no field of its type"
+        return f"{lost.path} is no field of its type"
     return ""

@@ -70,7 +70,7 @@ class Guard:
             f"changes {self._type}.{name}, but an action is skipped once its result is recorded, so a retry of the "
             f"method would lose the change: {advice}"
         )
-        run.complain("read_only", f'the action "{action}" {change}', f"an action of {run.name} {change}")
+        run.complain("read_only", f'the action "{action}" {change}')
 
     def texts(self) -> dict[str, str] | None:
         """Returns the texts of the fields, unless another method may change them, or one is not data for now."""

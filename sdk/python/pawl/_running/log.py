@@ -33,7 +33,6 @@ class Log(Generic[T]):
         run = running("a log")
         if run.actor is not self._owner:
             raise misuse("not_in_method", "a log can be used only by the methods of its actor")
-        run.link.need("live")
         return run
 
     def append(self, value: T) -> None:
@@ -68,7 +67,6 @@ class Log(Generic[T]):
             text, c.own.halves[self._name] = text[:-1], text[-1]
         text = text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "replace")
         if text and not c.run.over:
-            c.run.link.need("live")
             m = {"op": "preview", "run": c.run.message["run"], "map": self._name, "name": c.action, "turn": c.own.turn}
             c.run.writer.add(line_of(m | {"text": text}))
             c.run.writer.flush_soon(alone=False)

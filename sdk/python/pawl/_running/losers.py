@@ -51,7 +51,7 @@ def note_answer(run: Run, question: str) -> None:
 
 def report_unread(run: Run) -> None:
     """Precedes the end of a run. A task that is still running has dropped no result."""
-    if not run.replay or not run.replay.losers or not run.link.can("races"):
+    if not run.replay or not run.replay.losers:
         return
     for task, questions in run.replay.losers.items():
         for question in questions if task.done() and not task.cancelled() else ():

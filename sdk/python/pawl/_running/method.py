@@ -51,7 +51,7 @@ class Answer(Generic[T]):
 
 
 def _error_of(problem: Message) -> Failure:
-    """An InDoubt has the attribute `code` of a Failure, so the annotations of released programs stay right."""
+    """An InDoubt has the attribute `code` of a Failure, so code that reads `Answer.error` can treat both alike."""
     return cast(Failure, exception_of(problem, None, is_of_action=False))
 
 

@@ -3,7 +3,6 @@
 import logging
 
 from .._wire.errors import PawlError
-from .edition import Rules
 
 _MOST_TEXTS = 1000
 _logged: set[str] = set()
@@ -22,10 +21,3 @@ def misuse(code: str, text: str) -> PawlError:
     """Logs a misuse, and returns the error to raise."""
     log_once(logging.ERROR, text)
     return PawlError(code, text)
-
-
-def suspect(text: str, *, explores: bool) -> None:
-    """Reports code whose results are right only while nothing fails: an error since edition 2 and in `explore`, else a warning."""
-    if explores or Rules.MISUSE_IS_ERROR.holds():
-        raise misuse("bad_method", text)
-    log_once(logging.WARNING, text)

@@ -3,16 +3,11 @@
 import asyncio
 import contextlib
 import contextvars
-import logging
-import time
 from collections.abc import Callable
 from typing import Any
 
 from .._wire.errors import Retry
-from .misuse import log_once
 from .workers import Workers
-
-_LONG_BLOCK = 0.1  # seconds; the debug mode of asyncio has the same bound
 
 # A thread calls these after each such function, since other code will use it.
 after_function: list[Callable[[], None]] = []
@@ -55,14 +50,3 @@ def value_of(outcome: Outcome) -> Any:
     if error is not None:
         raise error
     return value
-
-
-def call_on_loop(function: Callable[[], Any], what: str) -> Any:
-    """Calls a plain function as edition 1 does, and logs one that holds the event loop up."""
-    began = time.monotonic()
-    try:
-        return function()
-    finally:
-        if time.monotonic() - began > _LONG_BLOCK:
-            advice = "make it async, or declare pawl.edition(3), which runs it in a thread"
-            log_once(logging.WARNING, f"{what} has a plain function that blocks the event loop: {advice}")

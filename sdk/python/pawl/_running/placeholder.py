@@ -11,7 +11,7 @@ from .run import Run
 
 def needs_result(run: Run) -> NoReturn:
     """Ends a dry pass whose code cannot continue without the real result of a new step."""
-    if run.link.can("dry_pass") and not run.over:
+    if not run.over:
         run.link.notify(run, {"op": "needs_result"})
         run.rests = run.over = True
         raise asyncio.CancelledError

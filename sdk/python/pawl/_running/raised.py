@@ -17,17 +17,16 @@ from .._wire.errors import (
 )
 from .._wire.messages import Message
 from .._wire.sources import STEPS
-from .edition import Rules
 from .misuse import log_once
 
 
 class _Run(Protocol):
-    @property
-    def checked(self) -> bool: ...
+    is_workflow: bool
 
 
 def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exception:
-    error = raised_by(problem, exact=run.checked) if run and is_of_action and "thrown" in problem else error_of(problem)
+    is_thrown = is_of_action and "thrown" in problem
+    error = raised_by(problem, exact=run.is_workflow) if run and is_thrown else error_of(problem)
     if run and problem.get("code") == "key_reused":  # a misuse, such as two actions with one name
         log_once(logging.ERROR, str(error))
     if not (is_of_action and "undeclared" in problem and "code" in problem):  # else only an adapter gets the error
@@ -46,9 +45,9 @@ def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exce
 
 
 def _without_doubtful_failure(e: Exception, problem: Message) -> Exception:
-    """Since edition 2, hides a Failure whose action may have happened from `except Failure`."""
+    """Hides a Failure whose action may have happened from `except Failure`."""
     is_refusal = isinstance(e, Failure) and not isinstance(e, PawlError)
-    if not (Rules.DECLARED_REFUSALS.holds() and problem.get("unknown") and is_refusal):
+    if not (problem.get("unknown") and is_refusal):
         return e
     doubtful = InDoubt(problem["message"])
     doubtful.__cause__ = e.__cause__

@@ -11,7 +11,6 @@ from .._values.members import LostMember, lost_members
 from .._values.quoted import without_values
 from .._wire.errors import PawlError
 from .._wire.messages import Message
-from .edition import Rules
 from .run import Run
 
 REJECTED: Any = object()
@@ -39,7 +38,7 @@ def report_reading(run: Run, question: str, kind: Codec, readings: Sequence[tupl
     Each reading is a recorded value with its decoded value. The engine parks the run if an earlier attempt has seen
     more.
     """
-    if not run.replay or "edition" not in run.message:  # a run may come before the engine has listed its abilities
+    if not run.replay:
         return
     pairs = [(recorded, _kept(kind, recorded, value)) for recorded, value in readings if _has_members(recorded)]
     paths = {_INDEX.sub("", member.path).removeprefix(".") for pair in pairs for member in lost_members("", *pair)}
@@ -55,7 +54,7 @@ def _has_members(plain: Any) -> bool:
 
 def check_undo_argument(run: Run, what: str, kind: Codec, recorded: Any) -> None:
     """Ends an undo before any effect if its type cannot read all of a recorded argument. The engine then tries other releases."""
-    if recorded is None or not ("from_newer" in run.message or Rules.WHOLE_READINGS.holds()):
+    if recorded is None:
         return
     advice = "deploy a release whose type can read the recorded value"
     try:

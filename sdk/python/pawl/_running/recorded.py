@@ -37,14 +37,14 @@ def decode_or_park(run: Run, what: str, kind: Codec, plain: Any, only_renamed: b
 
 def note_defaults(run: Run, kind: Codec, value: Any, plain: Any) -> None:
     """Records which fields of an action's new result have their defaults, since a release without those fields cannot know that."""
-    if run.checked and kind is not ANY:
+    if run.is_workflow and kind is not ANY:
         for cause in set(defaults_in(value, plain)):
             run.waivers.note_default(cause)
 
 
 def decode_result(run: Run | None, kind: Codec, plain: Any) -> Any:
-    """Decodes the result of a call. Its type may be narrower than the callee's, so only a checked run is parked."""
-    if run and run.checks_replay:
+    """Decodes the result of a call. Its type may be narrower than the callee's, so only a replay is parked."""
+    if run and run.replays:
         return decode_or_park(run, "the result", kind, plain, only_renamed=True)
     return at("the result", kind.decode, plain)
 

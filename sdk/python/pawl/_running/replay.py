@@ -1,4 +1,4 @@
-"""The state of a workflow's attempt on an engine with the ability `replay`, which hands over one end at a time."""
+"""The state of a workflow's attempt, to which the engine hands over one end at a time."""
 
 import hashlib
 from collections.abc import Callable
@@ -10,8 +10,7 @@ from .skipping import Timers
 
 
 class Replay:
-    def __init__(self, run: Message, checked: bool) -> None:
-        self.checked = checked
+    def __init__(self, run: Message) -> None:
         self.now: int = run["now"]  # the recorded clock, in Unix milliseconds
         self.replays: bool = run.get("replays", False)  # an earlier attempt has run the code that runs now
         self.waits: set[object] = set()  # the requests and actions whose ends the code has not got

@@ -15,7 +15,6 @@ from .._wire.messages import Message, dumps
 from .._wire.reading import messages_of
 from .._wire.transport import Writer, running_loop
 from .deactivations import Deactivations
-from .edition import Rules
 from .method import UNDO, WORKFLOW, Method
 from .misuse import log_once, misuse
 from .open_work import OpenWork
@@ -55,8 +54,6 @@ class Host(Protocol):
     def runs(self) -> Mapping[int, Run]: ...
     def note_unexpected(self, error: Exception) -> None: ...
     def where(self, error: BaseException | None = None) -> Message: ...
-    def can(self, ability: str) -> bool: ...
-    def need(self, ability: str) -> None: ...
     def addressed(self, m: Message, run: Run | None) -> Message: ...
     async def request(self, m: Message, run: Run | None = None) -> Message: ...
     async def finish(self, result: Any) -> None: ...
@@ -91,7 +88,7 @@ class Run:
         self.thread = 0  # the identity of the thread that runs a plain method
         self.blocked_on = 0  # the number of that thread's last request, in a workflow
         self.owes_idle = False  # the engine has asked while that thread was busy
-        self.replay: Replay | None = None  # of a workflow, if the engine has that ability
+        self.replay: Replay | None = None  # of a workflow
         self._tails: list[TailCall] = []
 
     @property
@@ -113,13 +110,9 @@ class Run:
         return self.over and not (self.rests and key in self.finishing and not self.ended)
 
     @property
-    def checked(self) -> bool:
-        return self.replay is not None and self.replay.checked
-
-    @property
-    def checks_replay(self) -> bool:
-        """Reports whether the run is of a checked workflow, and replays."""
-        return self.replay is not None and self.replay.checked and self.replay.replays
+    def replays(self) -> bool:
+        """Reports whether the run is of a workflow, and repeats code that an earlier attempt has run."""
+        return self.replay is not None and self.replay.replays
 
     @functools.cached_property
     def refusals(self) -> Refusals:
@@ -141,31 +134,31 @@ class Run:
 
     @functools.cached_property
     def waivers(self) -> Waivers:
-        return Waivers(self.message, functools.partial(self.link.notify, self) if self.link.can("waivers") else None)
+        return Waivers(self.message, functools.partial(self.link.notify, self))
 
     def park_unless_waived(self, cause: str, why: str) -> None:
         """Is `park` for a difference with which the code can continue, once an operator has accepted it."""
         if not self.waivers.passes(cause):
             self.park(f"{why}, or resume it with --accept recorded to continue with the code as it is")
 
-    def complain(self, code: str, text: str, warning: str = "", cause: str = "") -> None:
-        """Reports code that is probably wrong, but may be meant: an error in `explore`, and otherwise a warning.
+    def complain(self, code: str, text: str, cause: str = "") -> None:
+        """Reports code that is probably wrong, but may be meant.
 
-        A checked workflow is parked. Since edition 2 a method gets an error at once, and fails even if it catches that.
+        A workflow is parked. A method gets an error at once, and fails even if it catches that.
 
-        If an operator accepts the mistake, the run's record stores `cause`, or else `text`. That string must never
-        change.
+        If an operator accepts the mistake, it is only a warning, except in `explore`. The run's record then stores
+        `cause`, or else `text`. That string must never change.
         """
         cause = cause or text
-        if self.checked and not self.over:
+        if self.is_workflow and not self.over:
             self.park_unless_waived(cause, f"{text}. Then resume the run")
-        elif Rules.MISUSE_IS_ERROR.holds() and not (self.checked and self.waivers.has(cause)):
+        elif not (self.is_workflow and self.waivers.has(cause)):
             self.mistake = self.mistake or PawlError(code, text)
             raise misuse(code, text)
         if self.link.explores:
             self.mistake = self.mistake or PawlError(code, text)
         else:
-            log_once(logging.WARNING, warning or text)
+            log_once(logging.WARNING, text)
 
     def _read_only(self, deed: str) -> PawlError:
         return misuse("read_only", f"{self.name} is read-only, and cannot {deed}: remove @read_only")
@@ -189,7 +182,7 @@ class Run:
 
         The engine reports that to operators.
         """
-        if finding and field not in self._unknown_fields and self.link.can("unknown_fields"):
+        if finding and field not in self._unknown_fields:
             self._unknown_fields.add(field)
             self.writer.add(line_of({"op": "unknown_field", "run": self.message["run"], "name": field, **finding}))
 

@@ -22,7 +22,6 @@ from .._wire.marks import from_text, text_of
 from .._wire.messages import Message, seconds
 from .backoff import policy_of
 from .default_policy import Default
-from .edition import Edition, Rules
 from .log import Log
 from .map import Map
 from .method import WORKFLOW, method_of
@@ -55,7 +54,6 @@ def _renaming(inner: Codec, cls: Any, field: str, hint: Any) -> Codec:
 
 
 def _warn_of_path(cls: Any, path: str, reason: str) -> None:
-    """A path that cannot work is no error, since a released program may have one."""
     log_once(logging.WARNING, f"the option was of {cls.__pawl_type__} ignores {path}: {reason}")
 
 
@@ -107,8 +105,6 @@ class Type:
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
             **({"was": {name: former for name, former in was.items() if name not in paths}} if was else {}),
-            **({"edition": Edition.number} if Rules.ENGINE_KNOWS_EDITION.holds() else {}),
-            **({"patient": True} if Default.policy.members["patient"] else {}),
         }
         Default.use(f"the use of {self.name}")
         if WORKFLOW in self.methods:

@@ -39,7 +39,7 @@ class TimeLimit:
         def look() -> None:
             if self._own.deadline > deadline:
                 self.watch(loop, stop)
-            elif not self._own.is_spared():
+            else:
                 stop()
 
         self._timer = loop.call_later(deadline - time.monotonic(), look)

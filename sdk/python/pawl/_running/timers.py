@@ -1,6 +1,6 @@
 """Finds the methods that bound their own waits, and so must not rest.
 
-This guess from the code is no model to follow. It stays because the release 624c154e has promised it to its programs.
+It guesses from the names in the code, so it misses a timer in a function that is no method of the actor.
 """
 
 import functools

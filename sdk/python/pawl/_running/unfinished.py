@@ -10,14 +10,12 @@ from concurrent import futures
 from typing import Any
 
 from .context import cancelled, context
-from .edition import Rules
 
 _POLL = 0.05  # seconds; plain code learns of a cancellation or a timeout only by asking
 
 
 def finish(result: Any) -> None:
     """Waits on a thread for the work in a result, and raises its error. Async work runs on the loop of async methods."""
-    _spare(result)
     if isinstance(result, futures.Future):
         finish(_wait_for(result))  # pyright: ignore[reportUnknownArgumentType]
     elif _is_async(result):
@@ -32,7 +30,6 @@ def finish(result: Any) -> None:
 
 async def finish_async(result: Any) -> None:
     """Is `finish` on an event loop."""
-    _spare(result)
     if isinstance(result, futures.Future):
         await finish_async(await asyncio.wrap_future(result))  # pyright: ignore[reportUnknownArgumentType]
     elif inspect.isasyncgen(result):
@@ -51,21 +48,6 @@ def _wait_for(future: futures.Future[Any]) -> Any:
             raise asyncio.CancelledError
         futures.wait([future], _POLL)
     return future.result()
-
-
-def _spare(result: Any) -> None:
-    """Ends the timeouts of the attempt once the first job in its result is running, before edition 3.
-
-    Release 0.8 left such a job running. So the timeouts of those programs only allow for its start, and would repeat a
-    longer job without end. A job that still waits for its pool is canceled, which repeats nothing.
-    """
-    own = context.get().own
-    if Rules.JOBS_TIME_OUT.holds() or not own or own.is_late() or own.is_spared():
-        return
-    if isinstance(result, futures.Future):
-        own.job_has_begun = lambda: result.running() or (result.done() and not result.cancelled())
-    elif asyncio.isfuture(result) and _is_async(result):
-        own.job_has_begun = lambda: True
 
 
 def _is_async(result: object) -> bool:

@@ -11,8 +11,7 @@ _ROOM_FOR_DEFAULTS = 100
 class Waivers:
     """A cause names a difference in words that are the same in each attempt. The engine records the waived causes."""
 
-    def __init__(self, run: Message, send: Callable[[Message], None] | None) -> None:
-        """`send` is None if the engine lacks the ability."""
+    def __init__(self, run: Message, send: Callable[[Message], None]) -> None:
         self._causes: set[str] = set(run.get("waived", ()))
         self._accepts: bool = run.get("accepts", False)
         self._send = send
@@ -32,6 +31,6 @@ class Waivers:
             self._waive(cause)
 
     def _waive(self, cause: str) -> None:
-        if self._send and not self.has(cause):
+        if not self.has(cause):
             self._causes.add(cause[:_LONGEST_CAUSE])
             self._send({"op": "waive", "name": cause[:_LONGEST_CAUSE]})

@@ -15,7 +15,6 @@ from typing import Any
 
 from .._wire.transport import running_loop
 from .context import Context, context, replay_here, within
-from .edition import Rules
 from .run import Run
 
 
@@ -96,13 +95,13 @@ def watch_pools() -> None:
 
 @functools.cache
 def watch_threads() -> None:
-    """Since edition 2, gives a thread that a workflow starts its submitter, as `watch_pools` does for a job."""
+    """Gives a thread that a workflow starts its submitter, as `watch_pools` does for a job."""
     threads: Any = threading.Thread
     start = threads.start
 
     @functools.wraps(start)
     def watched(thread: Any) -> None:
-        if replay_here() and Rules.WATCHED_BRANCHES.holds():
+        if replay_here():
             run, body = context.get().run, thread.run
 
             def marked(_: object) -> None:

@@ -53,11 +53,11 @@ class Copies:
         except Mismatch:
             return True
 
-    def check(self, complain: Callable[[str, str, str], None]) -> None:
+    def check(self, complain: Callable[[str, str], None]) -> None:
         """Complains of each copy that has changed after the last write of its entry."""
         for copy in filter(self._lost, list(self._all.values())):
             text = (
                 "is a copy, because a Map returns copies, so your change to it is not recorded: "
                 "assign it to the Map again. For a temporary change, use a deepcopy"
             )
-            complain("bad_payload", f"{copy.map}[{copy.key!r}] {text}", f"{copy.map}[...] {text}")
+            complain("bad_payload", f"{copy.map}[{copy.key!r}] {text}")

@@ -27,7 +27,7 @@ class Failure(Exception):
     Set `holds_for_key = True` in the class only if your provider returns the same response whenever it sees the same
     idempotency key, as Stripe does with status 402. Without it, Pawl does not trust a Failure that follows a crash or a
     lost response, because the earlier attempt may have succeeded. Your code then gets an error for which
-    `outcome_unknown` is true. This applies from edition 2.
+    `outcome_unknown` is true.
     """
 
     code: str = "Failure"

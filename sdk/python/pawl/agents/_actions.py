@@ -12,7 +12,6 @@ from .._calls.flow import Option, act, act_on
 from .._running.backoff import Backoff, merged
 from .._running.context import cancelled, context, within
 from .._running.default_policy import Default
-from .._running.edition import Rules
 from .._running.endings import STANDS_FOR, describe, kind_of
 from .._running.limit import Limit
 from .._running.misuse import misuse
@@ -41,7 +40,7 @@ from ._lanes import Lane, Namesakes
 from ._options import Options
 from ._steps import Callback, Shared, Step, running_step
 
-DEFAULT_POLICY = Backoff(attempts=8, first="500ms")
+DEFAULT_POLICY = Backoff(first="500ms")
 STOPPED_TOOL = "The user stopped the turn before this tool had finished. It may or may not have taken effect."
 NO_FINISH_REASON = "the model's stream has ended without a finish reason"
 _MARKS = DOUBT, KEY_IN_DOUBT, STEPS, UNDECLARED  # pass from the recorded Failure of a step to its exception
@@ -60,8 +59,6 @@ def _policy_of_step(policy: Backoff, is_model: bool) -> Backoff:
     """A model may think for minutes, so it does not get the timeout that is meant for the application's
     other partners.
     """
-    if policy is DEFAULT_POLICY and Default.policy.members["patient"]:
-        policy = Backoff(first="500ms")
     return merged(policy, Default.policy, inherits_time_limits=not is_model)
 
 
@@ -94,12 +91,11 @@ class AgentActions:
     ) -> None:
         self.adapter, self.run, self.lane, self._scope, self._prompt = adapter, run, lane, scope, digest_of(prompt)
         self._owned_lane, lane.is_free = lane if lane.is_free else None, False
-        has_record = identity and run.replay and run.link.can("agent_runs")
-        self._input = identity.as_input() if identity and has_record else None  # until the run has found its lane
+        self._input = identity.as_input() if identity and run.replay else None  # until the run has found its lane
         self._finding_lane = asyncio.Lock()
         self._in_doubt: list[_CallInDoubt] = []
         self._around = running_step()
-        self._inherits = False  # the release a6e1fcd9 has recorded the last answer, and may have started its tools
+        self._inherits = False  # Pawl 0.4 recorded the last answer, and may have started its tools
         self.parent = scope if isinstance(scope, Step) else None
         self.plain_tools = () if self.parent else adapter.plain_tools
         self.streams = adapter.preview is not None and not self.parent
@@ -179,7 +175,7 @@ class AgentActions:
         return result["answer"]
 
     async def _with_class(self, name: str, given_up: Exception, last: Exception | None) -> Exception:
-        """Returns an error with the class of the last attempt's, which edition 1 also makes a Failure.
+        """Returns an error with the class of the last attempt's.
 
         The engine keeps only the text, so a step has the rest.
         """
@@ -192,7 +188,7 @@ class AgentActions:
             await self._act(f"{name} error", record, Hint.READ)
         except Raised as recorded:
             if form := recorded.step_end().get("raised"):
-                set_doubt(error := error_in(form, exact=Rules.DECLARED_REFUSALS.holds()), outcome_unknown(given_up))
+                set_doubt(error := error_in(form), outcome_unknown(given_up))
                 vars(error)[STEPS] = steps_of(given_up)
                 return error
         except InDoubt:  # a crash has cut the step off
@@ -224,7 +220,6 @@ class AgentActions:
 
     async def call_store(self, name: str, code: Work) -> Any:
         """Reads or writes the history, also after a cancellation. The result is JSON."""
-        self.run.link.need("replay")
         await self._find_lane()
         return await self._perform(self.lane.counted(name), Step(code, Shared()), DEFAULT_POLICY, hint=Hint.CALLBACK)
 
@@ -232,7 +227,7 @@ class AgentActions:
         self, name: str, call_id: str | None, function: object, code: Work, shared: Shared, arguments: Sequence[Any]
     ) -> Any:
         """Returns the result of a callback, which `code` calls. A cancellation does not stop a callback."""
-        if name in self.plain_tools or running_step() is not self._around or not self.run.link.can("replay"):
+        if name in self.plain_tools or running_step() is not self._around:
             return await code()
         own = getattr(function, "__self__", None), getattr(function, "__func__", function)
         shared = shared._replace(objects=[*shared.objects, *own])
@@ -252,7 +247,7 @@ class AgentActions:
                 step.error = Retry(meant, meant.after)
                 end |= {"raised": form_of(step.error)}
             described = self._describe(step.error, step, policy)
-            if Rules.DECLARED_REFUSALS.holds() and step.took_key and described["kind"] not in ("refusal", "signal"):
+            if step.took_key and described["kind"] not in ("refusal", "signal"):
                 return end | {"temporary": True, "open key": step.key}
             is_temporary = described["kind"] in ("network", "retry") or "selected" in described
             is_temporary |= described["kind"] == "unknown" and bool(policy.members.get("patient"))
@@ -279,7 +274,7 @@ class AgentActions:
                 marks: Message = {KEY_IN_DOUBT: end["open key"]} if "open key" in end else {}
                 return await _marking(step.result(end, objects), marks)
             is_callback = isinstance(step, Callback)
-            may_leave, shares_key = is_callback and not self.run.checked, self._inherits and not is_callback
+            may_leave, shares_key = is_callback and not self.run.is_workflow, self._inherits and not is_callback
             step.place(self, None, Journal(may_leave, shares_key, step.at_most_once), "")
             try:
                 end, marks = await step.journal.perform(part, outermost, "model" if is_model else "agent"), {}

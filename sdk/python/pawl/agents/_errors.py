@@ -38,16 +38,15 @@ def form_of(error: Exception) -> str:
     return text_of(problem)
 
 
-def error_in(form: str, exact: bool = True) -> Exception:
-    """Unless it is exact, the exception is also a Failure."""
-    return raised_by(from_text(form), exact)
+def error_in(form: str) -> Exception:
+    return raised_by(from_text(form), exact=True)
 
 
 class Raised(Failure):
     """The failure of an action whose step has ended with an exception."""
 
     code = "AgentException"
-    text: str  # the release a6e1fcd9 has recorded these two and `classes` in place of `end`
+    text: str  # Pawl 0.4 recorded these two and `classes` in place of `end`
     attributes: dict[str, Any]
 
     def __init__(self, error: Exception, end: dict[str, Any]) -> None:

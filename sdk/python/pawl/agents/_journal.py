@@ -17,7 +17,7 @@ from .._running.guard import Watch
 End = dict[str, Any]
 Code = Callable[[str], Awaitable[Any]]
 
-_END = "pawl end"  # the release a6e1fcd9 has recorded bare values, and an operator settles with one
+_END = "pawl end"  # Pawl 0.4 recorded bare values, and an operator settles with one
 
 
 class Journal:

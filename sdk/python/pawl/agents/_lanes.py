@@ -59,7 +59,7 @@ class Lane:
 
 
 class UnlistedLanes:
-    """Numbers the lanes of a workflow's run in which the release ae02bb2f or a6e1fcd9 has recorded steps of agents.
+    """Numbers the lanes of a workflow's run in which Pawl 0.4 or 0.5 recorded steps of agents.
 
     The lanes keep the order in which their runs begin, unless the recorded answers show that this order has changed.
     """

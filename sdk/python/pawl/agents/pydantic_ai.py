@@ -218,7 +218,7 @@ class _DurableToolset(WrapperToolset[Any]):
                 self.actions.stop = Stopped(str(e))
                 return STOPPED_TOOL
 
-        each_try = TryInput(f"the tool {name}", tool_args)
+        each_try = TryInput(tool_args)
 
         async def run() -> Any:
             try:

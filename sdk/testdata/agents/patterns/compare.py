@@ -1,7 +1,6 @@
 """Holds the table of patterns in docs/reference/agents.md: python -m patterns.compare FRAMEWORK [PART OF A NAME].
 
 Each pattern runs without Pawl, in a workflow that replays at its end, and in a workflow and a method that replay before each step.
-With EDITION=3, a pattern of Python runs without Pawl and in a workflow of that edition.
 It is the same if it has the same result and effects and sends the same requests to the model, each effect with its own key.
 """
 
@@ -51,7 +50,7 @@ def differences(name, plain, way, durable):
 def faults(name, promise, seen):
     if promise != "same":
         advice = promise.removeprefix("reported: ").replace("`", "")
-        method = seen.get("method, each step") or seen.get("exact workflow", {})
+        method = seen.get("method, each step", {})
         if advice not in str(seen.get("error") or method["results"][0]):
             yield f"no error says {advice!r}: {seen.get('error') or method['results']}"
     elif "error" in seen or not seen:

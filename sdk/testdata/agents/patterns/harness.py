@@ -14,10 +14,8 @@ from pawl.agents import tool_key
 from pawl.testing import advance, explore
 
 WAYS = ["workflow", "workflow, each step", "method, each step"]
-if os.environ.get("EDITION") == "3":
-    WAYS = ["exact workflow"]  # explore itself replays after each step
-    pawl.edition(3)
 
+FEW_ATTEMPTS = pawl.backoff(attempts=8, first="500ms")
 PATTERNS = {}
 effects, tried, attempts = [], set(), []
 
@@ -39,11 +37,16 @@ def effect(name):
     return f"{name} is done"
 
 
-async def own_action(name):
+def plain_in_workflow(owner, *callbacks):
+    """Returns the `plain_tools` for callbacks that use Pawl, which only a method notices by itself."""
+    return () if owner else callbacks
+
+
+async def own_action(owner, name):
     """Protects an effect as code of the method must."""
     if not pawl.current():
         return effect(name)
-    return await pawl.act(name, lambda key: effects.append([name, key]) or f"{name} is done")
+    return await pawl.act(*owner, name, lambda key: effects.append([name, key]) or f"{name} is done")
 
 
 async def find(order: int) -> str:
@@ -81,14 +84,12 @@ def suspending(operation):
     yield
 
 
+@pawl.workflow
 async def flow(name: str) -> list[str]:
     result = await result_of(name, ())
     first = await pawl.act("first result", lambda _: result)
     await pawl.sleep("replay", "1h")
     return [first, result]
-
-
-checked, unchecked = pawl.workflow(name="checked", checked=True)(flow), pawl.workflow(name="unchecked")(flow)
 
 
 class Host(pawl.Actor, actions_only=True):
@@ -121,16 +122,15 @@ def observe(names):
     async def scenario():
         for name in names:
             print(name, file=sys.stderr)
-            workflow = unchecked if "uses Pawl" in name else checked
             seen[name]["without Pawl"] = observed([await result_of(name, None)])
             for way in WAYS:
-                target = workflow.ref(f"{name} {way}") if "workflow" in way else Host.ref(f"{name} {way}").run
+                target = flow.ref(f"{name} {way}") if "workflow" in way else Host.ref(f"{name} {way}").run
                 started = await pawl.start(target, name)
                 await advance("2d")
                 seen[name][way] = observed(await started.aresult())
 
     try:
-        explore([checked, unchecked, Host], scenario, failures=0, rests=True)
+        explore([flow, Host], scenario, failures=0, rests=True)
     except AssertionError as e:
         observed([])
         seen[next((name for name in names if len(seen[name]) <= len(WAYS)), names[-1])]["error"] = str(e)

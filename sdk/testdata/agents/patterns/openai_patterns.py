@@ -9,7 +9,18 @@ import openai
 import pawl
 from agents import Agent, GuardrailFunctionOutput, RunContextWrapper, Runner, RunState, SQLiteSession, function_tool
 from agents.extensions.handoff_filters import remove_all_tools
-from patterns.harness import Cart, effect, find, hang, main, own_action, pattern, refund
+from patterns.harness import (
+    FEW_ATTEMPTS,
+    Cart,
+    effect,
+    find,
+    hang,
+    main,
+    own_action,
+    pattern,
+    plain_in_workflow,
+    refund,
+)
 from pawl.agents.openai_agents import DurableRunner
 from pydantic import BaseModel
 
@@ -36,8 +47,8 @@ def as_tool(agent, prompt, **options):
     return agent.as_tool("ask", "Asks.", parameters=Order, input_builder=lambda _: prompt, **options)
 
 
-async def run(owner, prompt=FIND, *tools, context=None, **settings):
-    result = await runner(owner).run(shop(*tools, **settings), prompt, context=context)
+async def run(owner, prompt=FIND, *tools, context=None, adapter=None, **settings):
+    result = await runner(owner, **adapter or {}).run(shop(*tools, **settings), prompt, context=context)
     usage = result.context_wrapper.usage
     return result.final_output, usage.requests, usage.total_tokens, context
 
@@ -146,8 +157,12 @@ async def chosen(owner):
     return await run(owner, "add | pay | say Done.", add, pay, context=Cart())
 
 
+class NoSuchOrder(pawl.Failure):
+    pass
+
+
 async def check(order: int) -> str:
-    raise KeyError(effect("check"))
+    raise NoSuchOrder(effect("check"))
 
 
 @pattern
@@ -186,7 +201,8 @@ async def rejected(owner):
 @pattern
 async def down(owner):
     """a model that stays down"""
-    return (await caught(openai.InternalServerError, run(owner, "fail 503 |"))).status_code
+    work = run(owner, "fail 503 |", adapter={"model_policy": FEW_ATTEMPTS})
+    return (await caught(openai.InternalServerError, work)).status_code
 
 
 @pattern
@@ -331,9 +347,10 @@ async def own_actions(owner):
 
         async def on_end(self, context, agent, output):
             notes.append((await runner(owner, name="critic").run(clerk, "say Good. |")).final_output)
-            notes.append(await own_action("save"))
+            notes.append(await own_action(owner, "save"))
 
-    return await run(owner, hooks=Saving()), notes
+    adapter = {"plain_tools": plain_in_workflow(owner, "on_start", "on_end")}
+    return await run(owner, hooks=Saving(), adapter=adapter), notes
 
 
 @pattern

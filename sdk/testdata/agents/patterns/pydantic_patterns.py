@@ -4,8 +4,20 @@ import asyncio
 import sys
 from dataclasses import dataclass
 
+import pawl
 from openai import AsyncOpenAI
-from patterns.harness import Cart, effect, find, hang, main, own_action, pattern, refund
+from patterns.harness import (
+    FEW_ATTEMPTS,
+    Cart,
+    effect,
+    find,
+    hang,
+    main,
+    own_action,
+    pattern,
+    plain_in_workflow,
+    refund,
+)
 from pawl.agents.pydantic_ai import Durable
 from pydantic import BaseModel
 from pydantic_ai import (
@@ -38,7 +50,7 @@ class Order(BaseModel):
     order: int
 
 
-class SoldOut(Exception):
+class SoldOut(pawl.Failure):
     def __init__(self, left):
         super().__init__(f"{left} are left")
         self.left = left
@@ -48,9 +60,9 @@ def durable(owner, *others, **options):
     return {"capabilities": [*others] if owner is None else [*others, Durable(*owner, **options)]}
 
 
-async def run(owner, prompt=FIND, *tools, deps=None, **settings):
+async def run(owner, prompt=FIND, *tools, deps=None, adapter=None, **settings):
     agent = Agent(model, name="shop", tools=[*TOOLS, *tools], **settings)
-    result = await agent.run(prompt, deps=deps, **durable(owner))
+    result = await agent.run(prompt, deps=deps, **durable(owner, **adapter or {}))
     return result.output, result.usage.requests, result.usage.tool_calls, result.usage.total_tokens, deps
 
 
@@ -196,7 +208,7 @@ async def rejected(owner):
 @pattern
 async def down(owner):
     """a model that stays down"""
-    return await status_of(run(owner, "fail 503 |"))
+    return await status_of(run(owner, "fail 503 |", adapter={"model_policy": FEW_ATTEMPTS}))
 
 
 @pattern
@@ -350,10 +362,11 @@ async def own_actions(owner):
         (owner[0].notes if owner else notes).append("begun")
 
     async def after(ctx, *, result):
-        notes.append(await own_action("save"))
+        notes.append(await own_action(owner, "save"))
         return result
 
-    return await run(owner, capabilities=[Hooks(before_run=before, after_run=after)]), notes
+    adapter = {"plain_tools": plain_in_workflow(owner, "before", "after")}
+    return await run(owner, capabilities=[Hooks(before_run=before, after_run=after)], adapter=adapter), notes
 
 
 @pattern

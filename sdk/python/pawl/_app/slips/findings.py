@@ -6,7 +6,6 @@ import os
 import re
 from typing import NamedTuple
 
-from ..._running.edition import Rules
 from ..._running.misuse import log_once
 from .kinds import Kind
 
@@ -46,7 +45,7 @@ class Findings:
             if place.is_silenced():
                 continue
             text = f'{finding}. If it is harmless, add the comment "# pawl:ignore" with a reason'
-            if Rules.SLIPS_FAIL.holds() and place.source():
+            if place.source():
                 errors.append(text)
             else:
                 log_once(logging.WARNING, text)

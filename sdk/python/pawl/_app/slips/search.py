@@ -5,7 +5,6 @@ import inspect
 import math
 from collections.abc import Generator
 
-from ..._running.edition import Rules
 from ..._running.method import WORKFLOW
 from ..._running.run import Run
 from ..._running.state import Type
@@ -28,7 +27,7 @@ class Search:
         self.wall_clock = WallClock(stacks)
         self._left = {of.name: most for of in workflows}
         self._watch = Watch(stacks, self.findings)
-        for of, function in workflows.items() if Rules.SLIPS_ARE_NAMED.holds() else ():
+        for of, function in workflows.items():
             Scan(of.name, application, self.findings).visit(inspect.unwrap(function))
             of.observer = self._observe
 
@@ -44,7 +43,7 @@ class Search:
         """Fails an exploration that has findings. They explain its own failure, which becomes their context."""
         self._fail_for_findings()  # before any request goes out
         try:
-            with self.wall_clock.installed() if Rules.WALL_CLOCK_MOVES.holds() else contextlib.nullcontext():
+            with self.wall_clock.installed():
                 yield
         except AssertionError:
             self._fail_for_findings()

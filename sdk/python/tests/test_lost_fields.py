@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 
 import pawl
-from editions import Program, restart
 from pawl import act_on, ask, receive, undo, undo_function
+from program import Program
 
 
 @dataclass
@@ -34,14 +34,14 @@ class PartOfOrder:
 
 
 class Replays(Program):
-    def lead(self, old, new, *, edition=2, versions=("v1", "v2"), input=(), events=()):
+    def lead(self, old, new, *, versions=("v1", "v2"), input=(), events=()):
         """Lets one release begin a run and wait for `go`, and another continue it. Returns the run's status."""
-        order = self.release(versions[0], old, edition=edition)
+        order = self.release(versions[0], old)
         pawl.start(order.ref("1"), *input)
         for name, value in events:
             pawl.offer(order.ref("1"), name, value)
         self.eventually(lambda: order.runs(at="go"))
-        self.order = self.release(versions[1], new, edition=edition)
+        self.order = self.release(versions[1], new)
         pawl.offer(self.order.ref("1"), "go", True)
         return self.settled(self.order).status
 
@@ -75,8 +75,8 @@ class Replays(Program):
         status = self.lead(pays(120), pays(1200), versions=(None, None), events=[("ok", True)])
         self.assertEqual((status, self.effects), ("parked", []))
 
-    def test_a_renamed_member_of_an_event_differs_in_edition_1(self):
-        status = self.lead(self.pays_event(Cents), self.pays_event(Amount), edition=None, events=[("paid", Cents(5))])
+    def test_a_renamed_member_of_an_event_differs(self):
+        status = self.lead(self.pays_event(Cents), self.pays_event(Amount), events=[("paid", Cents(5))])
         self.assertEqual((status, self.effects), ("parked", []))
 
     def test_the_run_goes_on_after_a_roll_back(self):
@@ -95,10 +95,6 @@ class Replays(Program):
         status = self.lead(self.pays_event(Cents, True), self.pays_event(Nothing, True), events=[("paid", Cents(5))])
         self.assertEqual((status, self.effects), ("parked", []))
 
-    def test_edition_1_goes_on_without_a_removed_member(self):
-        status = self.lead(self.pays_event(Cents), self.pays_event(Nothing), edition=None, events=[("paid", Cents(5))])
-        self.assertEqual((status, self.effects), ("done", [0]))
-
     def test_members_that_no_release_has_read_do_not_count(self):
         webhook = {"cents": 5, "livemode": True}
         status = self.lead(self.pays_event(Cents), self.pays_event(Cents), events=[("paid", webhook)])
@@ -114,7 +110,7 @@ class Replays(Program):
 
         self.assertEqual((self.lead(old, new, input=[Cents(5)]), self.effects), ("parked", []))
 
-    def test_code_of_edition_1_does_not_guess_for_a_run_of_edition_2(self):
+    def test_a_removed_member_of_a_result_differs(self):
         def quotes(kind):
             def order():
                 pawl.act("quote", lambda key: Cents(5), returns=kind)
@@ -126,7 +122,7 @@ class Replays(Program):
         order = self.release("v1", quotes(Cents))
         pawl.start(order.ref("1"))
         self.eventually(lambda: order.runs(at="go"))
-        order = self.release("v2", quotes(Nothing), edition=None)
+        order = self.release("v2", quotes(Nothing))
         pawl.offer(order.ref("1"), "go", True)
         self.assertEqual((self.settled(order).status, self.effects), ("parked", []))
 
@@ -183,23 +179,17 @@ class Undos(Program):
         return order
 
     def test_an_older_release_does_not_refund_another_amount(self):
-        for edition in None, 2:
-            with self.subTest(edition=edition):
-                self.setUp()
-                old, new = self.refunds(Order), self.refunds(PartOfOrder, bank_is_down=True)
-                self.release("v1", self.fails(old, Order("1")), old, edition=edition)
-                order = self.release("v2", self.fails(new, PartOfOrder("1", 5)), new, edition=edition)
-                pawl.offer(order.ref("1"), "go", True, or_start=())
-                self.settled(order, "failed")
+        old, new = self.refunds(Order), self.refunds(PartOfOrder, bank_is_down=True)
+        self.release("v1", self.fails(old, Order("1")), old)
+        order = self.release("v2", self.fails(new, PartOfOrder("1", 5)), new)
+        pawl.offer(order.ref("1"), "go", True, or_start=())
+        self.settled(order, "failed")
 
-                pawl.close()
-                restart(edition)
-                self.deploy(old, version="v1")
-                self.logged("input.cents is recorded for the undo refund")
-                self.deploy(self.refunds(PartOfOrder), version="v2")
-                self.eventually(lambda: len(self.effects) == 2)
-                self.assertEqual(self.effects, ["charge", 5])
-                pawl.close()
+        self.deploy(old, version="v1")
+        self.logged("input.cents is recorded for the undo refund")
+        self.deploy(self.refunds(PartOfOrder), version="v2")
+        self.eventually(lambda: len(self.effects) == 2)
+        self.assertEqual(self.effects, ["charge", 5])
 
     def test_a_step_is_refused_if_its_undo_would_read_a_part_of_its_input(self):
         refund = self.refunds(Order)

@@ -1,14 +1,13 @@
-"""Edition 2: a try learns that it is over, a plain function stays off the event loop, and unsafe code is refused."""
+"""A try learns that it is over, a plain function stays off the event loop, and unsafe code is refused."""
 
 import asyncio
 import contextlib
 import threading
-import time
 
 import pawl
-from editions import Program, restart
 from pawl import act, act_on, workflow
 from pawl.testing import explore
+from program import Program
 
 
 class Progress(Program):
@@ -52,23 +51,6 @@ class Progress(Program):
         pawl.close(within="1ms")
         self.assertTrue(self.ended.wait(60))
 
-    def test_edition_1_logs_the_late_save(self):
-        restart(None)
-        self.addCleanup((enough := threading.Event()).set)
-
-        def copy(key):
-            while not enough.wait(0.005):
-                self.effects.append("chunk")
-                pawl.save_progress(1)
-
-        order = self.release("v1", lambda: act("late copy", copy), edition=None)
-        run = pawl.start(order.ref("1"))
-        self.eventually(lambda: self.effects)
-        run.cancel()
-        self.logged('"late copy" of the workflow order saves progress after the end of its attempt')
-        chunks = len(self.effects)
-        self.eventually(lambda: len(self.effects) > chunks + 1)
-
 
 class PlainFunctions(Program):
     def test_they_run_side_by_side_and_what_they_return_is_awaited(self):
@@ -107,13 +89,6 @@ class PlainFunctions(Program):
 
         self.deploy(Client)
         self.assertFalse(asyncio.run(Client.ref("a").is_on_loop()))
-
-    def test_edition_1_logs_one_that_blocks_the_loop(self):
-        async def order():
-            await act("slow parse", lambda key: time.sleep(0.15))
-
-        pawl.start(self.release("v1", order, edition=None).ref("1")).result()
-        self.logged('"slow parse" of the workflow order has a plain function that blocks the event loop')
 
 
 class Mistakes(Program):

@@ -4,7 +4,7 @@ import os
 import subprocess
 
 import pawl
-from editions import Program
+from program import Program
 
 
 class Declarations(Program):

@@ -1,4 +1,4 @@
-"""Lets tests of all editions share a process, and deploy releases on one data directory."""
+"""Lets a test deploy releases of a program on one data directory."""
 
 import contextlib
 import logging
@@ -9,33 +9,24 @@ import unittest
 from unittest import mock
 
 import pawl
-from pawl._running.edition import Edition
-
-
-def restart(number):
-    """Begins the program anew, with an edition or without the call."""
-    Edition.number, Edition.declared, Edition.first_use = 1, False, ""
-    Edition.policy = None
-    if number:
-        pawl.edition(number)
+from pawl._running.default_policy import Default
 
 
 class Program(unittest.TestCase):
-    """Each test begins in edition 2. `effects` is what the outside has seen, and `records` what was logged."""
+    """Each test begins as a new program does. `effects` is what the outside has seen, and `records` what was logged."""
 
     def setUp(self):
         stack = contextlib.ExitStack()
         self.addCleanup(stack.close)
         self.data = stack.enter_context(tempfile.TemporaryDirectory())
         stack.enter_context(mock.patch.dict(os.environ, PAWL_SUSPEND_AFTER="0"))
-        stack.enter_context(mock.patch.multiple(Edition, number=1, declared=False, first_use="", policy=None))
+        stack.enter_context(mock.patch.multiple(Default, first_use="", policy=Default.policy))
         self.effects, self.records = [], []
         handler = logging.Handler()
         handler.emit = self.records.append
         logging.getLogger("pawl").addHandler(handler)
         stack.callback(logging.getLogger("pawl").removeHandler, handler)
         stack.callback(pawl.close)
-        restart(2)
 
     def do(self, what, key):
         self.effects.append(what)
@@ -45,10 +36,8 @@ class Program(unittest.TestCase):
         pawl.connect(f"local:{self.data}?durability=process", version=version)
         pawl.serve(*classes)
 
-    def release(self, version, function, *others, edition=2):
+    def release(self, version, function, *others):
         """Deploys a function as the workflow order."""
-        pawl.close()
-        restart(edition)
         self.deploy(order := pawl.workflow(name="order")(function), *others, version=version)
         return order
 

@@ -1,32 +1,18 @@
-"""Edition 2: its declaration, and that only a declared error is a refusal."""
+"""Only a declared error is a refusal."""
 
 import asyncio
 import traceback
 
 import pawl
-from editions import Program, restart
 from pawl import act, act_on, undo, undo_function, workflow
 from pawl.testing import advance, explore
+from program import Program
 
 quick = pawl.backoff(first="1ms", max="1ms")
 
 
 class Declined(pawl.Failure):
     pass
-
-
-class Declaration(Program):
-    def test_it_may_be_repeated_and_not_changed(self):
-        workflow(lambda: None)
-        pawl.edition(2)
-        self.assertRaisesRegex(RuntimeError, "one edition", pawl.edition, 1)
-        for number in 0, 4, "2", True:
-            self.assertRaisesRegex(ValueError, "editions 1 to 3", pawl.edition, number)
-
-    def test_it_comes_before_the_first_workflow(self):
-        restart(None)
-        workflow(name="order")(lambda: None)
-        self.assertRaisesRegex(RuntimeError, "after the workflow order: put .* above", pawl.edition, 2)
 
 
 class Errors(Program):
