@@ -26,7 +26,7 @@ type Rehearsal struct {
 // Verdict describes a group of runs of one workflow that would all behave the same on this build.
 type Verdict struct {
 	Workflow string
-	// Forecast is "goes_on", "new_step", "differs", "parks", "fails", "stalls" or "unknown".
+	// Forecast is "goes_on", "new_step", "parks", "fails", "stalls" or "unknown".
 	Forecast string
 	Parked   bool     // the runs are parked, and would do this after a resume
 	Added    []string // the new steps that they would run late, at points in the code that they have passed

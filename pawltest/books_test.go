@@ -27,7 +27,7 @@ type till struct {
 	code     map[string]func(context.Context) (string, error) // by the argument of Payer.Do
 }
 
-var errDeclined = errors.New("declined")
+var errDeclined = pawl.Final(errors.New("declined"))
 
 // Payer runs the code that a test has given to the till.
 type Payer struct{ till *till }
@@ -126,20 +126,18 @@ var (
 	oneTry   = pawl.Backoff{Attempts: 1}
 )
 
+// The second card has paid, so no later attempt tries the first again.
 func TestSecondCardAfterARetry(t *testing.T) {
-	for name, c := range map[string]struct {
-		first func(context.Context) error // ends the first attempt
-		want  string
-	}{
-		"a retry":    {func(context.Context) error { return pawl.Retry(errors.New("no mail")) }, "first"},
-		"a time-out": {func(ctx context.Context) error { <-ctx.Done(); return nil }, "second"},
-		"a resume":   {func(context.Context) error { panic("a bug") }, "second"},
+	for name, endFirstAttempt := range map[string]func(context.Context) error{
+		"a retry":    func(context.Context) error { return pawl.Retry(errors.New("no mail")) },
+		"a time-out": func(ctx context.Context) error { <-ctx.Done(); return nil },
+		"a resume":   func(context.Context) error { panic("a bug") },
 	} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			b, _ := newTill(w, pawl.Backoff{Timeout: time.Minute})
 			b.code["buy"] = func(ctx context.Context) (string, error) {
 				if b.twoCards(ctx, refund); pawl.Attempt(ctx) == 1 {
-					return "", c.first(ctx)
+					return "", endFirstAttempt(ctx)
 				}
 				return "", nil
 			}
@@ -147,7 +145,7 @@ func TestSecondCardAfterARetry(t *testing.T) {
 			if _, err := f.Wait(w.Context()); errors.Is(err, pawl.ErrParked) {
 				_ = w.Admin().Resume(w.Context(), f.ID())
 			}
-			if got := b.standing(w); got != c.want || len(w.Pending()) > 0 {
+			if got := b.standing(w); got != "second" || len(w.Pending()) > 0 {
 				w.Errorf("after %s these stand: %q; pending: %v", name, got, w.Pending())
 			}
 		})

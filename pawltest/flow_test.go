@@ -79,7 +79,7 @@ func TestErrorsOfActions(t *testing.T) {
 		notes string
 	}{
 		"refusal":  {errNoFunds, 1, ""},
-		"file":     {noFile, 1, ""},
+		"file":     {noFile, 3, ""},
 		"final":    {pawl.Final(io.ErrUnexpectedEOF), 1, ""},
 		"network":  {&net.OpError{Err: errors.New("refused")}, 3, "undone"},
 		"time-out": {context.DeadlineExceeded, 3, "undone"},

@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -34,8 +35,11 @@ func TestRefusalAfterATimeOut(t *testing.T) {
 			return "", err
 		}).Wait(w.Context())
 		refusal, _ := errors.AsType[*pawl.AppError](err)
-		if refusal == nil || refusal.Code != "conflict" || !pawl.OutcomeUnknown(err) || pawl.Temporary(err) {
-			w.Errorf("the error is %#v", err)
+		if refusal == nil || refusal.Code != "" || !strings.Contains(refusal.Message, "conflict: 409") {
+			w.Errorf("the error is %#v, want only the text of the refusal", err)
+		}
+		if !pawl.OutcomeUnknown(err) || pawl.Temporary(err) {
+			w.Errorf("the error %v must be in doubt, and not temporary", err)
 		}
 		if len(slices.Compact(keys)) != 1 || notes(w) != "undone" {
 			w.Errorf("the bank has seen %q; notes %q", keys, notes(w))

@@ -43,7 +43,7 @@ func (b *till) billMonths(ctx context.Context) (err error) {
 var billing = pawl.Workflow[string, string]("Billing")
 
 func TestRefusalBeforeAnEffectIsFinal(t *testing.T) {
-	for _, name := range []string{"resume of a run", "retry of a run", "resume of a method", "retry of a method"} {
+	for _, name := range []string{"redo of a run", "retry of a run", "resume of a method", "retry of a method"} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			b, _ := newTill(w)
 			b.code["bill"] = func(ctx context.Context) (string, error) {
@@ -58,7 +58,10 @@ func TestRefusalBeforeAnEffectIsFinal(t *testing.T) {
 			} else {
 				_ = pawl.Tell(w.Context(), payer("a"), (*Payer).Do, "bill")
 			}
-			if w.Advance(time.Minute); strings.HasPrefix(name, "resume") {
+			switch w.Advance(time.Minute); name {
+			case "redo of a run":
+				_ = w.Admin().Redo(w.Context(), billing.Attach(w.Context(), "a").ID(), "", nil)
+			case "resume of a method":
 				_ = w.Admin().Resume(w.Context(), w.Pending()[0].ID)
 			}
 			if got := b.standing(w); got != "February January" || len(w.Pending()) > 0 {
@@ -68,7 +71,8 @@ func TestRefusalBeforeAnEffectIsFinal(t *testing.T) {
 	}
 }
 
-// A method charges all its customers, and asks for a retry because the first was declined.
+// A method charges all its customers, and asks for a retry because the first was declined. A charge has followed that
+// error, so it stays.
 func TestRetryOfABatch(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		b, _ := newTill(w, pawl.Backoff{Attempts: 2})
@@ -77,10 +81,21 @@ func TestRetryOfABatch(t *testing.T) {
 			_, bob := b.charge(ctx, "Bob", nil)
 			return "", pawl.Retry(errors.Join(ann, bob))
 		}
-		if _, err := pawl.Call(w.Context(), payer("a"), (*Payer).Do, "batch"); err != nil || b.standing(w) != "Ann Bob" {
+		if _, err := pawl.Call(w.Context(), payer("a"), (*Payer).Do, "batch"); err == nil || b.standing(w) != "Bob" || b.asked["Ann"] != 1 {
 			w.Errorf("%v; these stand: %q", err, b.standing(w))
 		}
 	})
+}
+
+// changeCard pays by the second card in its first call, and by the first card in each later one.
+func (b *till) changeCard(ctx context.Context) {
+	b.Lock()
+	card := "first"
+	if b.asked["second"] == 0 {
+		card = "second"
+	}
+	b.Unlock()
+	_, _ = b.charge(ctx, card, nil)
 }
 
 // wantReportOfSecondCard requires that both cards stand, and that the second has exactly one report.
@@ -99,7 +114,7 @@ func TestFailedRepetitionReportsAnUnusedEffect(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			b, _ := newTill(w, pawl.Backoff{Attempts: 3})
 			b.code["pay"] = func(ctx context.Context) (string, error) {
-				b.twoCards(ctx)
+				b.changeCard(ctx)
 				return "", err
 			}
 			b.code["order"] = func(ctx context.Context) (string, error) {
@@ -118,7 +133,7 @@ func TestEveryEndingReportsAnUnusedEffect(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			b, _ := newTill(w)
 			b.code["pay"] = func(ctx context.Context) (string, error) {
-				if b.twoCards(ctx); ending == "a skip" && pawl.Attempt(ctx) > 1 {
+				if b.changeCard(ctx); ending == "a skip" && pawl.Attempt(ctx) > 1 {
 					return "", errors.New("no mail")
 				}
 				return "", pawl.RetryAfter(errors.New("no mail"), time.Hour)

@@ -58,7 +58,10 @@ func TestARefusalOfAnAddedStepIsNotFinalBehindItsCleanUp(t *testing.T) {
 		host.Restart()
 		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "paid", "", pawl.Key("paid")))
 		acceptRelease(w, run)
-		w.Advance(time.Hour)
+		if !slices.Contains(o.effects, "audit") { // the clean-up after the refusal is a new step too
+			acceptRelease(w, run)
+		}
+		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{Keep: []string{"paid"}}))
 		if slices.Index(o.effects, "unlock") == len(o.effects)-1 { // the crash has lost the refusal
 			o.want(w, "lock pay audit ship unlock", 0)
 		} else {
@@ -94,7 +97,8 @@ func TestARefusalOfAnAddedStepIsNotFinalBehindCodeThatLacksTheStep(t *testing.T)
 		o.want(w, "pay mail", 0)
 		script = "audit " + script
 		wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "packed", ""))
-		acceptRelease(w, run)
+		w.Advance(time.Minute)
+		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{Keep: []string{"paid"}})) // that event is older than the result of the added step
 		w.Advance(time.Hour)
 		o.want(w, "pay mail audit ship", 0)
 	})
@@ -137,7 +141,8 @@ func TestARefusalOfAnAddedStepGoesToNoOtherInput(t *testing.T) {
 				fee = c.laterFee
 				wantNoError(w, pawl.Offer(w.Context(), scripted.Ref("a"), "packed", ""))
 				if fee != "" {
-					acceptRelease(w, run)
+					w.Advance(time.Minute)
+					wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{Keep: []string{"paid"}})) // that event is older than the result of the added step
 				}
 				w.Advance(2 * day)
 				o.want(w, c.want, 0)

@@ -148,7 +148,7 @@ func TestCallWithAStandingEffectMakesARefusalFinal(t *testing.T) {
 					if _, err := checkOut(ctx, script); err != nil && retries {
 						return "", pawl.Retry(err)
 					} else if err != nil {
-						panic(err)
+						return "", err
 					}
 				}
 				return "done", nil

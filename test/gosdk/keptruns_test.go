@@ -38,9 +38,9 @@ func getFrom[T any](t testing.TB, api http.Handler, path string) (v T) {
 	return v
 }
 
-var errNoAddress = errors.New("no address")
+var errNoAddress = pawl.Final(errors.New("no address"))
 
-// failsIfOdd has an undo, so that its error ends the run.
+// failsIfOdd fails its run after a step with an undo.
 func failsIfOdd(ctx context.Context, n int) (string, error) {
 	if _ = pawl.SetLabel(ctx, "rest", strconv.Itoa(n%3)); n%2 == 0 {
 		return "done", nil

@@ -84,7 +84,7 @@ func TestACancelPassesOverAnAddedActionThatItCutsOff(t *testing.T) {
 		w.Advance(2 * day)
 		wantCanceled(w, run, 1)
 		s.want(w, "lock", "unlock", "-screen?")
-		wantReports(w)
+		wantReports(w, "may still reach the provider after that undo")
 	})
 }
 

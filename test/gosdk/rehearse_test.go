@@ -116,7 +116,8 @@ func TestCheckRehearses(t *testing.T) {
 		w.Advance(time.Hour)
 		next := nextRelease(rehearsedFlow(&outside{}, "b nap"))
 		const want = `of the runs of flow, 50 would park at "pay": the input differs ` +
-			`(flow/0: the action "pay" has a different input than the recorded one). ` +
+			`(flow/0: the action "pay" has a different input than the recorded one. If the recorded input contains the machine's time or a ` +
+			`random value, no code can produce it again: let the run park, and resume it with --accept recorded). ` +
 			`Keep the old code for these runs under pawl.Patched. To deploy anyway and let them park, add "flow.pay" to the arguments of app.Check`
 		if err, _ := errors.AsType[*pawl.MisfitError](w.Check(next, "flow.other")); err == nil || strings.Join(err.Misfits, "\n") != want {
 			w.Errorf("the check gives %v", err)
@@ -131,7 +132,7 @@ func TestCheckRehearses(t *testing.T) {
 func TestRehearsalOfACorrection(t *testing.T) {
 	for name, c := range map[string]struct{ bad, corrected, again string }{
 		"a panic":   {"a panic", "a b", `would park at "pay" after a resume: the code ends with an error`},
-		"an error":  {"a fail", "a b", `would park at "pay" after a resume: the code ends with an error`},
+		"an error":  {"a fail", "a b", `would fail at "pay" after a resume: the code ends with an error`},
 		"a refusal": {"a 13", "a 12", "would continue after a resume"}, // a resume repeats the call
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -142,7 +143,8 @@ func TestRehearsalOfACorrection(t *testing.T) {
 				wantParked(w, run, "")
 				for script, want := range map[string]string{c.bad: c.again, c.corrected: "would continue after a resume"} {
 					got := w.Rehearse(nextRelease(rehearsedFlow(o, script)), pawl.RehearseOptions{})
-					if got.Summary != "flow: 1 parked "+want || len(got.Misfits) > 0 {
+					verdict, _, _ := strings.Cut(got.Summary, "\n")
+					if verdict, _, _ = strings.Cut(verdict, " (flow/a: "); verdict != "flow: 1 parked "+want || len(got.Misfits) > 0 {
 						w.Errorf("%q gives %+v, want %s", script, got, want)
 					}
 				}

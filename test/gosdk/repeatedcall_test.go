@@ -65,15 +65,11 @@ func TestARenewedChildGetsTheResultOfItsResumedCall(t *testing.T) {
 					}
 					return "", pawl.Final(errors.New("no checkout"))
 				}
-				result, err := pawl.Delegate(ctx, "child", scripted.Ref("child"), scripted.Run, "bug tell").Wait(ctx)
-				if err != nil {
-					panic("the child has failed")
-				}
-				return result, nil
+				return pawl.Delegate(ctx, "child", scripted.Ref("child"), scripted.Run, "bug tell").Wait(ctx)
 			})
 		})
 		run := scripted.Start(w.Context(), "a", "")
-		wantParkedFor(w, run, "the child has failed")
+		wantEnd(w, run, pawl.StatusFailed)
 		o.change(func() { o.bug = false })
 		for _, in := range parkedNow(w) {
 			if in.Method == "Checkout" {
