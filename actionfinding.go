@@ -36,14 +36,14 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
 		return nil
 	}
-	switch gaps := exactjson.Gaps(value, t, true); {
+	switch gaps := exactjson.Gaps(value, t); {
 	case len(gaps) == 0:
 	case gaps[0] == "":
 		return fmt.Errorf("%s is null, and the code needs a %v", what, t)
 	default:
 		return fmt.Errorf("%s lacks fields of %v: %s", what, t, strings.Join(gaps, ", "))
 	}
-	if member := exactjson.LostMember(value, t, false); member != "" {
+	if member := exactjson.LostMember(value, t); member != "" {
 		return fmt.Errorf("%s has the field %q, which %v lacks", what, member, t)
 	}
 	return nil

@@ -32,8 +32,6 @@ type Backoff struct {
 	// [CommitProgress] for this long. 0 means no limit. It is only for actions.
 	ProgressTimeout time.Duration
 
-	// Patient has no effect.
-	Patient bool
 	// KeyLife is how long the provider remembers an idempotency key. A later retry could charge twice. So if an action
 	// may have taken effect and its key is older, Pawl stops retrying, and parks the invocation until an operator
 	// settles the action (says whether it took effect).

@@ -138,7 +138,7 @@ func (a *App) checkArgument(b []byte, t reflect.Type) error {
 	if err := decodeStrictly(a.cfg.Codec, b, t); err != nil || a.codec == nil {
 		return err
 	}
-	if member := exactjson.LostMember(a.membersFor(b, t), t, false); member != "" {
+	if member := exactjson.LostMember(a.membersFor(b, t), t); member != "" {
 		return fmt.Errorf("unknown field %q", member)
 	}
 	return nil

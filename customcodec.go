@@ -108,7 +108,7 @@ func (c *customCodec) asJSON(value []byte) []byte {
 // membersFor returns a recorded value as JSON whose members can be compared with the fields of a type, or nil.
 func (c *customCodec) membersFor(value []byte, t reflect.Type) []byte {
 	recorded := c.asJSON(value)
-	if recorded != nil && exactjson.LostMember(recorded, t, false) == "" || c.decoder() == nil {
+	if recorded != nil && exactjson.LostMember(recorded, t) == "" || c.decoder() == nil {
 		return recorded
 	}
 	recoded := orNil(func() ([]byte, error) {
@@ -118,7 +118,7 @@ func (c *customCodec) membersFor(value []byte, t reflect.Type) []byte {
 		}
 		return c.Marshal(v.Elem().Interface())
 	})
-	if kept := c.asJSON(recoded); recoded != nil && (kept == nil || exactjson.LostMember(kept, t, false) != "") {
+	if kept := c.asJSON(recoded); recoded != nil && (kept == nil || exactjson.LostMember(kept, t) != "") {
 		c.warnOnce(t, "it does not show the fields of a type under their names in JSON, so a renamed field reads as zero", "type", t.String())
 		return nil
 	}

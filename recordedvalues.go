@@ -19,7 +19,7 @@ import (
 
 // losesMember returns an error if a type lacks a field of a recorded value that is not empty.
 func losesMember(app *App, value []byte, t reflect.Type) error {
-	if member := exactjson.LostMember(app.membersFor(value, t), t, false); member != "" {
+	if member := exactjson.LostMember(app.membersFor(value, t), t); member != "" {
 		return fmt.Errorf("the recorded value has the field %q, which %v lacks", member, t)
 	}
 	return nil
@@ -70,7 +70,7 @@ func parkIfInputLossy[In any](try *dispatch.Attempt, app *App) {
 	if !run.FromNewer() {
 		return
 	}
-	if member := exactjson.LostMember(app.membersFor(args.AsValue(try.Request().Payload), t), t, false); member != "" {
+	if member := exactjson.LostMember(app.membersFor(args.AsValue(try.Request().Payload), t), t); member != "" {
 		run.Park(fmt.Errorf("the newer release %s started the run with the field %q, which %v lacks: deploy that release, or resume "+
 			"the run with --accept recorded to continue without the field", try.Request().Release, member, t))
 		run.LeaveIfResting()

@@ -9,19 +9,18 @@ import (
 )
 
 // Gaps returns the paths at which decoding a valid JSON value into t would make up a zero: the value is null or absent there, and the
-// type cannot say so. The path of the whole value is empty. Unless strict, a field that is omitted when empty may be absent.
-func Gaps(value []byte, t reflect.Type, strict bool) []string {
+// type cannot say so. The path of the whole value is empty. A field that is omitted when empty must be present too.
+func Gaps(value []byte, t reflect.Type) []string {
 	var compact bytes.Buffer
 	_ = json.Compact(&compact, value) // an empty value stays empty
-	g := gaps{strict: strict}
+	var g gaps
 	g.find("", compact.Bytes(), t)
 	slices.Sort(g.paths)
 	return slices.Compact(g.paths)
 }
 
 type gaps struct {
-	strict bool
-	paths  []string
+	paths []string
 }
 
 func (g *gaps) find(path string, value []byte, t reflect.Type) {
@@ -44,7 +43,7 @@ func (g *gaps) find(path string, value []byte, t reflect.Type) {
 
 func (g *gaps) findInStruct(path string, o object, t reflect.Type) {
 	for _, f := range jsonFields(t) {
-		member, mayBeAbsent := o.get(f.member), f.behindPointer || f.takesOthers || !g.strict && f.optional()
+		member, mayBeAbsent := o.get(f.member), f.behindPointer || f.takesOthers
 		if !f.dropped && (member != nil || !mayBeAbsent) {
 			g.find(path+"."+f.member, member, f.Type)
 		}

@@ -18,17 +18,16 @@ func TestGaps(t *testing.T) {
 	for _, c := range []struct {
 		of          any
 		value, want string
-		strict      bool
 	}{
-		{"", " null\n", `[""]`, false},
-		{receipt{}, "", `[""]`, false},
-		{&receipt{}, "null", `[]`, true},
-		{struct{}{}, "null", `[]`, true},
-		{receipt{}, `{"at": "2026-01-02T03:04:05Z"}`, `[]`, false},
-		{&receipt{}, `{}`, `["At" "fee"]`, true},
-		{receipt{}, `{"At": null, "fee": 0, "Lines": [{"Cents": 1}, {}, {}, null], "Tip": {}}`, `["At" "Lines[]" "Lines[].Cents" "Tip.Cents"]`, true},
+		{"", " null\n", `[""]`},
+		{receipt{}, "", `[""]`},
+		{&receipt{}, "null", `[]`},
+		{struct{}{}, "null", `[]`},
+		{receipt{}, `{"at": "2026-01-02T03:04:05Z", "fee": 0}`, `[]`},
+		{&receipt{}, `{}`, `["At" "fee"]`},
+		{receipt{}, `{"At": null, "fee": 0, "Lines": [{"Cents": 1}, {}, {}, null], "Tip": {}}`, `["At" "Lines[]" "Lines[].Cents" "Tip.Cents"]`},
 	} {
-		if got := fmt.Sprintf("%q", Gaps([]byte(c.value), reflect.TypeOf(c.of), c.strict)); got != c.want {
+		if got := fmt.Sprintf("%q", Gaps([]byte(c.value), reflect.TypeOf(c.of))); got != c.want {
 			t.Errorf("%s as %T has the gaps %s, want %s", c.value, c.of, got, c.want)
 		}
 	}

@@ -74,12 +74,12 @@ func partsOf(value []byte, t reflect.Type) (parts [][]byte) {
 }
 
 // LostMember returns the name of a member of a JSON value, at any depth, that is not empty and for which t has no field; "" for none.
-// With onlyRenamed a member counts only if its struct also has a field for which the value has no member.
-func LostMember(value []byte, t reflect.Type, onlyRenamed bool) string {
-	return LostMemberExcept(value, t, onlyRenamed, func(string) bool { return false })
+func LostMember(value []byte, t reflect.Type) string {
+	return LostMemberExcept(value, t, false, func(string) bool { return false })
 }
 
 // LostMemberExcept is LostMember for the members whose names are not accepted.
+// With onlyRenamed a member counts only if its struct also has a field for which the value has no member.
 func LostMemberExcept(value []byte, t reflect.Type, onlyRenamed bool, accepted func(name string) bool) string {
 	if ownUnmarshaler(t) {
 		return ""
