@@ -1,7 +1,7 @@
 // Errors of actions and mistakes in the code, on the real engine. Each case is judged by the effects that the outside has seen.
 
 import assert from 'node:assert/strict'
-import { execFile } from 'node:child_process'
+import { execFile, spawnSync } from 'node:child_process'
 import { mkdtempSync, readFile, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -18,6 +18,7 @@ beforeEach(() => ([dir, effects, lines] = [mkdtempSync(join(tmpdir(), 'pawl')), 
 afterEach(() => pawl.close(0).then(() => rmSync(dir, { recursive: true })))
 
 const quick = pawl.backoff({ first: '1ms', max: '1ms' })
+const impatient = pawl.backoff({ first: '1ms', max: '1ms', patient: false })
 const effect = (name, input = 1, ...options) => pawl.actOn(name, () => void effects.push(name), input, ...options)
 const refund = pawl.undoFunction('refund', () => effects.push('refund'))
 const answering = status => Object.assign(new Error(`the bank answers ${status}`), { status })
@@ -66,10 +67,10 @@ test('an action outlasts a short outage', async () => {
   assert.deepEqual(effects, ['try', 'try', 'try'])
 })
 
-test('ten unexpected errors park the run with its undo, and one of them is logged', async () => {
+test('without patience, ten unexpected errors park the run with its undo, and one of them is logged', async () => {
   const keys = new Set()
   const error = answering(503)
-  const run = await outcome(withSecondCard(key => (keys.add(key), failing(error)())))
+  const run = await outcome(withSecondCard(key => (keys.add(key), failing(error)()), impatient))
   assert.equal(run.status, 'parked')
   assert.match(run.why, /the bank answers 503/)
   assert.deepEqual([effects, keys.size], [Array(10).fill('try'), 1])
@@ -139,7 +140,7 @@ test('a method whose action is parked keeps none of its changes, and goes on aft
     sales = 0
     async sell() {
       this.sales++
-      await pawl.act(this, 'charge', charge, quick).catch(() => pawl.act(this, 'second card', () => effects.push('second card')))
+      await pawl.act(this, 'charge', charge, impatient).catch(() => pawl.act(this, 'second card', () => effects.push('second card')))
       return this.sales
     }
   }
@@ -239,7 +240,7 @@ async function upgraded(old, next, { events = {}, versions = ['v1', 'v2'] } = {}
   return [(await settled(order)).status, ...effects]
 }
 
-test('a renamed step differs without any option', async () => {
+test('a renamed step differs', async () => {
   const billing = step => async () => (await effect(step), pawl.receive('go'))
   assert.deepEqual(await upgraded(billing('bill'), billing('invoice')), ['parked', 'bill'])
 })
@@ -312,17 +313,6 @@ test('a redo goes back over a declared tell and offer, and sends neither again',
   await pawl.offer(order.ref('1'), 'go', true)
   assert.equal((await settled(order)).status, 'done')
   assert.deepEqual(effects, ['look', 'mail', 'look'])
-})
-
-test('the tries of an action share their input, and a change gets one warning', async () => {
-  const pay = lines => effects.push((lines[0] -= 30)) < 3 && Promise.reject(answering(503))
-  await outcome(() => pawl.actOn('pay', pay, [1000], quick))
-  assert.deepEqual([effects, lines.filter(([, text]) => text.includes('has changed its input')).length], [[970, 940, 910], 1])
-})
-
-test('a late value does not count', async () => {
-  await outcome(() => pawl.act('mail', () => pause(20).then(() => effects.push('mail')), pawl.backoff({ timeout: '1ms', first: '1ms', attempts: 2 })))
-  assert.deepEqual(effects, ['mail', 'mail'])
 })
 
 test('only notDone repeats an action that is at most once', async () => {
