@@ -7,8 +7,6 @@ import (
 	"reflect"
 	"slices"
 	"strings"
-
-	"github.com/pawl-go/pawl/engine"
 )
 
 // variables holds the values of "$name" in a case.
@@ -36,7 +34,7 @@ func (vs variables) fill(line string) []byte {
 	if m["op"] == "run" {
 		given := m
 		m = parse(`{"obj":1,"to":["Suite","a"],"inv":"1-1","step":1,"try":1}`)
-		if given["method"] == engine.WorkflowMethod {
+		if given["method"] == "@workflow" {
 			maps.Copy(m, parse(`{"seed":"S","now":4000000000000,"unique_id":"a"}`))
 		}
 		maps.Copy(m, given)

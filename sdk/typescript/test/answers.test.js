@@ -20,7 +20,7 @@ class Expense extends pawl.Actor {
     return pawl.onAnswer(question, this.decided)
   }
   decided({ value }) {
-    return [value, pawl.label('pawl.schema') ?? pawl.label('tenant')]
+    return [value, pawl.label('tenant')]
   }
   counted([answer]) {
     return this.decided(answer)
@@ -62,12 +62,12 @@ async function approve(type, how) {
   assert.deepEqual(await started.result(), [{ ok: false, amount: 5, by: 'nobody' }, 't'])
 }
 
-test('an answer is parsed, and a refused one leaves the question open', async t => {
-  const warned = t.mock.method(console, 'warn', () => {})
+test('an answer is parsed, and a refused one leaves the question open', async () => {
   for (const how of ['one', 'all']) await approve(Declared, how)
-  assert.equal(warned.mock.callCount(), 0)
-  for (const how of ['one', 'all']) await approve(Expense, how)
-  assert.match(warned.mock.calls[0].arguments[0], /declare static input = \{ decided: schema \}/)
+})
+
+test('a schema that would be lost with its process is refused', async () => {
+  for (const how of ['one', 'all']) await assert.rejects(Expense.ref(how).submit(how), /declare static input = \{ (decided|counted): schema \}/)
 })
 
 test('receive coerces a date and a bigint', async () => {
@@ -81,12 +81,12 @@ test('explore refuses a schema that would be lost with its process', async () =>
   await assert.rejects(explore([Expense], () => Expense.ref('a').submit('one'), { failures: 0 }), /is lost when the process ends/)
 })
 
-test('after a restart, an answer is parsed by the declared schema, or else parks', () => {
-  const run = (id, declaration, deed) => {
+test('after a restart, an answer is parsed by the declared schema', () => {
+  const run = deed => {
     const input = `import * as pawl from 'pawl'; import { z } from 'zod'
       const schema = z.stringbool().refine(ok => !ok)
       class Expense extends pawl.Actor {
-        ${declaration}
+        static input = { decided: schema }
         async submit() { return pawl.onAnswer(await pawl.ask('ok', null, { schema }), this.decided) }
         decided({ value }) { return value ? 'approved' : 'refused' }
         ping() {}
@@ -96,16 +96,37 @@ test('after a restart, an answer is parsed by the declared schema, or else parks
       await expense.ping()
       ${deed}
       await pawl.close()`
-    const options = { input, encoding: 'utf8', cwd: fileURLToPath(new URL('..', import.meta.url)), env: { ...process.env, PAWL_ENGINE: join(dir, id) } }
+    const options = { input, encoding: 'utf8', cwd: fileURLToPath(new URL('..', import.meta.url)), env: { ...process.env, PAWL_ENGINE: join(dir, 'restart') } }
     return spawnSync(process.execPath, ['--input-type=module'], options).stdout
   }
   const answer = text => `await pawl.answer(expense, 'ok', '${text}').catch(e => console.log(e.code));`
   const result = 'console.log(await started.result().catch(e => e.code))'
-  const declaration = 'static input = { decided: schema }'
-  run('declared', declaration, '')
-  assert.equal(run('declared', declaration, answer('true') + answer('false') + result), 'bad_payload\nrefused\n')
-  run('lost', '', '')
-  assert.equal(run('lost', '', answer('false') + result), 'parked\n')
+  run('')
+  assert.equal(run(answer('true') + answer('false') + result), 'bad_payload\nrefused\n')
+})
+
+test('an answer that was stored with the label of a lost schema parks, unless its method declares a schema', async () => {
+  class Labeled extends pawl.Actor {
+    static input = { parsed: z.stringbool() }
+    async submit(next) {
+      const question = await pawl.ask('ok')
+      return pawl.withLabel('pawl.schema', 'lost', () => pawl.onAnswer(question, this[next]))
+    }
+    parsed({ value }) {
+      return [value, pawl.label('pawl.schema') ?? 'no label']
+    }
+    unparsed() {}
+    ping() {}
+  }
+  await pawl.serve(Labeled)
+  const resultOf = async next => {
+    const started = await pawl.start(Labeled.ref(next).submit, next)
+    await Labeled.ref(next).ping()
+    await pawl.answer(Labeled.ref(next), 'ok', 'false')
+    return started.result()
+  }
+  assert.deepEqual(await resultOf('parsed'), [false, 'no label'])
+  await assert.rejects(resultOf('unparsed'), { code: 'parked', message: /was lost with its process/ })
 })
 
 test('a question without time expires at once', async () => {

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { act, Actor, backoff, delegate, Failure, onAny, outcomeUnknown, retry, start, undo, undoneId } from 'pawl'
+import { act, Actor, backoff, delegate, isRefusal, onAny, outcomeUnknown, retry, start, undo, undoneId } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
 let charges, refunded
@@ -14,7 +14,7 @@ class Order extends Actor {
     try {
       return await act(this, 'first', key => charge(how === 'keyless' ? charges.size : key, 'first'), undo(this.refund))
     } catch (e) {
-      if (!(e instanceof Failure) || (how === 'careful' && outcomeUnknown(e))) throw e
+      if (how !== 'hasty' && !isRefusal(e)) throw e
       return act(this, 'second', key => charge(key, 'second'), undo(this.refund))
     }
   }
@@ -74,7 +74,7 @@ test('an invocation that nobody waits for may end in doubt, with a cancel too', 
 
 test('lost answers need an action', () => assert.rejects(explore([Order], () => order.echo(''), { lostAnswers: 1 }), /nothing to lose/))
 
-test('a maximum below the first wait fails', () => assert.rejects(explore([Order], () => order.impatient().catch(() => {})), /maximum of 1m0s is below/))
+test('a maximum below the first wait fails', () => explore([Order], () => assert.rejects(order.impatient(), /maximum of 1m0s is below/), { failures: 0 }))
 
 test('records are as large as in production', () => explore([Order], async () => {
   const text = 'x'.repeat(1 << 20)

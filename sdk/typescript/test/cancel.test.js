@@ -11,7 +11,7 @@ class Chat extends Actor {
   }
   async think(prompt) {
     if (prompt === 'ask') return onAnswer(await ask('ok', null), this.heard)
-    this.said.push(await act('reply', () => 'reply'))
+    this.said.push(await act(this, 'reply', () => 'reply'))
   }
   heard({ error }) {
     throw error

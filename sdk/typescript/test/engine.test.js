@@ -177,13 +177,13 @@ test('mistakes say what to do', async () => {
   const b = Box.ref('b')
   for (const [script, says] of [
     [() => void b.push(1), /does not await its call of Box.push: add await/],
-    [() => void pawl.act('a', () => 1), /does not await the action "a"/],
+    [box => void pawl.act(box, 'a', () => 1), /does not await the action "a"/],
     [box => box.push(Promise.resolve()), /Box.list\[0\] is a Promise: add the missing await/],
     [box => box.push({ at: new Date(NaN) }), /Box.list\[0\].at is an invalid Date/],
     [box => box.push(box.list), /contains itself/],
     [box => box.push(b), /is a Reference/],
     [() => pawl.tail(b.push(1)), /without calling it/],
-    [() => pawl.act('a', () => 1).then(() => pawl.act('a', () => 1)), { code: 'key_reused' }],
+    [box => pawl.act(box, 'a', () => 1).then(() => pawl.act(box, 'a', () => 1)), { code: 'key_reused' }],
     [() => pawl.schedule('s', '15m', b.push), /not a cron expression/],
   ]) await assert.rejects(inside('wrong', script), says)
   assert.throws(() => pawl.tell(b.push, 1), /elsewhere use await start/)
@@ -199,7 +199,7 @@ test('labels travel, and hooks surround methods, calls and actions', async () =>
     seen.push(`${op.kind} ${op.actor} ${pawl.label('path')}`)
     return pawl.withLabel('path', pawl.label('path') + op.kind[0], next)
   })
-  await pawl.withLabel('path', 'é,', () => inside('x', () => pawl.act('a', () => {}).then(() => pawl.tail(Box.ref('y').push, 1))))
+  await pawl.withLabel('path', 'é,', () => inside('x', box => pawl.act(box, 'a', () => {}).then(() => pawl.tail(Box.ref('y').push, 1))))
   assert.deepEqual(seen, ['call Box/x é,', 'method Box/x é,c', 'action Box/x é,cm', 'method Box/y é,cm'])
 })
 

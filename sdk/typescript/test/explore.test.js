@@ -20,7 +20,7 @@ class Order extends Actor {
     await stock.take(1) // the mistake
   }
   async place() {
-    await Promise.all([once('take', stock.take, 1, undo(stock.take, -1)), act('charge', key => void bank.add(key), undo(this.refund))])
+    await Promise.all([once('take', stock.take, 1, undo(stock.take, -1)), act(this, 'charge', key => void bank.add(key), undo(this.refund))])
     return this.inquire()
   }
   async inquire() {
@@ -33,13 +33,13 @@ class Order extends Actor {
     bank.delete(undoneId())
   }
   count() {
-    return act('count', () => ++bank)
+    return act(this, 'count', () => ++bank)
   }
   note() {
     bank.push(now())
   }
   patient() {
-    return act('try', () => bank.push(now()) < 3 && Promise.reject(retry('down', '1h')))
+    return act(this, 'try', () => bank.push(now()) < 3 && Promise.reject(retry('down', '1h')))
   }
   async stuck() {
     await (await ask('ok')).wait()
@@ -108,7 +108,7 @@ test('cron and retries run on virtual time', () => explore(classes, async () => 
 class Report extends Actor {
   static limits = { write: limit('reports', { atOnce: 1 }) }
   async write(next) {
-    await act('ask', () => bank.push(now()) > 1 || Promise.reject(retry('down')), limit('model', { atOnce: 1, rate: 1, per: '1h' }))
+    await act(this, 'ask', () => bank.push(now()) > 1 || Promise.reject(retry('down')), limit('model', { atOnce: 1, rate: 1, per: '1h' }))
     if (next) await Report.ref(next).write()
   }
 }

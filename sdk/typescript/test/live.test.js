@@ -28,7 +28,7 @@ class Talk extends pawl.Actor {
     return this.messages.length()
   }
   async answer() {
-    this.messages.append(await pawl.act('reply', () => speak(this.messages)))
+    this.messages.append(await pawl.act(this, 'reply', () => speak(this.messages)))
   }
 }
 

@@ -23,7 +23,7 @@ for (const save of [pawl.saveProgress, pawl.commitProgress]) {
   const copy = pawl.workflow('copy', () => pawl.act('copy', importPages(save)))
   class Copier extends pawl.Actor {
     copy() {
-      return pawl.act('copy', importPages(save))
+      return pawl.act(this, 'copy', importPages(save))
     }
   }
 

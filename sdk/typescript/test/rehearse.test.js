@@ -33,7 +33,7 @@ after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
 
 test('check counts the runs by verdict', async () => {
   assert.deepEqual(await pawl.check([present]), [])
-  assert.equal((await pawl.rehearse([changed])).summary, 'order: 2 continue; 1 would run the new step "audit"; 1 would park at "charge": the input differs')
+  assert.equal((await pawl.rehearse([changed])).summary, 'order: 2 continue; 1 would park at "charge": the code has a new step before it, or in its place; 1 would park at "charge": the input differs')
   assert.match((await pawl.check([changed], { ignore: ['order.audit'] })).join('\n'), /^.*order\/3: the action "charge" has a different input than the recorded one.*$/)
   assert.equal((await pawl.rehearse([present], { sample: 3 })).omitted, 1)
   assert.equal(effects, 8)

@@ -59,12 +59,12 @@ test('a typo under a handler has no effect, and a roll-back needs no command', a
 })
 
 for (const [name, isClean] of Object.entries({ read: r => r.clean, compared: r => r === 'ok' })) {
-  test(`a new step whose result is ${name} runs`, async () => {
+  test(`a new step whose result is ${name} parks the run, and does not run`, async () => {
     const screened = async () => {
       if (!isClean(await act('screen', name === 'read' ? undefined : 'ok'))) throw new Error('fraud')
       await charging()
     }
-    assert.deepEqual(await lead(charging, screened), ['done', 'charge', 'screen'])
+    assert.deepEqual(await lead(charging, screened), ['parked', 'charge'])
   })
 }
 

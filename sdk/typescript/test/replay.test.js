@@ -8,6 +8,11 @@ import { advance } from 'pawl/testing'
 import { z } from 'zod'
 import { charge, desk, gives, logged, nap, paid, play } from './flows.js'
 
+/** It also holds after a death, which would otherwise leave the action in doubt. */
+class Declined extends Failure {
+  static holdsForKey = true
+}
+
 const day = 86_400_000
 
 const pays = (...debts) => async run => {
@@ -34,7 +39,7 @@ test('a list that branches fill keeps its order', () => play(async () => {
 test('a branch that a refusal has stopped stays stopped', () => play(async () => {
   const abort = new AbortController()
   const shipping = nap(2).then(() => abort.signal.aborted || charge('ship'))
-  await Promise.all([shipping, nap().then(() => act('card', () => Promise.reject(new Failure('declined'))))]).catch(() => abort.abort())
+  await Promise.all([shipping, nap().then(() => act('card', () => Promise.reject(new Declined())))]).catch(() => abort.abort())
   await nap(5)
 }, pays()))
 
@@ -97,7 +102,10 @@ test('a deadline from now comes, and random values repeat', () => play(async () 
   for (const [, number, id] of paid()) assert.ok(number >= 0 && number < 1 && z.uuidv4().parse(id))
 }))
 
-test('explore names the step whose input differs', () => assert.rejects(play(() => charge(Math.random()).then(() => nap()), run => run.result()), /^.*"charge"/))
+test('explore names the step whose input differs', () => {
+  let attempts = 0
+  return assert.rejects(play(() => charge(++attempts).then(() => nap()), run => run.result()), /^.*"charge"/)
+})
 
 test('a question or a patch without await is an error', async () => {
   for (const begin of [pawl.ask, receive, pawl.patched]) await assert.rejects(play(() => !!begin('approval'), run => run.result()), /^.*does not await/)
@@ -105,6 +113,8 @@ test('a question or a patch without await is an error', async () => {
 
 /** These have the form of the errors of the package stripe. */
 class StripeError extends Error {
+  static holdsForKey = true
+
   constructor(message, fields) {
     super(message)
     Object.assign(this, { type: new.target.name }, fields)
@@ -113,7 +123,7 @@ class StripeError extends Error {
 class StripeCardError extends StripeError {}
 class StripeConnectionError extends StripeError {}
 
-class Late extends Failure {
+class Late extends Declined {
   due = new Date(5)
 }
 
@@ -127,15 +137,14 @@ const catches = (code, check, options) => play(async () => {
   await nap()
 }, run => run.result(), options)
 
-test('an exception keeps its class, fields, cause and doubt', () => catches(decline, e => {
-  assert.ok(e instanceof StripeCardError && e instanceof Failure && e.cause instanceof RangeError && pawl.outcomeUnknown(e))
+test('an exception keeps its class, fields and cause', () => catches(decline, e => {
+  assert.ok(e instanceof StripeCardError && e instanceof Failure && e.cause instanceof RangeError && pawl.isRefusal(e))
   assert.deepEqual([e.message, e.code, e.cents, e.response, e.cause.message], ['declined', 'card_declined', 5n, { status: 402 }, 'limit'])
 }, { errors: [StripeCardError] }))
 
 test('a class that is not listed is lost the first time too, with a warning', async t => {
   const warnings = logged(t, 'warn')
   await catches(decline, e => assert.deepEqual([e.constructor, e.type], [StripeError, 'StripeCardError']), { errors: [StripeError] })
-  await catches(decline, e => assert.deepEqual([e.constructor, e.type], [Failure, 'StripeCardError']), { checked: false })
   assert.match(warnings(), /StripeCardError.*option errors/)
 })
 

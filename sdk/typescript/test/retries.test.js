@@ -27,11 +27,11 @@ class Payer extends pawl.Actor {
   }
   async pay() {
     this.paid++
-    await pawl.act('charge', charge)
+    await pawl.act(this, 'charge', charge)
     return `paid ${this.paid} in attempt ${pawl.current().attempt}`
   }
   async payInTime() {
-    await Promise.race([pawl.act('charge', charge), new Promise(() => {})])
+    await Promise.race([pawl.act(this, 'charge', charge), new Promise(() => {})])
     return pawl.current().attempt
   }
 }

@@ -44,7 +44,7 @@ after(() => pawl.close('1ms').then(() => rmSync(dir, { recursive: true })))
 
 test('actions that wait for their next try stop no other call', async () => {
   const tried = []
-  const down = scripts.push(() => act('a', key => tried.push(key) && Promise.reject(pawl.retry('503', '1h')))) - 1
+  const down = scripts.push(box => act(box, 'a', key => tried.push(key) && Promise.reject(pawl.retry('503', '1h')))) - 1
   await Promise.all([...'abcdefgh'].map(id => pawl.start(Box.ref(`down ${id}`).run, down)))
   assert.equal(await inside('quiet', () => 1), 1)
   assert.deepEqual(await Box.ref('down a').peek(), [0, []])
@@ -59,26 +59,24 @@ test('a method ends only after its calls, and the code that awaits them', async 
 })
 
 test('a busy method names the place of a missing await from its second mistake on', async () => {
-  const forgets = () => void act('forgotten', () => 1)
-  await inside('busy', () => Promise.all(Array.from({ length: 1001 }, (_, i) => act(`a${i}`, () => i))))
+  const forgets = box => void act(box, 'forgotten', () => 1)
+  await inside('busy', box => Promise.all(Array.from({ length: 1001 }, (_, i) => act(box, `a${i}`, () => i))))
   await assert.rejects(inside('busy', forgets), error => /does not await the action "forgotten"/.test(error.message) && !/running.test.js/.test(error.message))
   await assert.rejects(inside('busy', forgets), /does not await the action "forgotten".*running.test.js:\d+/)
 })
 
-test('an action that changes a field is a warning, and an error in explore', async t => {
-  const warned = t.mock.method(console, 'warn', () => {})
+test('an action that changes a field fails its method', async () => {
   for (const script of [
-    box => act('a', () => void box.n++),
-    box => act('a', () => void box.n++).catch(() => {}),
-    box => act('a', () => void (box.more = 1)),
-    ({ list }) => act('a', () => tick().then(() => list.push(1))),
-    box => Promise.all(['a', 'b'].map(name => act(name, () => tick().then(() => box.list.push(name))))),
+    box => act(box, 'a', () => void box.n++),
+    box => act(box, 'a', () => void box.n++).catch(() => {}),
+    box => act(box, 'a', () => void (box.more = 1)),
+    (box, { list } = box) => act(box, 'a', () => tick().then(() => list.push(1))),
+    box => Promise.all(['a', 'b'].map(name => act(box, name, () => tick().then(() => box.list.push(name))))),
   ]) {
-    await inside('acting', script)
-    await explore([Box], () => assert.rejects(inside('acting', script), { code: 'read_only', message: /the action "[ab]" changes Box\./ }), { failures: 0 })
+    const id = `acting ${scripts.length}` // a parked method holds its actor
+    await assert.rejects(inside(id, script), /the action "[ab]" changes Box\.\w+/)
+    assert.deepEqual(await Box.ref(id).peek(), [0, []])
   }
-  assert.deepEqual((await Box.ref('acting').peek())[0], 2)
-  assert.match(warned.mock.calls[0].arguments[0], /an action of Box.run changes Box.n \(\S*running.test.js:\d+\)/)
 })
 
 test('a method changes its fields beside its actions', async () => {
@@ -86,13 +84,13 @@ test('a method changes its fields beside its actions', async () => {
   await inside('beside', async box => {
     const { list } = box
     const begun = once(events, 'begun')
-    const slow = act('slow', async () => {
+    const slow = act(box, 'slow', async () => {
       events.emit('begun')
       await once(events, 'done')
     })
     await Promise.all([slow, begun.then(async () => {
       box.list.push(1)
-      list.push(await act('quick', () => 2))
+      list.push(await act(box, 'quick', () => 2))
       events.emit('done')
     })])
   })
@@ -132,13 +130,13 @@ test('a server that closes before or in its answer is an error of the network', 
   for (const client of [() => fetch(url).then(r => r.text()), () => once(get(url), 'response').then(([r]) => text(r))]) {
     for (const cut of ['', 'HTTP/1.1 200 OK\r\nCont', `${head}Content-Length: 9\r\n\r\no`, 'HTTP/1.1 200 OK\r\nTransfer-Encoding: chunked\r\n\r\n9\r\no']) {
       answers.push(cut, `${head}Content-Length: 2\r\n\r\nok`)
-      assert.equal(await inside('client', () => act('get', client)), 'ok')
+      assert.equal(await inside('client', box => act(box, 'get', client)), 'ok')
     }
   }
 })
 
 test('explore ends if an action calls from outside', async () => {
   const key = () => pawl.start(Box.ref('b').add, 1, { key: 'k' }).then(started => started.result())
-  const report = await explore([Box], async () => assert.equal(await inside('a', () => act('a', () => pawl.outside(key))), 1), { failures: 1 })
+  const report = await explore([Box], async () => assert.equal(await inside('a', box => act(box, 'a', () => pawl.outside(key))), 1), { failures: 1 })
   assert.ok(report.complete && report.runs > 5)
 })

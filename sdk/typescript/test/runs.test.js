@@ -41,7 +41,7 @@ test('a progress page', async t => {
 
   while (!(await order.runs({ status: 'waiting' })).length) await setTimeout(10)
   const plan = await order.planRedo('2', 'charge')
-  assert.deepEqual(plan.steps.map(s => [s.name, s.fate]), [['charge', 'report'], ['packed', 'again']])
+  assert.deepEqual(plan.steps.map(s => [s.name, s.fate]), [['charge', 'asks'], ['packed', 'again']])
   const chosen = await order.planRedo('2', 'charge', { repeat: ['charge'] })
   assert.equal((await order.redo('2', 'charge', chosen)).steps[0].fate, 'repeat')
   await pawl.offer(order.ref('2'), 'packed', 2)

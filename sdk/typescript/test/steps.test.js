@@ -142,12 +142,12 @@ test('nor does a try for which an earlier attempt was waiting', async () => {
 test('the actions of forEach run, and their errors fail the method and not the process', () => {
   const program = `import { act, Actor, close, Failure, serve } from 'pawl'
     const scripts = {
-      runs: name => act(name, () => console.log(name)),
-      fails: name => act(name, () => { throw new Failure('refused') }),
-      chains: name => act(name, () => {}).then(() => act(name + 2, () => console.log('second'))),
+      runs: (each, name) => act(each, name, () => console.log(name)),
+      fails: (each, name) => act(each, name, () => { throw new Failure('refused') }),
+      chains: (each, name) => act(each, name, () => {}).then(() => act(each, name + 2, () => console.log('second'))),
     }
     class Each extends Actor {
-      async run(how) { ['a'].forEach(async name => { await scripts[how](name) }) }
+      async run(how) { ['a'].forEach(async name => { await scripts[how](this, name) }) }
     }
     await serve(Each)
     for (const how in scripts) console.log(await Each.ref('a').run(how).then(() => 'done', e => e.message))
@@ -182,13 +182,14 @@ test('an action that names its actor belongs to it behind a shared queue', async
   assert.deepEqual(books, ['charge Order/second', 'refund first'])
 })
 
-test('an action whose undo is of another actor is refused', async t => {
+test('a step that does not name its actor is refused behind a shared queue', async t => {
   t.mock.method(console, 'error', () => {})
-  for (const charge of [
-    (order, code) => () => act('charge', code, undo(pawl.self(order).refund)),
-    (order, code, back = undo(order.refund)) => () => act('charge', code, back),
+  for (const [charge, says] of [
+    [(order, code) => () => act('charge', code, undo(order.refund)), /pass this first/],
+    [order => () => pawl.once('charge', Order.ref('bank').ping, undefined, undo(pawl.self(order).refund)), /an undo of another actor/],
+    [(order, _, back = undo(order.refund)) => () => pawl.once('charge', Order.ref('bank').ping, undefined, back), /an undo of another actor/],
   ]) {
-    assert.match((await behindQueue(charge)).message, /write act\(this/)
+    assert.match((await behindQueue(charge)).message, says)
     assert.deepEqual(books, ['refund first'])
   }
 })
@@ -227,10 +228,12 @@ test('a Failure, a retry and a cancel mean the same in an AggregateError', async
 test('a misuse is logged, even if the method swallows its error', async t => {
   const logged = t.mock.method(console, 'error', () => {})
   await inside('swallow', async order => {
-    await act(order, 'model', async () => act(order, 'tool', () => 1)).catch(() => {})
+    await act(order, 'model', () => 1)
     await act(order, 'model', () => 1).catch(() => {})
   })
-  assert.match(logged.mock.calls.map(call => call.arguments).join('\n'), /act is used inside the action "model".*\n.*the action "model" twice/)
+  const nesting = order => act(order, 'model', async () => act(order, 'tool', () => 1)).catch(() => {})
+  await assert.rejects(Order.ref('nesting').run(scripts.push(nesting) - 1), { code: 'parked' })
+  assert.match(logged.mock.calls.map(call => call.arguments).join('\n'), /the action "model" twice.*\n.*act is used inside the action "model"/)
 })
 
 test('later needs a time', async t => {

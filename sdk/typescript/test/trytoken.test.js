@@ -22,7 +22,7 @@ function write(value) {
 
 class Accumulator extends pawl.Actor {
   set(value) {
-    return pawl.act('set', async () => {
+    return pawl.act(this, 'set', async () => {
       if (lateWrite) return write(value)
       lateWrite = networkHeals.then(() => write(value))
       await once(pawl.signal(), 'abort')

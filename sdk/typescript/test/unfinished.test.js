@@ -43,7 +43,7 @@ test('a time-out ends the subscription', async () => {
   assert.ok(ended)
 })
 
-test('before edition 3, a time-out does not repeat the promises of an array', async () => {
+test('the late end of the promises of an array counts', async () => {
   let begun = 0
   let ended = 0
   const job = () => setTimeout(++begun === 1 ? 400 : 0).then(() => ended++)

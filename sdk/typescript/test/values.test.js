@@ -74,13 +74,13 @@ test('generated values come back equal, wherever they travel', async () => {
     same(await box.echo(value), 'call')
     same(await (await pawl.start(box.echo, value, { after: 1 })).result(), 'start')
     same(await inside(id, () => pawl.tail(box.echo, value)), 'tail call')
-    same(await inside(id, () => pawl.act('a', () => value)), 'action')
+    same(await inside(id, box => pawl.act(box, 'a', () => value)), 'action')
     same(await inside(id, async box => {
       const question = await pawl.ask('q', value)
-      await pawl.act('answer', () => pawl.answer(question.id, value))
+      await pawl.act(box, 'answer', () => pawl.answer(question.id, value))
       return pawl.onAnswer(question, box.decided)
     }), 'answer')
-    await assert.rejects(inside(id, () => pawl.act('a', () => {}, pawl.undo(Box.ref(`undo ${id}`).hear, value)).then(() => Promise.reject(new pawl.Failure('no')))))
+    await assert.rejects(inside(id, box => pawl.act(box, 'a', () => {}, pawl.undo(Box.ref(`undo ${id}`).hear, value)).then(() => Promise.reject(new pawl.Failure('no')))))
     await pawl.topic(id).subscribe(box.hear)
     await pawl.topic(id).publish(value)
     await inside(id, box => {
@@ -138,12 +138,10 @@ test('deep nesting and huge numbers fail their own call only', async () => {
   assert.equal(await Box.ref('huge').echo(1), 1)
 })
 
-test('a change of an entry that is not set again is a warning', async t => {
-  const warned = t.mock.method(console, 'warn', () => {})
+test('a change of an entry that is not set again fails its method', async () => {
   await inside('copy', box => box.entries.set('a', { n: 1 }))
-  assert.deepEqual(await inside('copy', async box => Object.assign(await box.entries.get('a'), { n: 2 })), { n: 2 })
+  await assert.rejects(inside('copy', async box => Object.assign(await box.entries.get('a'), { n: 2 })), /Box.entries\[a\] is a copy/)
   assert.deepEqual(await inside('copy', box => box.entries.get('a')), { n: 1 })
-  assert.match(warned.mock.calls.map(call => call.arguments).join(), /Box.entries\[...\] is a copy/)
 })
 
 test('in explore such a change fails the method', () => explore([Box], async () => {
@@ -173,9 +171,9 @@ test('an answer must fit the schema of its question', async () => {
   const shape = { type: 'object', required: ['ok'], properties: { ok: { type: 'boolean' } } }
   const standard = { '~standard': { jsonSchema: { input: () => shape }, validate: value => ({ value: { by: 'nobody', ...value } }) } }
   for (const [schema, want] of [[shape, { ok: true }], [standard, { by: 'nobody', ok: true }]]) {
-    assert.deepEqual(want, await inside('ask', async () => {
+    assert.deepEqual(want, await inside('ask', async box => {
       const question = await pawl.ask('approval', 'subject', { schema })
-      await pawl.act('answer', async () => {
+      await pawl.act(box, 'answer', async () => {
         for (const wrong of ['yes', {}, { ok: 1 }]) await assert.rejects(pawl.answer(question.id, wrong), { code: 'bad_payload' })
         await pawl.answer(question.id, { ok: true })
       })

@@ -46,23 +46,13 @@ async function upgraded(code, options) {
   return wake()
 }
 
-test('a release puts a call before a recorded call', async () => {
-  await upgraded(async isNew => {
+test('a call that a release puts before a recorded call parks the run, and is not sent', async () => {
+  await assert.rejects(upgraded(async isNew => {
     if (isNew) await desk.book(2)
     await desk.book(100)
     await receive('go')
-  })
-  assert.deepEqual(paid(), [100, 2])
-})
-
-test('added actions leave the recorded clock as it was', async () => {
-  await upgraded(async isNew => {
-    await charge('first')
-    if (isNew) for (const name of ['a', 'b']) await act(name, () => delay(2))
-    await charge(pawl.now())
-    await receive('go')
-  })
-  assert.equal(paid().length, 2)
+  }), { code: 'parked' })
+  assert.deepEqual(paid(), [100])
 })
 
 test('steps in another order find their records, and another input parks the run', async () => {
@@ -95,7 +85,7 @@ test('a renamed field of a recorded result parks the run', async () => {
   }
   await assert.rejects(upgraded(quote({ cents: z.number() })), { code: 'parked', message: /"quote".*result\.cents/ })
   await assert.rejects(upgraded(quote({ cents: z.number().optional() })), { code: 'parked', message: /result\.amount/ })
-  await assert.rejects(upgraded(quote({ cents: z.number().default(0) }), { checked: false }), { code: 'parked', message: /result\.amount/ })
+  await assert.rejects(upgraded(quote({ cents: z.number().default(0) })), { code: 'parked', message: /result\.amount/ })
   assert.deepEqual(await upgraded(quote({ amount: z.number(), tax: z.number().default(0) })), { amount: 500, tax: 0 })
   const twice = await serve(() => act('quote', () => 5, z.number().transform(n => 100 * n)))
   await assert.rejects(twice.ref('a')(), { code: 'parked', message: /its own output/ })
@@ -138,12 +128,11 @@ test('the task of a shared queue names its run', async t => {
   assert.deepEqual([await Promise.all(wakes.map(wake => wake())), paid().sort(), warnings()], [[...'abc'], [...'abc'], ''])
 })
 
-test('a run whose task does not name it is reported', async t => {
-  const [queue, warnings] = [new PQueue({ concurrency: 1, autoStart: false }), logged(t, 'warn')]
+test('a run whose task does not name it is parked', async () => {
+  const queue = new PQueue({ concurrency: 1, autoStart: false })
   queue.on('add', () => queue.size === 2 && queue.start())
   const flow = await serve((_, id) => queue.add(() => charge(id)).then(() => receive('go')))
-  await Promise.all([...'ab'].map(id => suspended(flow, id)))
-  assert.match(warnings(), /shared queue, write actOn\(run/)
+  await assert.rejects(Promise.all([...'ab'].map(id => flow.ref(id)())), { code: 'parked', message: /shared queue, write actOn\(run/ })
 })
 
 test('a loop that catches the end of its attempt does not block the process', async t => {

@@ -27,7 +27,7 @@ class Tally extends pawl.Actor {
   }
   async launch(days) {
     await start(child.ref('c'), days)
-    await act('later', () => {})
+    await act(this, 'later', () => {})
   }
   nap() {
     return sleep('nap', '1d')
@@ -168,12 +168,13 @@ test('after a cancel or a lost answer at any point, a charge is kept or refunded
 
 test('every attempt gets the recorded error of an action', async () => {
   const seen = new Set()
+  const outage = () => Promise.reject(pawl.retry('503'))
   await play(async () => {
-    const errors = [await act('bug', () => null.x).catch(e => e), await act('no', () => Promise.reject(new Unlucky('no'))).catch(e => e)]
+    const errors = [await act('look', outage, pawl.backoff({ attempts: 1 }), pawl.readStep).catch(e => e), await act('no', () => Promise.reject(new Unlucky('no'))).catch(e => e)]
     seen.add(errors.map(e => [e.constructor.name, pawl.outcomeUnknown(e), e.message.slice(0, 9)]).join(' '))
     await sleep('nap', '1d')
   }, run => run.result())
-  assert.deepEqual([...seen], ['Failure,true,TypeError Unlucky,false,no'])
+  assert.deepEqual([...seen], ['InDoubt,true,XXX Unlucky,false,no'])
 })
 
 test('a run continues with a tail call, and has its input checked', () => {
@@ -186,6 +187,7 @@ test('a run continues with a tail call, and has its input checked', () => {
     outside.clear()
     assert.deepEqual([await billing.ref('a')(), effects()], ['ended', 'bill0 bill1 bill2'])
     await assert.rejects(billing.ref('b')('may'), { code: 'bad_payload' })
+    assert.equal(await billing.ref('b')(2), 'ended') // replaces the run that could not start
   }, { failures: 0 })
 })
 
@@ -247,7 +249,6 @@ test('neither going to disk nor a close runs a handler or logs, and the memory o
   process.env.PAWL_SUSPEND_AFTER = '0'
   pawl.connect({ engine: `local:${data}?durability=process` })
   await pawl.serve(flow)
-  logs[1].resetCalls() // the warning of edition 1
   const run = await start(flow.ref('a'))
   setFlagsFromString('--expose-gc')
   const gc = runInNewContext('gc')

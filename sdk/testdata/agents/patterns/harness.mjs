@@ -41,7 +41,7 @@ export async function main(patterns, groups) {
     await sleep('replay', '1h')
     return [first, result]
   }
-  const [checked, unchecked] = [workflow('checked', flow, { checked: true }), workflow('unchecked', flow)]
+  const asWorkflow = workflow('flow', flow)
   class Host extends Actor {
     static actionsOnly = true
     notes = []
@@ -65,14 +65,15 @@ export async function main(patterns, groups) {
       for (name of names) {
         seen[name]['without Pawl'] = await observed([await resultOf(name, settings => settings)])
         for (const way of ['workflow', 'workflow, each step', 'method, each step']) {
+          if (name.includes('uses Pawl') && !way.includes('method')) continue // only the hook of a method can leave its action
           const id = `${name} ${way}`
-          const started = await start(way.includes('method') ? Host.ref(id).run : (name.includes('uses Pawl') ? unchecked : checked).ref(id), name)
+          const started = await start(way.includes('method') ? Host.ref(id).run : asWorkflow.ref(id), name)
           await advance('2d')
           seen[name][way] = await observed(await started.result())
         }
       }
     }
-    await explore([checked, unchecked, Host], scenario, { failures: 0, rests: true }).catch(e => observed((seen[name].error = e.message)))
+    await explore([asWorkflow, Host], scenario, { failures: 0, rests: true }).catch(e => observed((seen[name].error = e.message)))
   }
   console.log(JSON.stringify(seen))
 }

@@ -19,7 +19,6 @@ import { PawlError } from '../wire/errors.js'
 import { Backoff, defaults, withDefaults } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
 import type { Run } from '../running/run.js'
-import { handOver } from '../running/schemas.js'
 import { parsed, validatorOf, type AnswerSchema, type Schema } from '../values/shape.js'
 import { text, type Duration, type Fields, type Fn } from '../wire/messages.js'
 
@@ -215,13 +214,15 @@ export class Delegated implements Question<never> {
   }
 }
 
-/** Returns the tail call to a method that takes the answers to some questions. A single answer comes without its name. */
-function continuation(run: Run, method: Fn, questions: object[], named: boolean): Fields {
+/** Returns the tail call to a method that takes the answers to some questions. A schema is code, so only that method can keep it. */
+function continuation(run: Run, method: Fn, questions: object[]): Fields {
   const tail = targetOf(method)
-  const schemas = questions.flatMap(q => parts.get(q) ?? []).filter(part => part.validator)
-  const declared = run.link.types.get(tail.to[0])?.of.input?.[tail.method]
-  if (declared || schemas.length === 0) return { tail }
-  return { tail, labels: handOver(run, tail.method, schemas.map(({ name, validator }) => [named ? name : '', validator!])) }
+  const isDeclared = run.link.types.get(tail.to[0])?.of.input?.[tail.method]
+  if (!isDeclared && questions.some(q => parts.get(q)?.validator)) {
+    const advice = `declare static input = { ${tail.method}: schema }, and pass the same schema to ask`
+    run.complain('bad_method', `the schema of the answers for ${run.type.name}.${tail.method} is lost when the process ends: ${advice}`)
+  }
+  return { tail }
 }
 
 /** @internal Ends the method with a wait for all or any of some questions and delegates. */
@@ -234,7 +235,7 @@ export function waitFor(what: string, member: 'all' | 'any', questions: Iterable
     if (!q?.id) throw new TypeError(`${what} needs the results of delegate(...) and of await ask(...)`)
     return q.id
   })
-  return run.tail({ ...continuation(run, method, all, true), [member]: listed })
+  return run.tail({ ...continuation(run, method, all), [member]: listed })
 }
 
 /**
@@ -250,7 +251,7 @@ export function waitFor(what: string, member: 'all' | 'any', questions: Iterable
  * Operators see `subject` with the wait. If an `answer` does not match `schema` (or, without a schema, the shape of `example`), Pawl
  * rejects it and the wait stays open. Your code gets the value as the schema parses it.
  *
- * If you continue with `onAnswer`, also put the schema in the next method's `static input`, or a restart loses the schema.
+ * If you continue with `onAnswer`, also put the schema in the next method's `static input`, or the method fails.
  */
 export function ask<T>(name: string, subject?: unknown, options: { within?: Duration; example?: T; schema?: AnswerSchema<T> } = {}): Promise<Question<T>> {
   const [run, validator] = [running('ask'), validatorOf(options.schema)]
@@ -271,7 +272,7 @@ export function onAnswer<T, O>(question: Question<T>, method: (answer: Answer<T>
   if (question instanceof Delegated) return waitFor('onAnswer', 'any', [question], method) as Awaited<O>
   if (!question?.id) throw new TypeError('onAnswer needs the result of ask: write onAnswer(await ask(...), this.method)')
   const run = running('onAnswer')
-  return run.tail({ ...continuation(run, method, [question], false), inv: question.id }) as Awaited<O>
+  return run.tail({ ...continuation(run, method, [question]), inv: question.id }) as Awaited<O>
 }
 
 /**

@@ -42,8 +42,7 @@ export class Copies {
     if (!copies || run.message.read) return
     for (const [value, copy] of copies.#all) {
       if (!copies.#lost(value, copy)) continue
-      const text = (key: string) => `${run.type.name}.${copy.map}[${key}] is a copy, and its change in ${run.name} is not recorded: call set again to store the change, or change a clone`
-      run.complain('bad_payload', text(copy.key), text('...'))
+      run.complain('bad_payload', `${run.type.name}.${copy.map}[${copy.key}] is a copy, and its change in ${run.name} is not recorded: call set again to store the change, or change a clone`)
     }
   }
 

@@ -14,7 +14,7 @@ import { parsedOnce, parsedWhole } from './parsing.js'
 import { noteFailure } from './placeholder.js'
 import { problemOf, withoutValues } from '../values/problem.js'
 import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
-import { handedOver, ownLabels } from './schemas.js'
+import { ownLabels, rejectUnparsed } from './schemas.js'
 import type { Schema } from '../values/shape.js'
 import type { State } from './state.js'
 import { reportUnknown } from './unknownfields.js'
@@ -98,24 +98,25 @@ export class Execution extends Run {
     if (m.answers) return Promise.all(m.answers.map(one => this.#result(restored(one)))).then(results => this.#invoke(results))
     if (m.error) return this.#invoke({ ...named, error: errorOf(m.error) })
     if (m.deferred) return this.#invoke({ value: undefined })
-    return this.#checked(m.input, m.name, value => this.#invoke(m.answer ? { ...named, value } : value))
+    return this.#checked(m.input, value => this.#invoke(m.answer ? { ...named, value } : value))
   }
 
   /** Returns one of many answers. One that does not fit must not hide the others. */
   async #result({ name, value, error }: Message): Promise<Fields> {
     if (error) return { name, error: errorOf(error) }
     try {
-      return (await this.#checked(value, name, valid => ({ name, value: valid }))) as Fields
+      return (await this.#checked(value, valid => ({ name, value: valid }))) as Fields
     } catch (e) {
       if (e instanceof PawlError && e.code === 'bad_payload') return { name, error: e }
       throw e
     }
   }
 
-  /** Passes an input on, after the validator of the method or of the `Question`, if there is one. */
-  #checked(input: unknown, name: string | undefined, use: (value: unknown) => unknown): unknown {
+  /** Passes an input on, after the validator of the method, if there is one. */
+  #checked(input: unknown, use: (value: unknown) => unknown): unknown {
     const m = this.message
-    const schema = this.type.of.input?.[m.method] ?? (m.answer || m.answers ? handedOver(m, name) : undefined)
+    const schema = this.type.of.input?.[m.method]
+    if (!schema && (m.answer || m.answers)) rejectUnparsed(m)
     received('input', input)
     if (!schema) return use(input)
     const needsEveryMember = m.method === undoMethod || (m.from_newer && !this.inWorkflow)

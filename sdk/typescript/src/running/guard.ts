@@ -75,8 +75,7 @@ export class Guard {
   }
 
   #inAction(run: Run, action: string, name: string, place = ''): void {
-    const change = `changes ${this.state.type}.${name}${place}, which a retry would lose: return the value, and assign it after the action`
-    run.complain('read_only', `the action "${action}" ${change}`, `an action of ${run.name} ${change}`)
+    run.complain('read_only', `the action "${action}" changes ${this.state.type}.${name}${place}, which a retry would lose: return the value, and assign it after the action`)
   }
 
   #log(name: string, when: string): void {

@@ -194,9 +194,9 @@ export abstract class Run {
    *
    * A workflow's run records `text` when an operator accepts it, so a text that a workflow can get must not change.
    */
-  complain(code: string, text: string, warning = text): void {
+  complain(code: string, text: string): void {
     if (this.link.where || !this.waivers.passes(text)) this.mistake ??= new PawlError(code, text)
-    else logOnce('warn', warning)
+    else logOnce('warn', text)
   }
 
   protected readOnly(deed: string): Error {

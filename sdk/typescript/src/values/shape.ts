@@ -72,17 +72,6 @@ function withCoercions(write: Writer, error: unknown): object {
   return shape
 }
 
-/** @internal Reports whether a schema returns other values than it accepts, as with a transformation or a default. */
-export function converts(schema: Schema): boolean {
-  const text = (shape: object) => JSON.stringify(shape, (name, member) => (name === 'additionalProperties' && member === false ? undefined : member))
-  try {
-    const { input, output } = writersOf(schema)!
-    return text(input(target)) !== text(output(target))
-  } catch {
-    return true // its output has no JSON Schema
-  }
-}
-
 /** @internal The errors of `parsed` for values that lack a field which the schema demands. */
 export const incomplete = new WeakSet<object>()
 
