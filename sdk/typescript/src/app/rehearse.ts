@@ -15,11 +15,8 @@ import { typeOf, type Servable } from './type.js'
 /** One outcome of `rehearse`, shared by `count` runs of one workflow. */
 export interface Verdict {
   workflow: string
-  /**
-   * What these runs would do on this code. `goes_on` means that they would continue, and `differs` that the code does not match their
-   * recorded steps.
-   */
-  forecast: 'goes_on' | 'new_step' | 'differs' | 'parks' | 'fails' | 'stalls' | 'unknown'
+  /** What these runs would do on this code. `goes_on` means that they would continue. */
+  forecast: 'goes_on' | 'new_step' | 'parks' | 'fails' | 'stalls' | 'unknown'
   /** True if the runs are parked now. The forecast then says what they would do after a resume. */
   parked: boolean
   /** The new steps that these runs have already passed in the code, and would therefore run late. */

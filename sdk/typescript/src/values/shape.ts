@@ -23,7 +23,7 @@ interface Validated {
 type Writer = (options: { target: string; libraryOptions?: object }) => object
 
 const target = { target: 'draft-2020-12' }
-const writersOf = (schema: unknown) => (schema as { '~standard': { jsonSchema?: { input: Writer; output: Writer } } })['~standard'].jsonSchema
+const writersOf = (schema: unknown) => (schema as { '~standard': { jsonSchema?: { input: Writer } } })['~standard'].jsonSchema
 
 /** @internal Returns the schema if it has a validator of its own. */
 export const validatorOf = (schema: AnswerSchema<unknown> | undefined): Schema | undefined =>
