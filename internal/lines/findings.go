@@ -9,7 +9,6 @@ type FindingOp struct {
 	// Finding marks the done that has a value or a refusal to examine, and the acted with the verdict.
 	Finding bool   `json:"finding,omitempty"`
 	Refusal string `json:"refusal,omitempty"` // the code; Text has the message
-	Strict  bool   `json:"strict,omitempty"`
 }
 
 // offerFinding returns the answer to an act whose action has a finding.
@@ -23,7 +22,7 @@ func (r *run) offerFinding(m *Message, a *action) *Message {
 		return done(m.N, o, a.Accept(o))
 	}
 	offer := &Message{Op: "done", N: m.N, Key: r.awaitActed(m, a), Value: value}
-	if offer.Finding, offer.Strict = true, true; o.Failure != nil {
+	if offer.Finding = true; o.Failure != nil {
 		offer.Refusal, offer.Text = o.Failure.Code, o.Failure.Message
 	}
 	return offer

@@ -99,7 +99,7 @@ func (l *link) hello(m *Message) error {
 			return err
 		}
 	}
-	l.send(&Message{Op: "hello", Body: Body{HelloOp: HelloOp{V: Version, Can: abilities}}})
+	l.send(&Message{Op: "hello", Body: Body{HelloOp: HelloOp{V: Version}}})
 	return nil
 }
 

@@ -158,7 +158,6 @@ func (l *link) take(m *Message) error {
 		return l.hello(m)
 	case l.client == nil:
 		return errorf(engine.ErrBadPayload, "the first message must be hello, not %q", m.Op)
-	case m.Op == "need":
 	case m.Op == "leave":
 		if l.slots != nil {
 			l.slots.drain()

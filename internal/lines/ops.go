@@ -64,11 +64,10 @@ type Body struct {
 
 // HelloOp has the members of hello, which each side sends first.
 type HelloOp struct {
-	V     int      `json:"v,omitempty"`
-	SDK   string   `json:"sdk,omitempty"`
-	Can   []string `json:"can,omitempty"`
-	Build string   `json:"version,omitempty"`
-	Runs  int      `json:"runs,omitempty"`
+	V     int    `json:"v,omitempty"`
+	SDK   string `json:"sdk,omitempty"`
+	Build string `json:"version,omitempty"`
+	Runs  int    `json:"runs,omitempty"`
 
 	// Full says that the application handles the ops log, interrupt, again and decode, examines settlements, lets tries
 	// finish, and names the steps that have caused an error. A small SDK leaves all that out.
@@ -102,8 +101,6 @@ type RunOp struct {
 	Dry       bool            `json:"dry,omitempty"`      // a dry pass of a worker
 	FromNewer bool            `json:"from_newer,omitempty"`
 	Describes bool            `json:"describes,omitempty"` // the steps are to have Defaults
-	Edition   int             `json:"edition,omitempty"`
-	Exact     bool            `json:"exact,omitempty"`
 	UniqueID  string          `json:"unique_id,omitempty"` // no other run of the workflow has it
 }
 

@@ -41,7 +41,6 @@ func newWorkflowRun(r *run, first *Message) *workflowRun {
 	w := &workflowRun{run: r, steps: r.try.Run(), waits: map[int64]abandonable{}}
 	w.steps.SetHost(&dispatch.Host{AskIdle: w.askIdle, HasDefaults: r.l.hasDefaults})
 	w.describeReplay(first)
-	first.Edition, first.Exact = 3, true
 	first.UniqueID = r.try.Request().UniqueID()
 	w.stamp(first)
 	first.Seed = w.steps.Seed()

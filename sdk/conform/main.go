@@ -11,6 +11,7 @@ import (
 	"bufio"
 	"context"
 	"embed"
+	"encoding/json"
 	"errors"
 	"flag"
 	"fmt"
@@ -20,6 +21,7 @@ import (
 	"net/http"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -110,15 +112,15 @@ type player struct {
 
 // The beginning of every connection, and the end of every case: no further line has been sent.
 const (
-	greeting = `> {"op":"hello","v":2,"sdk":"*","full?":true,"defaults?":true,"can?":"*","version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"limit_runs?":{"name":"flows","at_once":1000,"share":"tenant","each":500},"inputs?":"*","threads?":"*"}}}
-< {"op":"hello","v":2,"can":"$can"}`
+	greeting = `> {"op":"hello","v":"$version","sdk":"*","full?":true,"defaults?":true,"version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"limit_runs?":{"name":"flows","at_once":1000,"share":"tenant","each":500},"inputs?":"*","threads?":"*"}}}
+< {"op":"hello","v":"$version"}`
 	silence = `< {"op":"ping"}
 > {"op":"pong"}`
 )
 
 // play plays one case, on a connection of its own.
 func (p *player) play(script string) error {
-	p.vars = variables{"$can": lines.Abilities()}
+	p.vars = variables{"$version": json.Number(strconv.Itoa(lines.Version))}
 	if !strings.Contains(script, "! exit") {
 		script += "\n" + silence
 	}

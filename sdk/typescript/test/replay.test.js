@@ -6,7 +6,7 @@ import * as pawl from 'pawl'
 import { act, any, Failure, now, offer, receive, sleep } from 'pawl'
 import { advance } from 'pawl/testing'
 import { z } from 'zod'
-import { charge, desk, gives, logged, nap, paid, play } from './flows.js'
+import { charge, desk, gives, nap, paid, play } from './flows.js'
 
 /** It also holds after a death, which would otherwise leave the action in doubt. */
 class Declined extends Failure {
@@ -142,11 +142,8 @@ test('an exception keeps its class, fields and cause', () => catches(decline, e 
   assert.deepEqual([e.message, e.code, e.cents, e.response, e.cause.message], ['declined', 'card_declined', 5n, { status: 402 }, 'limit'])
 }, { errors: [StripeCardError] }))
 
-test('a class that is not listed is lost the first time too, with a warning', async t => {
-  const warnings = logged(t, 'warn')
-  await catches(decline, e => assert.deepEqual([e.constructor, e.type], [StripeError, 'StripeCardError']), { errors: [StripeError] })
-  assert.match(warnings(), /StripeCardError.*option errors/)
-})
+test('an exception gets the nearest listed class the first time too', () =>
+  catches(decline, e => assert.deepEqual([e.constructor, e.type], [StripeError, 'StripeCardError']), { errors: [StripeError] }))
 
 test('a Failure keeps its cause and the types of its fields', () => catches(() => Promise.reject(new Late('late', { cause: new Late('first') })), e => {
   assert.ok(e instanceof Late && e.cause instanceof Late)

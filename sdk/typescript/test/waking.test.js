@@ -16,6 +16,7 @@ const data = mkdtempSync(join(tmpdir(), 'pawl-'))
 pawl.connect({ engine: `local:${data}?durability=process` })
 after(() => pawl.close().then(() => rmSync(data, { recursive: true })))
 beforeEach(forgetPayments)
+await pawl.serve(Desk)
 
 /** By the name of a run, the function that is called when an attempt ends. */
 const onEnd = new Map()
@@ -26,7 +27,7 @@ let workflows = 0
 async function serve(code, options, suspendAfter = '0') {
   process.env.PAWL_SUSPEND_AFTER = suspendAfter
   const flow = pawl.workflow(`flow${++workflows}`, code, options)
-  await pawl.serve(flow, Desk)
+  await pawl.serve(flow)
   return flow
 }
 

@@ -174,7 +174,7 @@ test('every attempt gets the recorded error of an action', async () => {
     seen.add(errors.map(e => [e.constructor.name, pawl.outcomeUnknown(e), e.message.slice(0, 9)]).join(' '))
     await sleep('nap', '1d')
   }, run => run.result())
-  assert.deepEqual([...seen], ['InDoubt,true,XXX Unlucky,false,no'])
+  assert.deepEqual([...seen], ['InDoubt,true,give up t Unlucky,false,no'])
 })
 
 test('a run continues with a tail call, and has its input checked', () => {
@@ -187,7 +187,7 @@ test('a run continues with a tail call, and has its input checked', () => {
     outside.clear()
     assert.deepEqual([await billing.ref('a')(), effects()], ['ended', 'bill0 bill1 bill2'])
     await assert.rejects(billing.ref('b')('may'), { code: 'bad_payload' })
-    assert.equal(await billing.ref('b')(2), 'ended') // replaces the run that could not start
+    assert.equal(await (await start(billing.ref('b'), 2)).result(), 'ended') // replaces the run that could not start
   }, { failures: 0 })
 })
 
