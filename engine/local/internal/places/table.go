@@ -273,14 +273,6 @@ func (t *Table) PlaceOf(run engine.ID, limit string) *ledger.Ticket {
 	return nil
 }
 
-// Competes reports whether a run has one of the places for which a ticket of a pool may have to wait.
-func (t *Table) Competes(run engine.ID, p ledger.Pool) bool {
-	limit := t.line(p.Limit).Limit()
-	return slices.ContainsFunc(t.holders[run], func(e *Entry) bool {
-		return e.Limit == p.Limit && (limit.AtOnce > 0 || limit.Each > 0 && e.Share == p.Share)
-	})
-}
-
 // Waiting returns the number of the tickets that wait in a pool.
 func (t *Table) Waiting(p ledger.Pool) int { return t.line(p.Limit).WaitingFor(p.Share) }
 
