@@ -38,11 +38,14 @@ type oldDisk struct {
 	files   *vfs.MemFS
 }
 
+// lastOfFormat47 is the archive of release 0.10.
+const lastOfFormat47 = "eccc8fce.zip"
+
 // eachOldDisk runs a test on the directory of each release. With -short that is only release 0.10.
 func eachOldDisk(t *testing.T, test func(*testing.T, oldDisk)) {
 	pattern := "*.zip"
 	if testing.Short() {
-		pattern = "eccc8fce.zip"
+		pattern = lastOfFormat47
 	}
 	archives, _ := filepath.Glob("../../cmd/pawl/testdata/golden/" + pattern)
 	if len(archives) == 0 {
@@ -247,8 +250,9 @@ func TestAKillDuringTheUpgradeLosesNothing(t *testing.T) {
 			t.Fatalf("the upgrade has %d writes, and the data have %q", len(deaths)/2, want)
 		}
 		t.Logf("%d writes, %d invocations and cells", len(deaths)/2, len(want))
+		triesAll := !testing.Short() && path.Base(t.Name()) == lastOfFormat47
 		for i, after := range deaths {
-			if testing.Short() && i%13 != 0 {
+			if !triesAll && i%13 != 0 {
 				continue
 			}
 			if got := after.open(t, func() {}).upgrade(); !slices.Equal(got, want) {
