@@ -71,7 +71,7 @@ func (w *world) deferred(r *run) {
 	}
 }
 
-// attemptEnds notes an attempt without a value. Its invocation may be parked, and then gives its actor up.
+// attemptEnds is called when the code of an attempt ends. Without a success its invocation may be parked, and then gives its actor up.
 func (w *world) attemptEnds(r *run, hasSucceeded bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

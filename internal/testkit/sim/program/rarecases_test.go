@@ -43,15 +43,18 @@ func TestRareCases(t *testing.T) {
 // firstCardKey matches the request for the first action of a script in a timeline.
 var firstCardKey = regexp.MustCompile(`the bank gets \S+\.0 with the key (\w+)`)
 
-// The first card is declined, and then the method times out. The next attempt does not ask that card again.
+// A card is declined, and then the method times out in a plain call, which does not make the refusal final. The next attempt does not
+// ask that card again.
 func timeOutKeepsARefusal(t *testing.T, seed uint64) error {
-	p := calm([]Request{{Verb: Tell}}, nil, Script{Acts: []Act{{Verb: Charge, Catch: SecondCard}, {Verb: Await, Within: longWait}}, End: Value})
+	p := calm([]Request{{Verb: Tell}}, nil,
+		Script{Acts: []Act{{Verb: Charge}, {Verb: Call, Script: 1}}, End: Value},
+		Script{Again: 1, After: longWait, End: Value})
 	p.Seed, p.Types[0].Timeout = seed, time.Minute
 	r := Record(t, p)
 	beforeResume, _, _ := strings.Cut(strings.Join(r.Points, "\n"), "an operator resumes")
 	requests := firstCardKey.FindAllStringSubmatch(beforeResume, -1)
 	if slices.ContainsFunc(requests, func(m []string) bool { return m[1] != requests[0][1] }) {
-		return errors.New("the first card is asked with a second key")
+		return errors.New("the card is asked with a second key")
 	}
 	return r.Err
 }
@@ -71,13 +74,16 @@ func undoneKeyIsSpent(t *testing.T, seed uint64) error {
 	return r.Err
 }
 
-// A delegate loses a wait for any while it waits for its next try. Its run is canceled before the sweep has reached the loser.
+// A delegate loses a method's wait for any while it waits for its next try. The method is canceled before the sweep has reached the loser.
+// The program begins late, since the join of a component would end the wait of the action.
 func loserStopsAtACancel(t *testing.T, seed uint64) error {
-	p := calm([]Request{{Verb: Tell}}, []Moment{{At: 5500 * time.Millisecond, Trouble: Stop}},
-		Script{Acts: []Act{{Verb: Delegate, Script: 1}, {Verb: Timer, After: 5 * time.Second}, {Verb: AwaitAny}, {Verb: Sleep, After: longWait}}, End: Value},
-		Script{Acts: slices.Repeat([]Act{{Verb: Charge, After: 6200 * time.Millisecond}}, 8), End: Value})
-	withRuns(p, 0)
-	p.Seed, p.Calm, p.Linger = seed, false, never
+	const winnerEnds, cancelComes = 5 * time.Second, 8500 * time.Millisecond // the sweep needs sweepDelay to see the winner
+	p := calm([]Request{{Verb: Tell, After: time.Minute}}, []Moment{{At: time.Minute + cancelComes, Trouble: Stop}},
+		Script{Acts: []Act{{Verb: Delegate, Script: 1}, {Verb: Delegate, Script: 3, After: winnerEnds}}, End: Any, Next: 2},
+		Script{Acts: slices.Repeat([]Act{{Verb: Charge, After: cancelComes + 300*time.Millisecond}}, 8), End: Value},
+		Script{Acts: []Act{{Verb: Await, Within: longWait}}, End: Value},
+		Script{End: Value})
+	p.Seed, p.Calm, p.Scripts[2].Actor = seed, false, 0
 	return Run(t, p).Err
 }
 
