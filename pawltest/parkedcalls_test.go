@@ -68,12 +68,15 @@ func (p *parkedPayment) wantOneCharge() {
 	}
 }
 
-func TestACallIsResumedWithItsCaller(t *testing.T) {
+func TestRepeatedCallIsNotResumed(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		p := newParkedPayment(w)
 		p.mustResume(p.order)
-		if err := p.resume(p.pay); !errors.Is(err, pawl.ErrNotFound) {
-			w.Errorf("the resume of the ended call gives %v", err)
+		if err := p.resume(p.pay); err == nil || !strings.Contains(err.Error(), "skip it") {
+			w.Errorf("the resume of the repeated call gives %v", err)
+		}
+		if err := w.Admin().Skip(w.Context(), p.pay); err != nil {
+			w.Errorf("skip: %v", err)
 		}
 		p.wantOneCharge()
 	})
@@ -154,8 +157,8 @@ func TestParkedCallSucceedsOnce(t *testing.T) {
 		p.afterFix = func(context.Context) error { p.afterFix = fixed; return err }
 	}
 	for name, repair := range map[string]func(p *parkedDeposit){
-		"the call first":  func(p *parkedDeposit) { p.mustResume(p.pay); p.mustResume(p.order) },
-		"only the caller": func(p *parkedDeposit) { p.mustResume(p.order) },
+		"the call first":   func(p *parkedDeposit) { p.mustResume(p.pay); p.mustResume(p.order) },
+		"the caller first": func(p *parkedDeposit) { p.mustResume(p.order); p.mustResume(p.pay) },
 		"the caller while the call is open": func(p *parkedDeposit) {
 			failsOnce(p, pawl.RetryAfter(errors.New("not yet"), time.Hour))
 			p.mustResume(p.pay)
@@ -163,10 +166,11 @@ func TestParkedCallSucceedsOnce(t *testing.T) {
 			p.w.Crash()
 			p.w.Advance(2 * time.Hour)
 		},
-		"the call fails, and is resumed again with its caller": func(p *parkedDeposit) {
+		"the call fails, and is resumed again behind its caller": func(p *parkedDeposit) {
 			failsOnce(p, errors.New("still wrong"))
 			p.mustResume(p.pay)
 			p.mustResume(p.order)
+			p.mustResume(p.pay)
 		},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -102,9 +101,17 @@ func (b *till) changeCard(ctx context.Context) {
 func (b *till) wantReportOfSecondCard(w *pawltest.World, ending string) {
 	w.Helper()
 	got := b.standing(w)
-	reports := slices.DeleteFunc(w.Pending(), func(in pawl.Invocation) bool { return !strings.Contains(in.Why, `the action "second" took effect`) })
+	var reports []string
+	for in, err := range w.Admin().Invocations(w.Context(), pawl.Query{Status: pawl.StatusParked}) { // Pending omits partly_done
+		if err != nil {
+			w.Fatal(err)
+		}
+		if strings.Contains(in.Why, `the action "second" took effect`) {
+			reports = append(reports, in.Why)
+		}
+	}
 	if got != "first second" || len(reports) != 1 {
-		w.Errorf("after %s these stand: %q; pending: %+v", ending, got, w.Pending())
+		w.Errorf("after %s these stand: %q; reports: %q", ending, got, reports)
 	}
 }
 
