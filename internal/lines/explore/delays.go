@@ -17,12 +17,22 @@ func (w *world) noteDelay(m *lines.Message) bool {
 		return false
 	}
 	for _, run := range slices.Sorted(maps.Keys(w.parties.byRun)) {
-		if p := w.parties.byRun[run]; p.actions > len(p.delays) && w.story.runs[run] != nil {
+		if p := w.parties.byRun[run]; p.actions > len(p.delays)+p.openRequestsOf(run) && w.story.runs[run] != nil {
 			p.delays, w.delays[m.N] = append(p.delays, m.N), run
 			return true
 		}
 	}
 	return false
+}
+
+// openRequestsOf counts the requests to other runs whose replies the actions of a run are waiting for. Those actions cannot advance.
+func (p *party) openRequestsOf(run int64) (n int) {
+	for _, m := range p.outside {
+		if m.Action != "" && m.Of == run {
+			n++
+		}
+	}
+	return n
 }
 
 // pointInDelay counts the point of an advance, if that is a delay.
