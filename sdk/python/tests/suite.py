@@ -219,7 +219,7 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
 
         try:
             return pawl.act(self, "work", hang if how == "hang" else lambda key: work(how, key), patient, bank, llm.cost(30))
-        except pawl.Failure as e:
+        except Exception as e:  # an error in doubt is no Failure
             return f"{e}, in doubt" if pawl.outcome_unknown(e) else str(e)
 
     def monthly(self):
@@ -368,7 +368,7 @@ class AsyncSuite(Suite, type="Suite", was={"sum": "total"}, idle=60, indexes=["s
 
         try:
             return await pawl.act(self, "work", code, patient, bank, llm.cost(30))
-        except pawl.Failure as e:
+        except Exception as e:  # an error in doubt is no Failure
             return f"{e}, in doubt" if pawl.outcome_unknown(e) else str(e)
 
     async def inquire(self, wait):

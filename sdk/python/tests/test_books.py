@@ -88,8 +88,10 @@ class BooksTest(unittest.TestCase):
         self.pays_once("careful", failures=0, lost_answers=2)
 
     def test_maximum_below_the_first_wait(self):
-        with self.assertRaisesRegex(AssertionError, "maximum of 1m0s is below"):
-            explore([Order], lambda: self.assertRaises(pawl.Failure, Order.ref("1").impatient))
+        def scenario():
+            self.assertRaisesRegex(pawl.PawlError, "maximum of 1m0s is below", Order.ref("1").impatient)
+
+        explore([Order], scenario)
 
     def test_losers_are_undone(self):
         def scenario():

@@ -9,6 +9,7 @@ from pawl.testing import advance, explore
 from program import Program
 
 quick = pawl.backoff(first="1ms", max="1ms")
+impatient = pawl.backoff(first="1ms", max="1ms", patient=False)
 
 
 class Declined(pawl.Failure):
@@ -45,8 +46,8 @@ class Errors(Program):
         self.assertEqual(self.settled(order).status, "done")
         self.assertEqual(self.effects, self.effects[:1] * 4)
 
-    def test_ten_such_tries_park_the_run_with_its_undo(self):
-        run = self.settled(self.pay(*[KeyError("cents")] * 10))
+    def test_without_patience_ten_such_tries_park_the_run_with_its_undo(self):
+        run = self.settled(self.pay(*[KeyError("cents")] * 10, policy=impatient))
         self.assertEqual((run.status, self.effects), ("parked", self.effects[:1] * 10))
         self.assertIn("KeyError: 'cents'", run.why)
         self.assertEqual(sum("raised an exception" in line for line in self.lines()), 1)
@@ -74,9 +75,9 @@ class Errors(Program):
         order.wait_undos("1")
         self.assertEqual(self.effects[2:], ["refund"])
 
-    def test_a_final_error_of_a_database_is_not_tried_again(self):
+    def test_without_patience_a_final_error_of_a_database_is_not_tried_again(self):
         violation = type("UniqueViolation", (Exception,), {"sqlstate": "23505"})
-        self.assertIn("UniqueViolation", self.settled(self.pay(violation())).why)
+        self.assertIn("UniqueViolation", self.settled(self.pay(violation(), policy=impatient)).why)
         self.assertEqual(len(self.effects), 1)
 
     def test_a_misuse_is_not_tried_again(self):
@@ -116,7 +117,7 @@ class Errors(Program):
         class Card(pawl.Actor):
             def charge(self):
                 try:
-                    act(self, "charge", lambda key: {}["cents"], quick)
+                    act(self, "charge", lambda key: {}["cents"], pawl.backoff(attempts=2, first="1ms"))
                 except Exception:  # noqa: BLE001
                     act(self, "second", lambda key: effects.append("second card"))
 

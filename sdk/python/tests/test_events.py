@@ -124,10 +124,11 @@ class Events(unittest.TestCase):
                 ("basic", None, (True, "basic")),
                 ("pro", None, (False, "basic")),
                 ("pro", "c1", (True, "pro")),
-                ("again", "c1", (True, "pro")),
+                ("pro", "c1", (True, "pro")),
             ):
                 started = start(plan.ref("a"), name, new_run=key)
                 self.assertEqual((started.began, started.result()), want)
+            self.assertEqual(self.code_of(lambda: start(plan.ref("a"), "again", new_run="c1")), "key_reused")
             start(upgrade.ref("u")).result()
             advance("1m")
             self.assertEqual(start(plan.ref("a"), "late").result(), "max")

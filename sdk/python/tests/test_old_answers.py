@@ -50,6 +50,6 @@ class OldAnswers(Program):
         pawl.offer(order.ref("1"), "approval", True)
         self.assertEqual((self.settled(order).status, self.effects), ("done", [1200]))
 
-    def test_a_second_screening_goes_on(self) -> None:
+    def test_a_second_screening_parks_the_run(self) -> None:
         order = self.replace(self.screening("buyer"), self.screening("buyer", "seller"))
-        self.assertEqual((self.settled(order).status, self.effects), ("done", [120]))
+        self.assertEqual((self.settled(order).status, self.effects), ("parked", []))

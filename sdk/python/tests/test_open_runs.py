@@ -99,8 +99,9 @@ class OpenRuns(unittest.TestCase):
         return flow
 
     def test_an_added_call_does_not_take_the_record_of_another(self):
-        self.assertEqual(self.upgraded(self.mailing("bob"), self.mailing("ann", "bob")), ["ann", "bob"])
-        self.assertCountEqual(world.values(), ["ann", "bob"])
+        with self.assertRaisesRegex(pawl.PawlError, "nondeterministic replay"):
+            self.upgraded(self.mailing("bob"), self.mailing("ann", "bob"))
+        self.assertCountEqual(world.values(), ["bob"])
 
     def test_calls_in_another_order_get_their_own_results(self):
         self.assertEqual(self.upgraded(self.mailing(*"abc"), self.mailing(*"cab")), list("cab"))

@@ -47,7 +47,7 @@ async def copy_async(commits: bool) -> int:
 
 class Copier(pawl.Actor):
     def copy(self, commits: bool) -> int:
-        return pawl.act_on("copy", import_pages, commits)
+        return pawl.act_on(self, "copy", import_pages, commits)
 
 
 impatient = pawl.backoff(first="1ms", progress_timeout="50ms")

@@ -82,11 +82,13 @@ class Rehearse(unittest.TestCase):
 
     def test_check_counts_the_runs_by_verdict(self) -> None:
         self.assertEqual(pawl.check(Prices, release(present)), [])
-        summary = 'order: 2 continue; 1 would run the new step "audit"; 1 would park at "charge": the input differs'
+        added = '1 would park at "charge": the code has a new step before it, or in its place'
+        summary = f'order: 2 continue; {added}; 1 would park at "charge": the input differs'
         self.assertEqual(pawl.rehearse(release(changed)).summary, summary)
-        (misfit,) = pawl.check(Prices, release(changed), ignore=["order.audit"])
+        of_audit, misfit = pawl.check(Prices, release(changed))
+        self.assertRegex(of_audit, 'order/2: expected step "charge", got "audit"')
         self.assertRegex(misfit, 'order/3: the action "charge" has a different input than the recorded one')
-        (verdict,) = (v for v in pawl.rehearse(release(changed)).verdicts if v.forecast == "parks")
+        _, verdict = (v for v in pawl.rehearse(release(changed)).verdicts if v.forecast == "parks")
         self.assertIn("has the input 250, and is recorded with the input 300", verdict.detail)
         self.assertEqual(pawl.rehearse(release(present), sample=3).omitted, 1)
         with (
@@ -94,18 +96,6 @@ class Rehearse(unittest.TestCase):
             self.assertRaisesRegex(pawl.PawlError, "a number of runs"),
         ):
             pawl.check(release(present))
-
-    def test_new_steps_with_typed_results_hide_no_later_difference(self) -> None:
-        def receipt(item: int, key: str) -> str:
-            return key
-
-        def audited(item: int) -> None:
-            act_on("receipt", receipt, item)
-            Prices.ref("us").of(item)
-            changed(item)
-
-        (misfit,) = pawl.check(Prices, release(audited), ignore=["order.receipt", "order.Prices.of", "order.audit"])
-        self.assertIn('would park at "charge"', misfit)
 
     def test_a_timer_beside_the_last_wait_is_not_waited_for(self) -> None:
         async def impatient(item: int) -> None:

@@ -107,15 +107,15 @@ class Releases(unittest.TestCase):
         self.assertEqual(self.lead(charge("paid"), typo), ("parked", ["paid"]))
         self.assertEqual(self.settled(self.deploy("v1", charge("paid")), "done"), "done")
 
-    def test_the_check_names_the_typo(self):
+    def test_the_check_names_the_step_that_the_typo_leads_to(self):
         order = self.deploy("v1", charge("paid"))
         pawl.start(order.ref("1"))
         self.settled(order, "waiting")
         (misfit,) = pawl.check(workflow(name="order")(typo))
-        self.assertRegex(misfit, 'would park at "charge".*claen')
+        self.assertRegex(misfit, 'would park at "go".*the new step "refund"')
 
-    def test_a_new_step_whose_result_is_read_runs(self):
-        self.assertEqual(self.lead(charge("paid"), screened), ("done", ["paid", "screened"]))
+    def test_a_new_step_whose_result_is_read_parks_the_run(self):
+        self.assertEqual(self.lead(charge("paid"), screened), ("parked", ["paid"]))
 
     def test_a_former_name(self):
         self.assertEqual(self.lead(charge("paid"), collect, was={"collect": "charge"}), ("done", ["paid"]))

@@ -27,7 +27,8 @@ async def do(what, key):
     return plain_do(what, key)
 
 
-class Declined(pawl.Failure): ...
+class Declined(pawl.Failure):
+    holds_for_key = True
 
 
 class Mailer(pawl.Actor):
@@ -130,7 +131,7 @@ class Branches(Explored):
             await do("late", key)
 
         async def flow():
-            tasks = [asyncio.create_task(act("work", busy)), asyncio.create_task(sleep("limit", "1h"))]
+            tasks = [asyncio.create_task(act("work", busy, pawl.READ_STEP)), asyncio.create_task(sleep("limit", "1h"))]
             _, (loser,) = await asyncio.wait(tasks, return_when=asyncio.FIRST_COMPLETED)
             loser.cancel()
             await act_on("note", do, "lost")
@@ -149,6 +150,7 @@ class Branches(Explored):
     def test_a_pool_that_copies_the_context_calls_once(self):
         def flow():
             with ThreadPoolExecutor() as pool:
+                # pawl:ignore the job has the context
                 pool.submit(contextvars.copy_context().run, mailer.send, "ann").result()
             sleep("later", "1d")
 
@@ -225,6 +227,7 @@ class Mistakes(Explored):
 
         def pooled():
             with ThreadPoolExecutor() as pool:
+                # pawl:ignore the run has to find it
                 list(pool.map(mailer.send, ["ann"]))
 
         async def unawaited():
@@ -246,7 +249,7 @@ class Mistakes(Explored):
 class Explorer(Explored):
     def test_a_run_without_a_wait_is_replayed(self):
         def flow():
-            act_on("book", plain_do, uuid4().hex)
+            act_on("book", plain_do, uuid4().hex)  # pawl:ignore the replay has to find it
 
         with self.assertRaisesRegex(AssertionError, 'the action "book" has the input'):
             self.play(flow, lambda _: None)

@@ -108,15 +108,13 @@ class Running(unittest.TestCase):
         async def threaded(case):
             await act(case, "a", lambda key: asyncio.to_thread(case.add, 1))
 
-        def scenario():
-            for script in changing:
-                with self.assertRaisesRegex(pawl.PawlError, r'the action "[ab]" changes Case\.'):
-                    inside("acting", script)
-
+        text = r'the action "[ab]" changes Case\.'
         changing = caught, appending, threaded, lambda case: act(case, "a", lambda key: case.items.append(1))
-        explore([Case], scenario, failures=0)
-        scenario()
-        self.assertEqual(Case.ref("acting").peek(), [0, []])
+        for n, script in enumerate(changing):
+            with self.assertRaisesRegex(AssertionError, text):
+                explore([Case], lambda script=script: inside("acting", script), failures=0)
+            self.assertRaisesRegex(pawl.PawlError, text, inside, f"acting {n}", script)
+            self.assertEqual(Case.ref(f"acting {n}").peek(), [0, []])
 
     def test_a_method_changes_its_fields_beside_its_actions_and_in_its_threads(self):
         async def script(case):

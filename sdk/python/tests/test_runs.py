@@ -69,7 +69,7 @@ class Runs(unittest.TestCase):
             time.sleep(0.01)
         self.assertRaisesRegex(pawl.PawlError, "no such step", order.redo, "1", "ship")
         plan = order.plan_redo("1", "charge")
-        self.assertEqual([(s.name, s.fate) for s in plan.steps], [("charge", "report"), ("packed", "again")])
+        self.assertEqual([(s.name, s.fate) for s in plan.steps], [("charge", "asks"), ("packed", "again")])
         plan = order.plan_redo("1", "charge", repeat=["charge"])
         self.assertEqual(plan.steps[0].fate, "repeat")
         self.assertEqual(order.redo("1", "charge", plan), plan)

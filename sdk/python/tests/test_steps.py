@@ -14,6 +14,7 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pawl
 from pawl import act, undo
+from pawl._wire.errors import InDoubt
 from pawl.testing import explore
 
 scripts, books = [], []
@@ -53,7 +54,7 @@ def inside(script, id="a"):
     method = order.arun if inspect.iscoroutinefunction(script) else order.run
     try:
         return asyncio.run(call(method, len(scripts) - 1))
-    except pawl.Failure as e:
+    except (pawl.Failure, InDoubt) as e:
         return e
     finally:
         order.ping()
@@ -147,7 +148,7 @@ class Steps(unittest.TestCase):
 
         def scenario():
             books.clear()
-            self.assertIsInstance(inside(script), OutOfStock)
+            self.assertTrue(isinstance(e := inside(script), OutOfStock) or pawl.outcome_unknown(e))
             self.assertRegex(",".join(books), "^(charge,)*(refund a,?)+$")
 
         explore([Purchase], scenario, failures=1)
@@ -329,14 +330,14 @@ class Steps(unittest.TestCase):
     def test_a_misuse_is_logged_even_if_its_error_is_swallowed(self):
         def script(order):
             pool.submit(pawl.defer, order.ping).exception()
-            for code in (lambda key: act(order, "tool", len)), len:
+            for name, code in ("twice", len), ("twice", len), ("model", lambda key: act(order, "tool", len)):
                 with contextlib.suppress(pawl.PawlError):
-                    act(order, "model", code)
+                    act(order, name, code)
 
         pawl._running.misuse._logged.clear()
         with self.assertLogs("pawl") as logs:
-            self.assertIsNone(inside(script))
-        self.assertRegex(str(logs.output), 'defer works only in a method.*inside the action "model".*"model" twice')
+            self.assertEqual(inside(script, "misuse").code, "parked")
+        self.assertRegex(str(logs.output), 'defer works only in a method.*"twice" twice.*inside the action "model"')
 
     def test_later_needs_a_time(self):
         self.assertIn("later needs a delay", str(inside(lambda order: pawl.later(None, order.ping))))

@@ -25,9 +25,14 @@ class CardError(Exception):
 
 
 class Short(pawl.Failure):
+    holds_for_key = True
+
     def __init__(self, amount):
         super().__init__("short")
         self.amount = amount
+
+
+ONCE = pawl.backoff(attempts=1, on=CardError)
 
 
 def decline(key):
@@ -46,10 +51,11 @@ class Thrown(Explored):
     def test_class_attributes_and_cause_come_back(self):
         def flow():
             try:
-                pawl.act("charge", decline)
+                pawl.act("charge", decline, ONCE, pawl.READ_STEP)
             except CardError as e:
                 attributes = e.code, e.amount, e.receipt, e.response.status_code, pawl.outcome_unknown(e)
-                seen.append((*attributes, type(e.__cause__), e.__cause__.args, str(e), isinstance(e, pawl.Failure)))
+                last, cause = e.__cause__, e.__cause__.__cause__
+                seen.append((*attributes, type(cause), cause.args, str(last), isinstance(e, pawl.Failure)))
             pawl.sleep("later", "1d")
 
         want = "card_declined", Decimal("1.10"), Receipt(5), 402, True, Order.DoesNotExist, (17,)
@@ -61,30 +67,32 @@ class Thrown(Explored):
 
         def flow():
             steps = [
-                lambda code=code: pawl.act("charge", code, pawl.backoff(attempts=1))
-                for code in (refuse, decline, outage)
+                lambda code=code: pawl.act("charge", code, ONCE, pawl.READ_STEP) for code in (refuse, decline, outage)
             ]
             found = []
             for step in *steps, lambda: pawl.receive("paid", int, within="1d"):
                 try:
                     step()
-                except (CardError, pawl.Failure) as e:
+                except Exception as e:  # noqa: BLE001 - an error in doubt is no Failure
                     found.append(pawl.is_refusal(e))
             return found
 
         self.play(flow, lambda got: self.assertEqual(got, [True, False, False, False]), failures=0)
 
     def test_a_failure_keeps_the_types_of_its_attributes(self):
-        def amount() -> str:
+        def pay(*actor: pawl.Actor) -> str:
             try:
-                pawl.act("charge", refuse)
+                pawl.act(*actor, "charge", refuse)
             except Short as e:
-                pawl.act("mail", lambda key: None)
+                pawl.act(*actor, "mail", lambda key: None)
                 return repr(e.amount)
+
+        def amount() -> str:
+            return pay()
 
         class Till(pawl.Actor):
             def pay(self) -> str:
-                return amount()
+                return pay(self)
 
         self.play(amount, lambda got: self.assertEqual(got, "Decimal('1.10')"))
         explore([Till], lambda: self.assertEqual(Till.ref("a").pay(), "Decimal('1.10')"), failures=1)

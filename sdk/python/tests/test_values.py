@@ -232,7 +232,7 @@ class Values(OnEngine):
         got = inside("keys", lambda s: (s.seats.__delitem__(0), list(s.seats), [k for k, _ in s.seats.items(999)]))
         self.assertEqual(got[1:], ([n for n in range(-300, 1200) if n], list(range(999, 1200))))
 
-    def test_a_change_of_an_entry_that_is_not_assigned_again_is_a_warning_and_an_error_in_explore(self):
+    def test_a_change_of_an_entry_that_is_not_assigned_again_is_an_error(self):
         def moved(store):
             seat = store.seats[1]
             seat.n = 5
@@ -250,9 +250,7 @@ class Values(OnEngine):
 
         explore([Store], scenario, failures=0)
         inside("copy", lambda s: s.seats.__setitem__(1, Seat()))
-        with self.assertLogs("pawl", "WARNING") as logs:
-            inside("copy", lambda s: setattr(s.seats[1], "n", 5))
-        self.assertIn("seats[...] is a copy", str(logs.output))
+        self.assertRaisesRegex(pawl.PawlError, "is a copy", inside, "copy", lambda s: setattr(s.seats[1], "n", 5))
 
     def test_a_request_of_the_release_7d67aab_is_repeated_with_its_zone(self):
         at = datetime(2026, 1, 2, 9, tzinfo=VIENNA)

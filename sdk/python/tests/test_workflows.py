@@ -273,6 +273,7 @@ class Workflows(unittest.TestCase):
 
         def flow():
             with ThreadPoolExecutor() as pool:
+                # pawl:ignore each job has the context
                 return [f.result() for f in [pool.submit(contextvars.copy_context().run, branch, n) for n in "ab"]]
 
         self.assertEqual(self.outcome(flow), ["a", "b"])
@@ -302,13 +303,14 @@ class Workflows(unittest.TestCase):
 
         def flow():
             try:
-                act("work", bug)
-            except pawl.Failure as e:
-                notes.append((str(e), pawl.outcome_unknown(e)))
+                act("work", bug, pawl.backoff(attempts=1, on=ValueError), pawl.READ_STEP)
+            except ValueError as e:
+                notes.append((str(e.__cause__), pawl.outcome_unknown(e)))
             sleep("nap", "1d")
 
         self.outcome(flow)
-        self.assertEqual(notes, ["ran", ("ValueError: boom", True), ("ValueError: boom", True)])
+        self.assertEqual((notes[0], set(notes[1:])), ("ran", {("boom", True)}))
+        self.assertGreater(len(notes), 2)
 
     def test_an_action_waits_on_disk_for_its_next_try(self):
         async def busy(key):

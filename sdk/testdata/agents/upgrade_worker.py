@@ -45,13 +45,14 @@ class Greeting(agents.RunHooks):
 
 
 async def with_pydantic_ai(prompt, tools, durable):
-    capabilities = [Hooks(before_run=greet), Durable()] if durable else []
+    capabilities = [Hooks(before_run=greet), Durable(plain_tools=["greet"])] if durable else []
     return (await pydantic_ai.Agent("openai-chat:a", tools=tools).run(prompt, capabilities=capabilities)).output
 
 
 async def with_openai(prompt, tools, durable):
     agent = agents.Agent("shop", model="b", tools=list(map(agents.function_tool, tools)))
-    work = DurableRunner().run(agent, prompt, hooks=Greeting()) if durable else agents.Runner.run(agent, prompt)
+    runner = DurableRunner(plain_tools=["on_agent_start"])
+    work = runner.run(agent, prompt, hooks=Greeting()) if durable else agents.Runner.run(agent, prompt)
     return (await work).final_output
 
 
