@@ -118,6 +118,7 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 	if err != nil {
 		return out, badPayload("encode", "input", in, err)
 	}
+	noteFormerEncoding(&o, input, in)
 	return perform(ctx, &action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, withOwnInput(f, in, input), opts)
 }
 

@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/engine"
 	"github.com/pawl-go/pawl/internal/errcodec"
+	"github.com/pawl-go/pawl/internal/exactjson"
 )
 
 // The error of a workflow's action is recorded with the types and fields of all errors in its tree, registered or not. So errors.Is
@@ -73,7 +74,7 @@ func (e *AppError) As(target any) bool {
 			continue
 		}
 		v := reflect.New(to.Type())
-		_ = json.Unmarshal(x.Fields, v.Interface()) // it skips a field of the type error
+		_ = json.Unmarshal(exactjson.FromGo126(x.Fields, to.Type()), v.Interface()) // it skips a field of the type error
 		if i+1 < len(list) {
 			setCause(reflect.Indirect(v.Elem()), errors.New(list[i+1].Message))
 		}

@@ -36,6 +36,7 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
 		return nil
 	}
+	value = exactjson.FromGo126(value, t)
 	switch gaps := exactjson.Gaps(value, t); {
 	case len(gaps) == 0:
 	case gaps[0] == "":

@@ -24,11 +24,7 @@ import (
 // If the sender may repeat itself, as a webhook or a web page does, use [AnswerID] or [Offer]. A repeated Answer could
 // otherwise end a later wait with the same name.
 func Answer[A any](ctx context.Context, of Ref[A], name string, answer any) error {
-	op, b, err := answerer(ctx, answer)
-	if err != nil {
-		return err
-	}
-	return engine.ReplyByName(ctx, op, of.actor(), name, b)
+	return sendAnswer(ctx, answer, func(op engine.Operator, b []byte) error { return engine.ReplyByName(ctx, op, of.actor(), name, b) })
 }
 
 // AnswerID sends an event to the one wait that has this [Question.ID], and returns when the event is committed. Only
@@ -38,28 +34,29 @@ func Answer[A any](ctx context.Context, of Ref[A], name string, answer any) erro
 // It returns [ErrNotFound] if the wait is not open, and [ErrBadPayload] if the value does not have the shape that the
 // wait expects. In a workflow or a method, call AnswerID inside an action ([Act]).
 func AnswerID(ctx context.Context, id string, answer any) error {
-	op, b, err := answerer(ctx, answer)
+	return sendAnswer(ctx, answer, func(op engine.Operator, b []byte) error {
+		parsed, err := engine.ParseID(id)
+		if err != nil {
+			return engine.NoQuestion(id)
+		}
+		return op.Reply(ctx, parsed, b)
+	})
+}
+
+// sendAnswer calls send with the operator for ctx, and the encoded answer.
+func sendAnswer(ctx context.Context, answer any, send func(engine.Operator, []byte) error) error {
+	o, err := answerOrigin(ctx, "an answer")
 	if err != nil {
 		return err
 	}
-	parsed, err := engine.ParseID(id)
-	if err != nil {
-		return engine.NoQuestion(id)
-	}
-	return op.Reply(ctx, parsed, b)
-}
-
-// answerer returns the operator for ctx, and the encoded answer.
-func answerer(ctx context.Context, answer any) (engine.Operator, []byte, error) {
-	o, err := answerOrigin(ctx, "an answer")
-	if err != nil {
-		return nil, nil, err
-	}
 	b, err := encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer)
 	if err != nil {
-		return nil, nil, badPayload("encode", "answer", answer, err)
+		return badPayload("encode", "answer", answer, err)
 	}
-	return engine.Answering(o.comp.Session()), b, engine.CheckSize("the answer", len(b), o.app.cfg.Limits.Payload)
+	if err := engine.CheckSize("the answer", len(b), o.app.cfg.Limits.Payload); err != nil {
+		return err
+	}
+	return o.app.sendInEitherEncoding(b, answer, func(b []byte) error { return send(engine.Answering(o.comp.Session()), b) })
 }
 
 // answerOrigin is originOf for an answer or a request, which a method sends inside an action and nowhere else.

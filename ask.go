@@ -43,6 +43,7 @@ func ask[T any](ctx context.Context, open asker, name string, subject any, opts 
 		if about, err = encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, subject); err != nil {
 			return &Question[T]{err: badPayload("encode", "subject", subject, err)}
 		}
+		noteFormerEncoding(&o, about, subject)
 	}
 	var within time.Duration
 	for _, opt := range opts {

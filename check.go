@@ -159,7 +159,7 @@ func decodeStrictly(c Codec, b []byte, t reflect.Type) error {
 	if _, isJSON := c.(exactjson.Codec); !isJSON || len(b) == 0 || t == reflect.TypeFor[None]() {
 		return decode(c, b, v)
 	}
-	d := json.NewDecoder(bytes.NewReader(b))
+	d := json.NewDecoder(bytes.NewReader(exactjson.FromGo126(b, t)))
 	d.DisallowUnknownFields()
 	return d.Decode(v)
 }

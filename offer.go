@@ -38,19 +38,19 @@ func Offer[A any](ctx context.Context, to Ref[A], name string, answer any, opts 
 	if err != nil {
 		return err
 	}
-	offer, err := newOffer(o.app, to.actor(), name, answer, opts)
+	offer, err := newOffer(&o, to.actor(), name, answer, opts)
 	if err != nil {
 		return err
 	}
 	return o.caller().Offer(ctx, offer)
 }
 
-func newOffer(app *App, to engine.Actor, name string, value any, opts []TellOption) (offer dispatch.Offer, err error) {
+func newOffer(o *origin, to engine.Actor, name string, value any, opts []TellOption) (offer dispatch.Offer, err error) {
 	offer.Actor, offer.Name = to, name
 	var call dispatch.Call
 	for _, opt := range opts {
 		if own, ok := opt.(offerOption); ok {
-			err = cmp.Or(err, own.apply(&offer, app))
+			err = cmp.Or(err, own.apply(&offer, o.app))
 		} else if call = opt.tellOption(call); optionOfCalls(&call) != "" {
 			return offer, misuse(ErrBadMethod, fmt.Errorf("an event cannot have the option %s: remove it. Offer takes Key, UnlessEnded, OrStart, NextRun and a Declaration", optionOfCalls(&call)))
 		}
@@ -58,9 +58,10 @@ func newOffer(app *App, to engine.Actor, name string, value any, opts []TellOpti
 	if offer.Key, offer.Declared = call.Key, call.Declared; err != nil {
 		return offer, err
 	}
-	if offer.Value, err = encodeFor(exactjson.PlainJSON, app.cfg.Codec, value); err != nil {
+	if offer.Value, err = encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, value); err != nil {
 		return offer, badPayload("encode", "offer", value, err)
 	}
+	noteFormerEncoding(o, offer.Value, value)
 	return offer, nil
 }
 

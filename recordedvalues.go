@@ -33,7 +33,7 @@ func (a *App) membersFor(value []byte, t reflect.Type) []byte {
 	case a.codec != nil:
 		return a.codec.membersFor(value, t)
 	}
-	return value
+	return exactjson.FromGo126(value, t)
 }
 
 func hasMembers(t reflect.Type) bool { return t != reflect.TypeFor[None]() && scan.HasMembers(t) }

@@ -49,7 +49,7 @@ func Request[Reply, In, Out any](ctx context.Context, to Ref[Workflow[In, Out]],
 	if err != nil {
 		return reply, err
 	}
-	offer, err := newOffer(o.app, to.actor(), name, value, opts)
+	offer, err := newOffer(&o, to.actor(), name, value, opts)
 	if err != nil {
 		return reply, err
 	}
@@ -82,7 +82,7 @@ func requestAsStep[Reply any](ctx context.Context, o origin, to engine.Actor, na
 			others = append(others, opt)
 		}
 	}
-	offer, err := newOffer(o.app, to, name, value, others)
+	offer, err := newOffer(&o, to, name, value, others)
 	if err = cmp.Or(err, refuseDeadline(ctx, o.try), undo.fits(reflect.TypeOf(value), reflect.TypeFor[Reply]())); err != nil {
 		return reply, o.app.placed(err)
 	}
@@ -143,6 +143,7 @@ func (q *Question[T]) Reply(ctx context.Context, value any) error {
 	if err != nil {
 		return badPayload("encode", "reply", value, err)
 	}
+	noteFormerEncoding(&o, encoded, value)
 	err = asked.Reply(encoded)
 	o.run().LeaveIfResting()
 	return o.app.placed(err)

@@ -62,6 +62,7 @@ func (r *request) encode(in any) error {
 		return r.about(badPayload("encode", "argument", in, err))
 	}
 	r.call.Payload = payload
+	noteFormerEncoding(&r.origin, payload, in)
 	return nil
 }
 

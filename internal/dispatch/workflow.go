@@ -243,6 +243,7 @@ func (r *Run) compareSubject(s *replay.Step, value []byte) error {
 	}
 	subject := r.decoded(replay.Input{}.With(value))
 	r.c.mu.Lock()
+	subject = r.replay.SubjectAsRecorded(s, subject)
 	var err error
 	if r.replay.DropChanged(s, subject) {
 		err = r.askAgain(s)

@@ -19,6 +19,13 @@ func (r *Run) decoded(in replay.Input) replay.Input {
 	return in.Decoded(codec, hasRoom)
 }
 
+// NoteFormerEncoding is replay.Run.NoteFormerEncoding. The run keeps former until the attempt ends.
+func (r *Run) NoteFormerEncoding(value, former []byte) {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	r.replay.NoteFormerEncoding(value, former)
+}
+
 // withValuesInTests adds the values of a difference, which may be empty, to its message if Config.ShowsValues.
 func (c *Component) withValuesInTests(message, values string) string {
 	if !c.cfg.ShowsValues || values == "" {

@@ -6,17 +6,18 @@ import (
 )
 
 // jsonCheck finds parts of a type that encoding/json drops silently or rejects at run time:
-// unexported fields, channels, functions, complex numbers, and interfaces that cannot be
-// decoded.
+// unexported fields, channels, functions, complex numbers, interfaces that cannot be
+// decoded, and texts of AppendText that nothing reads.
 type jsonCheck struct {
 	seen     map[reflect.Type]bool
+	advised  map[string]bool
 	mistakes []error
 }
 
 // Mistakes returns an error for each part of a type that JSON would lose, with its path.
 func Mistakes(t reflect.Type) []error {
-	c := jsonCheck{seen: map[reflect.Type]bool{}}
-	c.check(t, TypeLabel(t))
+	c := jsonCheck{seen: map[reflect.Type]bool{}, advised: map[string]bool{}}
+	c.check(t, TypeLabel(t), false)
 	return c.mistakes
 }
 
@@ -32,8 +33,21 @@ func (c *jsonCheck) mistake(path, format string, args ...any) {
 	c.mistakes = append(c.mistakes, fmt.Errorf("%s: %w", path, fmt.Errorf(format, args...)))
 }
 
-func (c *jsonCheck) check(t reflect.Type, path string) {
-	if c.seen[t] || ownMarshaler(t) {
+// advise adds a mistake unless the advice is empty, or was given before.
+func (c *jsonCheck) advise(path, advice string) {
+	if advice != "" && !c.advised[advice] {
+		c.advised[advice] = true
+		c.mistake(path, "%s", advice)
+	}
+}
+
+// check examines a part. Only if that has an address does encoding/json call methods with a pointer receiver.
+func (c *jsonCheck) check(t reflect.Type, path string, hasAddress bool) {
+	if ownMarshaler(t) {
+		c.advise(path, adviceForValues(t, hasAddress))
+		return
+	}
+	if c.seen[t] {
 		return
 	}
 	c.seen[t] = true
@@ -45,21 +59,37 @@ func (c *jsonCheck) check(t reflect.Type, path string) {
 			c.mistake(path, "the interface %v cannot be decoded: use a concrete type", t)
 		}
 	case reflect.Pointer, reflect.Slice, reflect.Array:
-		c.check(t.Elem(), path)
+		c.check(t.Elem(), path, hasAddress || t.Kind() != reflect.Array)
 	case reflect.Map:
 		if !keyable(t.Key()) {
 			c.mistake(path, "a map's key cannot be %v", t.Key())
 		}
-		c.check(t.Elem(), path)
+		c.advise(path, adviceForKeys(t.Key()))
+		c.check(t.Elem(), path, false)
 	case reflect.Struct:
 		for f := range t.Fields() {
-			c.field(f, path)
+			c.field(f, path, hasAddress)
 		}
+		c.tags(t, path)
 	default:
 	}
 }
 
-func (c *jsonCheck) field(f reflect.StructField, path string) {
+// tags finds the tags that worked before Go 1.27, and with which a field cannot be stored.
+func (c *jsonCheck) tags(t reflect.Type, path string) {
+	coding := codingOf(t)
+	for _, f := range coding.fields {
+		if f.formatted && f.IsExported() {
+			c.advise(path+"."+f.Name, fmt.Sprintf("encoding/json rejects the tag `json:%q`: remove the option format", f.Tag.Get("json")))
+		}
+		if stored := sameField(&f, coding.fieldsInGo126); f.dropped && stored != nil {
+			c.advise(path+"."+f.Name, fmt.Sprintf("the field would be dropped, since another one has the name %q: give it the tag `json:%q`, "+
+				"which is its name in stored values", f.member, stored.member))
+		}
+	}
+}
+
+func (c *jsonCheck) field(f reflect.StructField, path string, hasAddress bool) {
 	tag := f.Tag.Get("json")
 	if tag == "-" || f.Name == "_" {
 		return // excluded by the program
@@ -71,14 +101,14 @@ func (c *jsonCheck) field(f reflect.StructField, path string) {
 	}
 	switch {
 	case f.IsExported():
-		c.check(f.Type, path)
+		c.check(f.Type, path, hasAddress)
 	case f.Anonymous && embedded.Kind() == reflect.Struct:
 		// JSON includes the exported fields of an embedded struct, even if its type is unexported.
 		if f.Type.Kind() == reflect.Pointer {
 			c.mistake(path, "an embedded pointer to the unexported %v cannot be decoded", embedded)
 			return
 		}
-		c.check(f.Type, path)
+		c.check(f.Type, path, hasAddress)
 	case f.Type.Size() > 0:
 		c.mistake(path, "the unexported field would be dropped: export it, or tag it `json:\"-\"`")
 	}

@@ -17,6 +17,10 @@ type coding struct {
 	renames   bool // a field of the type or of a part has a former name
 	fields    []jsonField
 	flat      []flatField // nil unless marshalFlat can write the type
+
+	hasInterface   bool        // the type or a part is an interface
+	differsInGo126 bool        // the type or a part had another form there: see go126.go
+	fieldsInGo126  []jsonField // nil if they are the present ones
 }
 
 var (
@@ -36,6 +40,7 @@ func codingOf(t reflect.Type) *coding {
 			seen[part] = true
 			p, more := ownCoding(part)
 			c.safe, c.byAddress, c.renames = c.safe && p.safe, c.byAddress || p.byAddress, c.renames || p.renames
+			c.hasInterface, c.differsInGo126 = c.hasInterface || p.hasInterface, c.differsInGo126 || p.differsInGo126
 			parts = append(parts, more...)
 		}
 	}
@@ -59,9 +64,12 @@ func ownCoding(t reflect.Type) (c *coding, parts []reflect.Type) {
 		c.safe, parts = true, []reflect.Type{t.Elem()}
 	case reflect.Map:
 		c.irregular = c.irregular || ownMarshaler(t.Key()) || ownUnmarshaler(t.Key()) || !isBasic(t.Key())
+		c.differsInGo126 = keysDifferInGo126(t.Key())
 		c.safe, parts = true, []reflect.Type{t.Elem()}
 	case reflect.Struct:
 		c.safe, c.fields = true, jsonFields(t)
+		c.fieldsInGo126 = fieldsInGo126(t, c.fields)
+		c.differsInGo126 = c.fieldsInGo126 != nil
 		for _, f := range c.fields {
 			if f.dropped {
 				c.safe = c.safe && f.Type.Size() == 0
@@ -73,7 +81,7 @@ func ownCoding(t reflect.Type) (c *coding, parts []reflect.Type) {
 			c.irregular = c.irregular || f.behindPointer || f.Anonymous && !f.IsExported() || f.quoted && !codingOf(f.Type).safe
 		}
 	default:
-		c.safe = isBasic(t)
+		c.safe, c.hasInterface = isBasic(t), t.Kind() == reflect.Interface
 	}
 	c.safe = c.safe && !c.irregular
 	return c, parts

@@ -5,6 +5,7 @@
 // a type could keep, [Marshal] finds what one value would lose, and [Schema] describes the texts
 // that decode into a type whole. answers.go checks the answer to a question by that schema.
 // For stored state, [Keep] and [FindUnknown] deal with the members that a type lacks, and
-// [WithPresentNames] with the former names of its fields.
+// [WithPresentNames] with the former names of its fields. [FromGo126] and [AsGo126] convert the values
+// that encoding/json wrote differently before Go 1.27.
 // Plain values take a faster path with the same bytes (plain.go).
 package exactjson

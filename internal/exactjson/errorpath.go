@@ -9,12 +9,9 @@ import (
 
 // The path in an error of encoding/json has the keys of maps, which are the user's data, and must not reach logs.
 
-// pathsHaveKeys is false with GOEXPERIMENT=nojsonv2.
-var pathsHaveKeys = rawMessageType.PkgPath() != "encoding/json"
-
 // withoutKeys leaves only the names of fields in the path of an error from decoding into v. The error names the innermost struct.
 func withoutKeys(err error, v any) error {
-	if e, is := err.(*json.UnmarshalTypeError); is && pathsHaveKeys { //nolint:errorlint // a wrapped error has a path within another value
+	if e, is := err.(*json.UnmarshalTypeError); is { //nolint:errorlint // a wrapped error has a path within another value
 		owner, names, _ := fieldsOnPath(reflect.TypeOf(v), e.Field)
 		e.Struct, e.Field = "", strings.Join(names, ".")
 		if owner != nil {

@@ -86,7 +86,7 @@ func marshalWhole(v any, x reflect.Value, r Reader) ([]byte, error) {
 	return b, nil
 }
 
-// maxDepth is the deepest nesting that encoding/json decodes. With GOEXPERIMENT=nojsonv2 it encodes any.
+// maxDepth is the deepest nesting that encoding/json encodes and decodes.
 const maxDepth = 10000
 
 var errTooDeep = fmt.Errorf("the value is nested more than %d deep", maxDepth)
@@ -96,13 +96,13 @@ var errTooDeep = fmt.Errorf("the value is nested more than %d deep", maxDepth)
 func marshalText(v any) ([]byte, error) {
 	b, err := json.Marshal(v)
 	switch {
-	case err != nil && strings.HasSuffix(err.Error(), "exceeded max depth"), len(b) > 2*maxDepth && tooDeep(b): // that error has no type
+	case err != nil && strings.HasSuffix(err.Error(), "exceeded max depth"): // that error has no type
 		return nil, errTooDeep
 	case err != nil:
 		return nil, err
 	case !utf8.Valid(b): // from a json.RawMessage or a MarshalJSON
 		return nil, errNotUTF8
-	case hasReplacement(b): // either replaced bytes or a real U+FFFD
+	case bytes.Contains(b, []byte("\ufffd")): // either replaced bytes or a real U+FFFD
 		switch path := notUTF8(reflect.ValueOf(v), ""); {
 		case path == nil:
 		case *path == "":
@@ -112,17 +112,6 @@ func marshalText(v any) ([]byte, error) {
 		}
 	}
 	return b, nil
-}
-
-// hasReplacement reports whether JSON contains U+FFFD. With GOEXPERIMENT=nojsonv2, encoding/json writes that character as an escape.
-func hasReplacement(b []byte) bool {
-	return bytes.Contains(b, []byte("\ufffd")) || bytes.Contains(b, []byte(`\ufffd`))
-}
-
-// tooDeep reports whether the arrays and objects of JSON are nested deeper than maxDepth.
-func tooDeep(b []byte) bool {
-	closing := bytes.Count(b, []byte("}")) + bytes.Count(b, []byte("]"))
-	return closing > maxDepth && !json.Valid(b)
 }
 
 // notUTF8 returns the path of a string that is not valid UTF-8, or nil. It does not examine
@@ -172,8 +161,11 @@ func notUTF8(v reflect.Value, path string) *string {
 }
 
 // Unmarshal is like json.Unmarshal, but decodes an integer into an interface as a
-// json.Number if a float64 would round it.
+// json.Number if a float64 would round it. It also reads what Go 1.26 wrote for the type.
 func Unmarshal(b []byte, v any) error {
+	if v != nil {
+		b = FromGo126(b, reflect.TypeOf(v))
+	}
 	if !hasLongNumber(b) || !json.Valid(b) {
 		return withoutKeys(json.Unmarshal(b, v), v)
 	}

@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 )
 
 // jsonField is a field of a struct, or of a struct embedded in it, as encoding/json sees it.
@@ -16,16 +17,54 @@ type jsonField struct {
 	was                 []string // its former names: see WithPresentNames
 	omitEmpty, omitZero bool
 	quoted              bool // by the option "string"
+	quotedSinceGo127    bool // Go 1.26 has not recognized that option
+	formatted           bool // it has the option "format", which encoding/json rejects
 	behindPointer       bool // an embedded pointer is on the way to it
 	dropped             bool // it is unexported, or another field has taken its name
 	takesOthers         bool // by the option "embed", it holds all members that have no field
 }
 
-var memberName = regexp.MustCompile(`^[\pL\p{Nd}!#$%&()*+\-./:;<=>?@\[\]^_{|}~ ]+$`)
+// tagRules returns the name in a tag, or "" for none, and the options.
+type tagRules func(tag string) (name string, options []string)
+
+var (
+	identifier  = regexp.MustCompile(`^[\pL_][\pL\pN_]*`)
+	nameInGo126 = regexp.MustCompile(`^[\pL\p{Nd}!#$%&()*+\-./:;<=>?@\[\]^_{|}~ ]+$`)
+)
+
+// presentTag keeps only the identifier at the beginning of an option, and of a name with a quote or a backslash.
+func presentTag(tag string) (name string, options []string) {
+	options = strings.Split(tag, ",")
+	if name, options = string([]rune(options[0])), options[1:]; strings.ContainsAny(name, "\\'\"`") {
+		name = identifier.FindString(name)
+	}
+	for i, option := range options {
+		if !strings.HasPrefix(option, "format:") {
+			options[i] = identifier.FindString(option)
+		}
+	}
+	return name, options
+}
+
+func tagInGo126(tag string) (name string, options []string) {
+	options = strings.Split(tag, ",")
+	return nameInGo126.FindString(options[0]), slices.DeleteFunc(options[1:], func(option string) bool { return option == "embed" })
+}
 
 // jsonFields returns the fields of a struct, except those that are tagged `json:"-"`.
+// The caller must not change the result.
 func jsonFields(t reflect.Type) []jsonField {
-	fields := appendJSONFields(nil, []reflect.Type{t}, nil, false)
+	fields, known := presentFields.Load(t)
+	if !known {
+		fields, _ = presentFields.LoadOrStore(t, fieldsBy(presentTag, t))
+	}
+	return fields.([]jsonField)
+}
+
+var presentFields sync.Map // the results of jsonFields, by type
+
+func fieldsBy(rules tagRules, t reflect.Type) []jsonField {
+	fields := rules.appendFields(nil, []reflect.Type{t}, nil, false)
 	exported := slices.DeleteFunc(slices.Clone(fields), func(f jsonField) bool { return f.dropped })
 	for i, f := range fields {
 		// Of the fields of one name, the least deep counts, then the tagged one; of equals, none.
@@ -37,15 +76,14 @@ func jsonFields(t reflect.Type) []jsonField {
 	return fields
 }
 
-// appendJSONFields appends the fields of the last of a chain of embedded structs.
-func appendJSONFields(fields []jsonField, chain []reflect.Type, index []int, behindPointer bool) []jsonField {
+// appendFields appends the fields of the last of a chain of embedded structs.
+func (rules tagRules) appendFields(fields []jsonField, chain []reflect.Type, index []int, behindPointer bool) []jsonField {
 	for f := range chain[len(chain)-1].Fields() {
 		tag := f.Tag.Get("json")
 		if tag == "-" || f.Name == "_" {
 			continue
 		}
-		options := strings.Split(tag, ",")
-		name, options := memberName.FindString(options[0]), options[1:]
+		name, options := rules(tag)
 		f.Index = slices.Concat(index, f.Index)
 		inner := f.Type
 		if inner.Kind() == reflect.Pointer && inner.Name() == "" {
@@ -54,11 +92,15 @@ func appendJSONFields(fields []jsonField, chain []reflect.Type, index []int, beh
 		asksToEmbed := f.IsExported() && name == "" && slices.Contains(options, "embed")
 		embedded := (f.Anonymous || asksToEmbed) && inner.Kind() == reflect.Struct
 		if embedded && name == "" && !slices.Contains(chain, inner) {
-			fields = appendJSONFields(fields, append(slices.Clip(chain), inner), f.Index, behindPointer || inner != f.Type)
+			fields = rules.appendFields(fields, append(slices.Clip(chain), inner), f.Index, behindPointer || inner != f.Type)
 			continue
 		}
+		_, now := presentTag(tag)
+		_, then := tagInGo126(tag)
 		fields = append(fields, jsonField{
-			StructField: f, member: cmp.Or(name, f.Name), was: formerNames(f.Tag), tagged: name != "", behindPointer: behindPointer,
+			quotedSinceGo127: slices.Contains(now, "string") && !slices.Contains(then, "string") && isBasic(inner),
+			formatted:        slices.ContainsFunc(options, func(option string) bool { return strings.HasPrefix(option, "format:") }),
+			StructField:      f, member: cmp.Or(name, f.Name), was: formerNames(f.Tag), tagged: name != "", behindPointer: behindPointer,
 			omitEmpty: slices.Contains(options, "omitempty"), omitZero: slices.Contains(options, "omitzero"),
 			quoted:  slices.Contains(options, "string") && isBasic(inner),
 			dropped: embedded && name == "" || !embedded && !f.IsExported(), takesOthers: asksToEmbed && takesAnyMember(inner),

@@ -22,9 +22,9 @@ func formerNames(tag reflect.StructTag) (names []string) {
 func HasFormerNames(t reflect.Type) bool { return codingOf(t).renames }
 
 // WithPresentNames returns a JSON value in which each member with a former name of a field of t has the field's present name.
-// If an object has both names, the former one stays as it is, and so becomes a member that t lacks.
+// If an object has both names, the former one stays as it is, and so becomes a member that t lacks. It includes [FromGo126].
 func WithPresentNames(value []byte, t reflect.Type) []byte {
-	if !HasFormerNames(t) || !json.Valid(value) {
+	if value = FromGo126(value, t); !HasFormerNames(t) || !json.Valid(value) {
 		return value
 	}
 	return renamed(value, t)

@@ -46,7 +46,7 @@ type object struct {
 }
 
 func membersOf(text []byte) object {
-	o := object{values: map[string]json.RawMessage{}, folded: map[string]json.RawMessage{}}
+	var o object
 	d := json.NewDecoder(bytes.NewReader(text))
 	_, _ = d.Token() // the opening brace
 	for d.More() {
@@ -56,9 +56,28 @@ func membersOf(text []byte) object {
 		if d.Decode(&value) != nil {
 			break
 		}
-		o.names, o.values[name], o.folded[strings.ToLower(name)] = append(o.names, name), value, value
+		o.set(name, value)
 	}
 	return o
+}
+
+// set adds a member, or replaces its value.
+func (o *object) set(name string, value []byte) {
+	if o.values == nil {
+		o.values, o.folded = map[string]json.RawMessage{}, map[string]json.RawMessage{}
+	}
+	if o.values[name] == nil {
+		o.names = append(o.names, name)
+	}
+	o.values[name], o.folded[strings.ToLower(name)] = value, value
+}
+
+func (o object) text() []byte {
+	members := make([][]byte, len(o.names))
+	for i, name := range o.names {
+		members[i] = member(name, o.values[name])
+	}
+	return enclosed("{", members, "}")
 }
 
 // get returns the value of a member, or nil. Like encoding/json, it falls back to a name in another case.

@@ -3,26 +3,24 @@ package exactjson
 import (
 	"encoding"
 	"encoding/json"
+	jsonv2 "encoding/json/v2"
 	"reflect"
 )
 
-// A type codes itself if it has a method that encoding/json calls. The methods of encoding/json/v2 are found by their names, because a
-// program that is built with GOEXPERIMENT=nojsonv2 cannot import that package.
+// A type codes itself if it has a method that encoding/json calls.
 
 var textUnmarshaler = reflect.TypeFor[encoding.TextUnmarshaler]()
 
 func writesJSON(t reflect.Type) bool {
-	_, streams := t.MethodByName("MarshalJSONTo")
-	return streams || t.Implements(reflect.TypeFor[json.Marshaler]())
+	return t.Implements(reflect.TypeFor[jsonv2.MarshalerTo]()) || t.Implements(reflect.TypeFor[json.Marshaler]())
 }
 
 func writesText(t reflect.Type) bool {
-	return t.Implements(reflect.TypeFor[encoding.TextMarshaler]()) || t.Implements(reflect.TypeFor[encoding.TextAppender]())
+	return t.Implements(textMarshaler) || t.Implements(textAppender)
 }
 
 func readsJSON(t reflect.Type) bool {
-	_, streams := t.MethodByName("UnmarshalJSONFrom")
-	return streams || t.Implements(reflect.TypeFor[json.Unmarshaler]())
+	return t.Implements(reflect.TypeFor[jsonv2.UnmarshalerFrom]()) || t.Implements(reflect.TypeFor[json.Unmarshaler]())
 }
 
 // ownMarshaler reports whether a type encodes itself.

@@ -64,6 +64,7 @@ func (r *Run) lookUp(a *arrival) {
 	if a.name = r.names[nameKey{a.kind.String(), a.text}]; a.name != nil && a.name.isEncoded {
 		a.in = a.in.asEncoded()
 	}
+	a.in = r.asRecorded(a.name, a.in)
 }
 
 // counterOf returns the counter for a further step of some kind, or nil. Only the counter begun has a limit.

@@ -26,7 +26,7 @@
 //   - A run repeats its locks before it continues after a cleanup: goback.go, cleanups.go, cleanedup.go.
 //   - The check before a new step whose cleanup other steps followed: cleanupahead.go.
 //   - The run of an agent finds its record by its prompt, outside of that function: agentruns.go, agentsteps.go, continuations.go.
-//   - When a different input counts as equal, in JSON or in an application's codec: compare.go, values.go, decoded.go.
+//   - When a different input counts as equal, in JSON or in an application's codec: compare.go, values.go, decoded.go, formerencoding.go.
 //   - An equal input replaces the recorded one, unless the record would lose a field: equalinputs.go.
 //
 // Rule 3: a run whose code does not match its recorded steps is parked.

@@ -18,6 +18,8 @@ type records struct {
 	report *Conflict   // the first doubt about a namesake that an operator has accepted, or nil
 
 	equalLoans []*Conflict // whose inputs count as equal; they are settled at the frontier
+
+	formerEncodings map[uint64][]byte // by the hashes of the present ones: see Run.NoteFormerEncoding
 }
 
 type nameKey struct{ word, name string }
