@@ -120,10 +120,6 @@ linters:
       # A callable method has an error result, whether it uses it or not.
       - linters: [unparam]
         text: result 1 \(error\) is always nil
-      # Edition 1 keeps working, so tests and their programs use its two options.
-      - path: (_test\.go$|^test/|^internal/testkit/)
-        linters: [staticcheck]
-        text: 'SA1019: .*pawl\.(Checked|ParkOnPanic) is deprecated'
       # What a test leaves unchecked fails elsewhere in it.
       - path: _test\.go$
         linters: [errcheck, unparam]

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/webhook"
 )
 
-// patientShop is an application of edition 3. The carrier answers each order with the text in answers.
+// patientShop is an application whose actions are retried without a limit. The carrier answers each order with the text in answers.
 type patientShop struct {
 	*receiver
 	ctx     context.Context

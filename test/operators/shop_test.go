@@ -25,7 +25,7 @@ func init() { pawl.RegisterError("declined", errDeclined) }
 // flow is the code of the workflow order.
 type flow = func(ctx context.Context, cents int) (string, error)
 
-// shop is an application of edition 3 whose workflow order has the code of one situation.
+// shop is an application whose workflow order has the code of one situation.
 type shop struct {
 	*pawltest.World
 	code flow

@@ -12,6 +12,8 @@ var (
 	// mayNameOldPrograms matches the changelog, and the readers of old data with their page and tests.
 	mayNameOldPrograms = regexp.MustCompile(`^(` + strings.Join([]string{
 		`CHANGELOG\.md`, `docs/internals/old-data\.md`, `internal/testkit/house/oneversion_test\.go`,
+		`engine/local/internal/(record/workflow|flow/(parkedcalls|partlydone|runreleases))\.go`,
+		`engine/(savedrun|local/flow_parked|local/internal/flow/atmostonce)_test\.go`, `test/untidy/.*`, `internal/testkit/suites/gate\.go`,
 	}, "|") + `)$`)
 )
 
