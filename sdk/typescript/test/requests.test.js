@@ -72,8 +72,7 @@ test('a schema rejects a request or a start, and a run refuses a name', () => {
   return explore([show], async () => {
     const ref = show.ref('a')
     await assert.rejects(ref(-1), { code: 'bad_payload', message: /below zero/ })
-    await start(ref, 0) // replaces the run that could not start
-    await assert.rejects(request(ref, 'book', []), { code: 'bad_payload', message: /no seats/ })
+    await assert.rejects(request(ref, 'book', [], { orStart: 0 }), { code: 'bad_payload', message: /no seats/ })
     assert.equal(await request(ref, 'book', [7]), 'booked')
     await assert.rejects(request(ref, 'book', [8]), { code: 'not_found', message: /refuses/ })
     await cancelRun(ref)

@@ -23,8 +23,8 @@ const isBundled = ({ type }: Run): boolean => !!type.file && sourceOf(type.file)
 export function recordReach(run: Run): void {
   const { message, waivers } = run
   if (message.replays || waivers.has(reaches.all) || waivers.has(reaches.packages)) return
-  if (hasRunClock) waivers.note(reaches.all)
-  else if (!isBundled(run)) waivers.note(reaches.packages)
+  if (hasRunClock) waivers.assume(reaches.all)
+  else if (!isBundled(run)) waivers.assume(reaches.packages)
 }
 
 /** Reports whether a caller gets the run's random values. Other libraries never do, since the ids of a tracer must not repeat. */

@@ -127,6 +127,7 @@ export class Execution extends Run {
     const m = this.message
     const method = this.type.methods.get(m.method)
     if (!method) throw new PawlError('no_method', `${this.type.name} has no method ${m.method}`)
+    if (this.replay) this.waivers.confirm()
     return hooked('method', m.to, m.method, () => method.call(this.actor, input))
   }
 

@@ -27,6 +27,7 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   if (!schema || !replay) return present
   const [end] = await Promise.allSettled([replay.validate(present)])
   const accepted = end.status === 'fulfilled'
+  if (accepted) run.waivers.confirm()
   const lost = accepted && question === undefined && !replay.replays && run.message.from_newer && lostMembers(raw, end.value).next().value?.path
   if (lost) {
     const remedy = 'deploy that release, or resume the run with --accept recorded to continue without the field'

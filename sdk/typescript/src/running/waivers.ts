@@ -11,6 +11,7 @@ const shortened = (cause: string): string => Buffer.from(cause.slice(0, longestC
 export class Waivers {
   readonly #causes: Set<string>
   readonly #accepts: boolean
+  #unsent?: string
 
   constructor({ waived, accepts = false }: Message, readonly send: (cause: string) => void) {
     this.#causes = new Set(waived)
@@ -30,6 +31,17 @@ export class Waivers {
   /** Tells a release that lacks a field that the field has had its default. */
   noteDefault(cause: string): void {
     if (this.#causes.size < roomForDefaults && cause.length < longestCause) this.note(cause)
+  }
+
+  /** Is `note`, but only from `confirm` on. A run that has recorded nothing can still be replaced by a start with a valid input. */
+  assume(cause: string): void {
+    this.#causes.add((this.#unsent = cause))
+  }
+
+  /** Is called once the run's input is valid. */
+  confirm(): void {
+    if (this.#unsent) this.send(this.#unsent)
+    this.#unsent = undefined
   }
 
   /** Keeps a fact for the later attempts. */
