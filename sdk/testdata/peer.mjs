@@ -16,7 +16,7 @@ class Node extends Actor {
   readCount() { return this.count }
 
   hold(file) {
-    return act('hold', async () => {
+    return act(this, 'hold', async () => {
       console.log('holding')
       while (!existsSync(file)) await setTimeout(10)
       return current().attempt

@@ -17,12 +17,12 @@ class SoldOut extends Failure {}
 let body
 class Job extends Actor {
   run() {
-    return body()
+    return body(this)
   }
 }
 
 function transact(orm, code) {
-  body = () => database(orm).transact('write', code)
+  body = (...owner) => database(orm).transact(...owner, 'write', code)
   return Job.ref(crypto.randomUUID()).run()
 }
 
@@ -97,7 +97,7 @@ test('the answer to an insert without returning is a result', async () => {
 
 for (const [library, { orm, insert }] of Object.entries(opened)) {
   test(`${library}: a violated constraint is not in doubt, in a method and in a workflow`, async () => {
-    body = () => database(orm).transact('write', tx => insert(tx, 'forbidden')).catch(e => [/violates|constraint/i.test(`${e} ${e.cause}`), outcomeUnknown(e)])
+    body = (...owner) => database(orm).transact(...owner, 'write', tx => insert(tx, 'forbidden')).catch(e => [/violates|constraint/i.test(`${e} ${e.cause}`), outcomeUnknown(e)])
     assert.deepEqual([await Job.ref(crypto.randomUUID()).run(), await flow.ref(crypto.randomUUID())()], [[true, false], [true, false]])
   })
 }

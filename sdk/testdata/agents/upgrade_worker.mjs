@@ -11,13 +11,14 @@ const toolOf = execute => tool({ inputSchema: z.object({ order: z.number() }), e
 const tools = { refund: toolOf(() => post('refund')), pay: toolOf(() => post('pay')), check: toolOf(async () => Promise.reject(new Error(await post('check')))) }
 const settings = { model: openai.chat('scripted'), tools, stopWhen: stepCountIs(5) }
 const onStart = () => act('greet', key => post('greet', key))
+const options = { plainTools: ['onStart'] }
 let waits
 const waiting = new Promise(resolve => (waits = resolve))
 
 const support = workflow('support', async name => {
   const expert = toolOf(async () => (await generateText({ ...settings, prompt: `${name} | say Paid.` })).text)
-  await generateText(durable({ ...settings, onStart, prompt: `refund | say ${name}` }))
-  const { text } = await generateText(durable({ ...settings, onStart, tools: { ...tools, expert }, prompt: `check | expert | say Done. | ${name}` }))
+  await generateText(durable({ ...settings, onStart, prompt: `refund | say ${name}` }, options))
+  const { text } = await generateText(durable({ ...settings, onStart, tools: { ...tools, expert }, prompt: `check | expert | say Done. | ${name}` }, options))
   const question = await ask('go')
   waits()
   await question.wait()

@@ -66,9 +66,9 @@ for (const [style, code] of Object.entries(styles)) {
     assert.deepEqual(await wake(code(['c', 'a', 'b'])), [['read c', 'read a', 'read b'], 3])
   })
 
-  test(`runs of the released adapter go on: ${style}`, async t => {
-    const { can } = Link.prototype
-    const { mock } = t.mock.method(Link.prototype, 'can', function (ability) { return ability !== 'agent_runs' && can.call(this, ability) })
+  test(`runs that were stored without agent_run go on: ${style}`, async t => {
+    const { value } = Link.prototype
+    const { mock } = t.mock.method(Link.prototype, 'value', async function (m, ...rest) { return m.op === 'agent_run' ? {} : value.call(this, m, ...rest) })
     const { wake } = await suspended(code(['a', 'b']))
     mock.restore()
     const prompts = code === reading ? ['b', 'a'] : ['a', 'b'] // only then does the record show the prompts

@@ -39,11 +39,12 @@ const tools = {
   }),
   refund: tool({ inputSchema, needsApproval: true, execute: (_, call) => request('refund', call.abortSignal) }),
   count: tool({ inputSchema, execute: async () => `counted ${await once('count', Counter.ref('all').add)}` }),
-  wait: tool({ inputSchema, execute: () => act('wait', key => request('wait', actionSignal(), key)) }),
   weigh: tool({ inputSchema, execute: () => new Weight() }),
   transfer_to_clerk: tool({ inputSchema, execute: () => 'transferred' }),
   ask_expert: tool({ inputSchema, execute: async () => (await generateText(durable({ model: openai('scripted'), tools, stopWhen: stepCountIs(5), prompt: 'Well?' }))).text }),
 }
+
+const toolsOf = chat => ({ ...tools, wait: tool({ inputSchema, execute: () => act(chat, 'wait', key => request('wait', actionSignal(), key)) }) })
 
 async function streamed(settings) {
   const result = streamText({ ...settings, onError() {} })
@@ -71,7 +72,7 @@ class Chat extends Actor {
     const messages = [...this.history, message]
     const agent = {
       model: this.id.includes('responses') ? openai.responses('scripted') : openai.chat('scripted'),
-      tools,
+      tools: toolsOf(this),
       stopWhen: stepCountIs(10),
       prepareStep: ({ steps }) => (steps[0]?.toolCalls[0].toolName === 'transfer_to_clerk' ? { model: openai.chat('clerk') } : undefined),
     }
@@ -90,7 +91,7 @@ class Chat extends Actor {
     let result
     try {
       if (this.id.includes('streamed')) result = await streamed(durable(this, { ...agent, messages }, options))
-      else if (this.id.includes('whole')) result = await new ToolLoopAgent(durable(this, { ...agent, prepareCall: call => ({ ...call, tools }) }, options)).generate({ messages })
+      else if (this.id.includes('whole')) result = await new ToolLoopAgent(durable(this, { ...agent, prepareCall: call => ({ ...call, tools: agent.tools }) }, options)).generate({ messages })
       else result = await generateText(durable(this, { ...agent, messages }, options))
     } catch (e) {
       if (!(e instanceof Stopped) || this.id.includes('uncaught')) throw e

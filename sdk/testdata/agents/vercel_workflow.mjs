@@ -29,9 +29,9 @@ await explore([weekly], async () => assert.deepEqual(await weekly.ref('a')(), ['
 assert.deepEqual([model.doGenerateCalls.length, keys.length, new Set(keys).size], [4, 2, 2])
 
 // With a death at each point, a sub-agent's tool and the action of a callback keep their keys.
-const report = async settings => (await generateText(durable({ model, tools, prompt: 'Report', stopWhen: stepCountIs(5), ...settings }))).text
+const report = async (settings, options) => (await generateText(durable({ model, tools, prompt: 'Report', stopWhen: stepCountIs(5), ...settings }, options))).text
 const look = tool({ inputSchema: z.object({}), execute: () => Promise.all([report(), report({ prompt: 'Check' })]) })
-const nested = workflow('nested', () => report({ tools: { look }, onFinish: () => act('save', key => keys.push(key)) }))
+const nested = workflow('nested', () => report({ tools: { look }, onFinish: () => act('save', key => keys.push(key)) }, { plainTools: ['onFinish'] }))
 const scenario = async () => {
   keys.length = 0
   assert.equal(await nested.ref('a')(), 'done')
@@ -39,12 +39,12 @@ const scenario = async () => {
 }
 await explore([nested], scenario, { failures: 1 })
 
-// A redo repeats the calls of the model without a report. Only the tools are unknown.
+// A redo repeats the calls of the model without a question. Only the tools are unknown.
 const planned = async () => {
   await weekly.ref('a')()
   const { steps } = await weekly.planRedo('a', 'agent/model 1')
   const fatesOf = word => new Set(steps.filter(step => step.name.includes(word)).map(step => step.fate))
-  assert.deepEqual([fatesOf('model'), fatesOf('tool')], [new Set(['repeat']), new Set(['report'])])
+  assert.deepEqual([fatesOf('model'), fatesOf('tool')], [new Set(['repeat']), new Set(['asks'])])
 }
 await explore([weekly], planned, { failures: 0 })
 

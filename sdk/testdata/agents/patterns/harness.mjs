@@ -14,7 +14,7 @@ export function effect(name, key = current() ? toolKey() : String(effects.length
 }
 
 /** Protects an effect as code of the method must. */
-export const ownAction = async name => (current() ? act(name, key => effect(name, key)) : effect(name))
+export const ownAction = async (owner, name) => (current() ? act(owner, name, key => effect(name, key)) : effect(name))
 
 /** Fails every other try of an action before its code, so that the run goes to disk and replays. */
 function suspend(step) {

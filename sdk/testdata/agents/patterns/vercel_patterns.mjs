@@ -3,7 +3,7 @@
 import { once } from 'node:events'
 import { openai } from '@ai-sdk/openai'
 import { APICallError, defaultSettingsMiddleware, generateText, Output, stepCountIs, streamText, tool, ToolLoopAgent, wrapLanguageModel } from 'ai'
-import { act, current } from 'pawl'
+import { act, Actor, current } from 'pawl'
 import { z } from 'zod'
 import { effect, main, ownAction } from './harness.mjs'
 
@@ -81,11 +81,11 @@ await main({
   'a model that stays down': durable => statusOf(run(durable, 'fail 503 |')),
   'a fallback model': durable => run(durable, FIND, {}, { model: openai.chat('broken') }).catch(e => APICallError.isInstance(e) && run(durable, FIND)),
   'a limit on turns': durable => run(durable, 'find |', {}, { stopWhen: stepCountIs(2) }),
-  async 'an approval'(durable) {
+  async 'an approval'(durable, owner) {
     const [prompt, settings] = ['refund | say Paid.', { toolApproval: { refund: 'user-approval' } }]
     const paused = await generate(durable, prompt, {}, settings)
     const request = paused.content.find(part => part.type === 'tool-approval-request')
-    const approvalId = current() ? await act('mail the id', () => request.approvalId) : request.approvalId
+    const approvalId = current() ? await act(...(owner instanceof Actor ? [owner] : []), 'mail the id', () => request.approvalId) : request.approvalId
     return run(durable, after(prompt, paused, { role: 'tool', content: [{ type: 'tool-approval-response', approvalId, approved: true }] }), {}, settings)
   },
   async 'a tool whose result comes later'(durable) {
@@ -117,7 +117,7 @@ await main({
   },
   async 'a hook that uses Pawl or a field'(durable, owner) {
     const onFinish = async () => {
-      const saved = await ownAction('save')
+      const saved = await ownAction(owner, 'save')
       owner.notes.push(saved)
     }
     return [await run(durable, FIND, {}, { onStart: () => owner.notes.push('begun'), onFinish }), owner.notes]
