@@ -329,7 +329,10 @@ export class Link implements Receiver, Host {
     clearTimeout(this.#redial)
     const unnoticed = !this.#leaving && this.types.size > 0 && this.greetings.length === 0
     for (const wait of this.waits.values()) wait.reject(why)
-    for (const greeting of this.greetings) this.#leaving ? greeting.resolve({} as Message) : greeting.reject(why)
+    for (const greeting of this.greetings) {
+      if (this.#leaving) greeting.resolve({} as Message)
+      else greeting.reject(why)
+    }
     this.waits.clear()
     this.#left?.()
     if (unnoticed) throw why // a process that has stopped hosting must not look healthy
