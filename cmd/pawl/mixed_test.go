@@ -22,17 +22,17 @@ func TestMixedReleases(t *testing.T) {
 	older, newer := oldAndNewBuilds(t)
 	all := maps.Clone(wharves)
 	all["relay"] = func(t *testing.T) *wharf { // nobody listens at the address of the leader
-		return sharedWharf(t, rig.Postgres(t, "").URL()+"?", "advertise="+unusedAddress(t)+"&")
+		return sharedWharf(t, rig.Postgres(t, "").URL()+"?", "listen="+unusedAddress(t)+"&advertise="+unusedAddress(t)+"&")
 	}
 	for name, newWharf := range all {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			w := newWharf(t)
 			worker := w.waitForOlderLeader(older, newer)
-			if name == "relay" {
-				worker.Line("go through the database")
-			}
 			worker.Line("cargo is hosted")
+			if name == "relay" {
+				w.await(newer, `"relayed": true`, "ps", "-o", "json")
+			}
 			w.refuseOlderProcesses(older, newer)
 			w.finish(newer, "before", older)
 			w.finish(newer, "beside", older)

@@ -43,23 +43,17 @@ func (l *Logbook) Keys(ctx context.Context, keys map[string][]string) (map[strin
 }
 
 // tankerCode is a release of the application.
-type tankerCode struct {
-	*harbor
-	firstFor string // the group whose runs get the first release of their code; all others get the second
-}
+type tankerCode struct{ *harbor }
 
 // sail runs the words of a story's code. Its result has the label tenant of its start, and the receipts.
 func (c tankerCode) sail(ctx context.Context, run string) (string, error) {
-	group, name, _ := strings.Cut(run, ":")
-	result, absent := pawl.Label(ctx, "tenant"), "-"
-	if group == c.firstFor {
-		absent = "+"
-	}
+	_, name, _ := strings.Cut(run, ":")
+	result := pawl.Label(ctx, "tenant")
 	for word := range strings.FieldsSeq(tankerStoryOf(name).code) {
-		if strings.HasPrefix(word, absent) {
+		if strings.HasPrefix(word, "-") {
 			continue
 		}
-		receipt, err := c.step(ctx, run, strings.TrimLeft(word, "+-"))
+		receipt, err := c.step(ctx, run, strings.TrimPrefix(word, "+"))
 		if err != nil {
 			return "", err
 		}

@@ -12,15 +12,18 @@ import (
 // tankerStory is the life of a run in the golden data. Each run is started with its group as the label tenant.
 type tankerStory struct {
 	name string
-	// code has the words of tankerCode.step. The second release of the application adds those with a +, and removes those with a -.
+	// code has the words of tankerCode.step. A release of the application has added those with a +, and removed those with a -, while the run waited at its gate.
 	code string
-	// before has the words of tankers.do under the recording release. The second release of the application comes at the |.
+	// before has the words of tankers.do under the recording release.
 	before string
-	left   pawl.Status
-	after  string // the words of the heir
+	left   pawl.Status // empty if the first replay of the heir changes it
+	after  string      // the words of the heir
 	// effects are all tries and undos of the heir. Each has the last recorded key of its action, or with a * a new key.
 	effects string
 }
+
+// tolerated stands for the words of a story that only old golden data have, since their releases let a run continue on changed code.
+const tolerated = "?"
 
 var tankerStories = []tankerStory{
 	{"patient", "label fare toll", "retrying retry tried-twice", "retrying", "retry =paid", "toll"},
@@ -34,16 +37,16 @@ var tankerStories = []tankerStory{
 	{"settled-refused", "fare toll news fail", "retrying --error news?", "waiting", "news failed", "detour-repaid fare-repaid"},
 	{"settled-new-key", "fare toll", "retrying --new-key tried-twice", "retrying", "retry =paid", "toll"},
 
-	{"late", "label +fee fare gate news wharf", "gate? | gate news?", "waiting", "news =", "wharf*"},
-	{"late-undo", "+fee fare gate news", "gate? | gate news?", "waiting", "cancel canceled", "fee-repaid fare-repaid"},
-	{"late-dropped", "fare +fee drop wharf gate news", "gate? | gate news?", "waiting", "cancel canceled", "wharf-repaid"},
-	{"late-open", "fare +dues drop wharf gate fail", "gate? | gate", "retrying", "retry failed", "dues wharf-repaid"},
+	{"late", "label +fee fare gate news wharf", tolerated, "waiting", "news =", "wharf*"},
+	{"late-undo", "+fee fare gate news", tolerated, "waiting", "cancel canceled", "fee-repaid fare-repaid"},
+	{"late-dropped", "fare +fee drop wharf gate news", tolerated, "waiting", "cancel canceled", "wharf-repaid"},
+	{"late-open", "fare +dues drop wharf gate fail", tolerated, "retrying", "retry failed", "dues wharf-repaid"},
 
 	{"sleep-skipped", "fare sleep wharf news", "wake news?", "waiting", "news =", ""},
 	{"sleep-next", "sleep fare gate sleep wharf", "wake gate? gate asleep", "waiting", "wake =", "wharf*"},
 	{"sleep-lost", "fare race wharf news", "gate? gate news?", "waiting", "news =", ""},
-	{"sleep-added", "fare +sleep wharf gate news", "gate? | gate wake news?", "waiting", "news =", ""},
-	{"sleep-removed", "fare -sleep wharf gate news", "wake gate? | gate news?", "waiting", "news =", ""},
+	{"sleep-added", "fare +sleep wharf gate news", tolerated, "waiting", "news =", ""},
+	{"sleep-removed", "fare -sleep wharf gate news", tolerated, "", "news accept =", ""},
 
 	// These share one place. The heir cancels the second run before the first has ended.
 	{"berth-parked", "fare toll", "retrying hold", "parked", "--value =found", ""},
@@ -80,12 +83,12 @@ func (f *tankers) play(group string, s tankerStory, words string) {
 	}
 }
 
-// playAll lets the stories take turns, so that their waits overlap.
-func (f *tankers) playAll(group string, wordsOf func(tankerStory) string) {
+// beginAll lets the stories take turns, so that their waits overlap.
+func (f *tankers) beginAll(group string) {
 	for turn, played := 0, true; played; turn++ {
 		played = false
 		for _, s := range tankerStories {
-			if words := strings.Fields(wordsOf(s)); turn < len(words) {
+			if words := strings.Fields("start " + s.before + " " + string(s.left)); s.before != tolerated && turn < len(words) {
 				f.play(group, s, words[turn])
 				played = true
 			}
@@ -123,6 +126,8 @@ func (f *tankers) do(w pawl.Workflow[string, string], group, id, word string) {
 		f.awaitOf(string(w), id, "retrying", func(pawl.Invocation) bool { return len(f.harbor.seen()[id+" toll"]) == 2 })
 	case "resume":
 		succeeds(t, f.Admin().Resume(f.ctx, f.awaitOf(string(w), id, "parked", nil).ID))
+	case "accept":
+		succeeds(t, f.Admin().ResumeAccepting(f.ctx, f.awaitOf(string(w), id, "parked", nil).ID, pawl.AcceptRecorded))
 	case "cancel":
 		_, err := w.Cancel(f.ctx, id, "recalled")
 		succeeds(t, err)
@@ -146,18 +151,9 @@ func (f *tankers) do(w pawl.Workflow[string, string], group, id, word string) {
 // bequeathTankers leaves the runs of tankerStories, and the patrols, all in one group.
 func bequeathTankers(t *testing.T, engineURL, group string) {
 	h := &harbor{keys: map[string][]string{}}
-	f := hostTankers(t, engineURL, tankerCode{h, group})
-	defer func() { f.Close() }()
-	f.playAll(group, func(s tankerStory) string {
-		first, _, _ := strings.Cut("start "+s.before+" "+string(s.left), "|")
-		return first
-	})
-	succeeds(t, f.Close())
-	f = hostTankers(t, engineURL, tankerCode{harbor: h})
-	f.playAll(group, func(s tankerStory) string {
-		_, second, _ := strings.Cut(s.before, "|")
-		return second + " " + string(s.left)
-	})
+	f := hostTankers(t, engineURL, tankerCode{h})
+	defer f.Close()
+	f.beginAll(group)
 	f.leavePatrols(group)
 	_, err := pawl.Call(f.ctx, pawl.Actor[*Logbook](group), (*Logbook).Keys, h.seen())
 	succeeds(t, err)
@@ -170,13 +166,14 @@ func inheritTankers(t *testing.T, engineURL string, groups ...string) {
 	for _, group := range groups {
 		f.findByLabel(group)
 		effects := f.finishPatrols(group)
-		for _, s := range tankerStories {
+		stories := f.storiesOf(group)
+		for _, s := range stories {
 			if !strings.Contains(s.code, "bug") { // the heir corrects the bug, so that run continues by itself
 				f.play(group, s, string(s.left))
 			}
 		}
 		f.play(group, tankerStoryOf("berth-canceled"), "cancel canceled")
-		for _, s := range tankerStories {
+		for _, s := range stories {
 			f.play(group, s, s.after)
 			for effect := range strings.FieldsSeq(s.effects) {
 				effects = append(effects, group+":"+s.name+" "+effect)
@@ -186,9 +183,18 @@ func inheritTankers(t *testing.T, engineURL string, groups ...string) {
 	}
 }
 
+// storiesOf returns the stories that the recording release has begun in a group.
+func (f *tankers) storiesOf(group string) []tankerStory {
+	then, err := pawl.Call(f.ctx, pawl.Actor[*Logbook](group), (*Logbook).Keys, nil)
+	succeeds(f.t, err)
+	return slices.DeleteFunc(slices.Clone(tankerStories), func(s tankerStory) bool {
+		return s.before == tolerated && then[group+":"+s.name+" fare"] == nil
+	})
+}
+
 // findByLabel lists the runs that have set the label owner. Each has been left with another status.
 func (f *tankers) findByLabel(group string) {
-	for _, s := range tankerStories {
+	for _, s := range f.storiesOf(group) {
 		if !strings.HasPrefix(s.code, "label") {
 			continue
 		}

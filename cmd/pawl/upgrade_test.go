@@ -51,12 +51,9 @@ func TestUpgrade(t *testing.T) {
 
 // examineStopped runs pawl doctor and the check of a release on data that no server has open.
 func (w *wharf) examineStopped(b build) {
-	data := w.stopped
-	if data == "" {
-		data = w.flags[0][1]
-	}
-	out, _ := w.output(b.pawl, "doctor", "--app", "orders", "--engine", data) // it fails since no server runs
-	if !strings.Contains(out, "journal") && !strings.Contains(out, "every record") {
+	data := w.flags[0][:2]                                                                // --data or --engine
+	out, _ := w.output(b.pawl, append([]string{"doctor", "--app", "orders"}, data...)...) // it fails since no server runs
+	if !strings.Contains(out, "of journal are intact") && !strings.Contains(out, "every record") {
 		w.t.Errorf("pawl doctor has not examined the data:\n%s", out)
 	}
 	if w.stopped == "" { // the check needs a leader among several hosts
@@ -68,7 +65,7 @@ func (w *wharf) examineStopped(b build) {
 }
 
 // killFirstOpenings kills all processes three times: at their first output, when they answer, and when the first worker has joined.
-// At that time the format is raised in the journal, and in no checkpoint.
+// The format is raised meanwhile: in the journal, and in no checkpoint.
 func (w *wharf) killFirstOpenings(b build) {
 	servers := w.serveAll(b)
 	servers[0].Line("")

@@ -4,6 +4,7 @@ package main
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"os/exec"
 	"strings"
@@ -124,7 +125,7 @@ func (w *wharf) await(b build, text string, args ...string) {
 	w.t.Helper()
 	eventually(w.t, func() error {
 		if out, err := w.command(b, args...); err != nil || !strings.Contains(out, text) {
-			return fmt.Errorf("the %s pawl %v does not print %q: %v\n%s", b.name, args, text, err, out)
+			return fmt.Errorf("the %s pawl %v does not print %q: %w", b.name, args, text, errors.Join(err, errors.New(out)))
 		}
 		return nil
 	})
@@ -150,10 +151,12 @@ func (w *wharf) finish(b build, id string, chargedBy build) {
 // hasEnded checks that the actor has counted so many runs, and that there are no further runs.
 func (w *wharf) hasEnded(b build, runs int) {
 	w.t.Helper()
-	w.await(b, "", "ready")
-	if out, err := w.command(b, "call", "Tally/all", "Add", "0"); err != nil || !strings.HasSuffix("\n"+out, fmt.Sprintf("\n%d\n", runs)) {
-		w.t.Errorf("the tally is not %d: %v\n%s", runs, err, out)
-	}
+	eventually(w.t, func() error {
+		if out, err := w.command(b, "call", "Tally/all", "Add", "0"); err != nil || !strings.HasSuffix("\n"+out, fmt.Sprintf("\n%d\n", runs)) {
+			return fmt.Errorf("the tally is not %d: %w", runs, errors.Join(err, errors.New(out)))
+		}
+		return nil
+	})
 	if out, err := w.command(b, "runs", "ls", "-o", "id"); err != nil || strings.Count(out, "cargo/") != runs {
 		w.t.Errorf("there are not %d runs: %v\n%s", runs, err, out)
 	}

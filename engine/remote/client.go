@@ -60,6 +60,7 @@ type Client struct {
 	rejoin        time.Duration
 	random        func() uint64
 	noWait        bool
+	isGuest       bool         // see engine.Options
 	process       uint64       // see wire.Hello
 	shard         engine.Shard // that the URL names; after the probe it has the Origin of the data
 
@@ -144,7 +145,7 @@ func newClient(u *url.URL, o engine.Options) (*Client, error) {
 }
 
 func emptyClient(o engine.Options) *Client {
-	c := &Client{shard: o.Shard, app: o.App, log: o.Logger, noWait: o.NoWait, process: cmp.Or(o.Process, process), rejoin: defaultRejoin, random: o.Random, mostPause: 500 * time.Millisecond, sessions: map[*session]bool{}}
+	c := &Client{shard: o.Shard, app: o.App, log: o.Logger, noWait: o.NoWait, isGuest: o.Guest, process: cmp.Or(o.Process, process), rejoin: defaultRejoin, random: o.Random, mostPause: 500 * time.Millisecond, sessions: map[*session]bool{}}
 	if c.random == nil {
 		c.random = engine.Random
 	}

@@ -35,12 +35,16 @@ func (c *Client) reach(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 		if err == nil || c.noWait || final(err) {
 			return conn, r, w, err
 		}
+		isOlder := errors.Is(err, handshake.ErrOlder)
+		if isOlder && c.isGuest { // a person waits for the command
+			return nil, nil, nil, err
+		}
 		now := time.Now()
 		if end, timed := ctx.Deadline(); why == nil || ctx.Err() == nil && (!timed || now.Before(end)) {
 			why = err
 		}
 		switch {
-		case errors.Is(err, handshake.ErrOlder): // an operator has to stop that server, however long that takes
+		case isOlder: // an operator has to stop that server, however long that takes
 			answered, pause = time.Time{}, olderPause
 		case errors.Is(err, errUnreached):
 			answered = time.Time{}

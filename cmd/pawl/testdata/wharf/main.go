@@ -38,7 +38,7 @@ func carry(ctx context.Context, _ string) (string, error) {
 	if _, err := pawl.Receive[bool](ctx, "cleared"); err != nil {
 		return "", err
 	}
-	if _, err := pawl.Call(ctx, pawl.Actor[*Tally]("all"), (*Tally).Add, 1); err != nil {
+	if err := pawl.Tell(ctx, pawl.Actor[*Tally]("all"), (*Tally).Add, 1); err != nil {
 		return "", err
 	}
 	shipped, err := perform(ctx, "ship")
