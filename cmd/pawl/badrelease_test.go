@@ -42,14 +42,15 @@ func (p *partners) order(bad bool) func(context.Context, int) (string, error) {
 				if broken && n%3 == 0 {
 					return "", pawl.Final(errors.New("no carrier goes there"))
 				}
-				if p.standing.Store(pawl.StepID(ctx), fmt.Sprint(step, n)); broken && n%3 == 1 {
-					panic("on purpose")
-				}
-				return map[bool]string{false: "shipped"}[broken], nil
+				p.standing.Store(pawl.StepID(ctx), fmt.Sprint(step, n))
+				return map[bool]string{false: "shipped"}[broken && n%3 == 2], nil
 			}, n, map[string][]pawl.ActOption{"charge": {undo}, "ship": {undo}}[step]...)
 			if err != nil {
 				return "", err
 			}
+		}
+		if bad && n%3 == 1 {
+			panic("on purpose")
 		}
 		if result == "" {
 			return "", pawl.Final(errors.New("the parcel has no number"))
@@ -93,6 +94,7 @@ func TestBadRelease(t *testing.T) {
 	app.Close()
 
 	app = deploy(false)
+	comesToPrint(t, "there are no", "runs", "ls", "--status", "parked", "--app", "shop", "--engine", u) // the release continues them
 	redo := strings.Fields("runs redo --workflow order --from ship --yes --app shop --engine " + u)
 	prints(t, v1.ExitDone, `order/0 and 166 more: from charge, since the failure of the run has undone this step
   the action charge was undone, and runs again
@@ -100,8 +102,6 @@ func TestBadRelease(t *testing.T) {
 order/101 and 165 more: from charge, since the failure of the run has undone this step
   the action charge was undone, and runs again
   the action ship was undone, and runs again
-order/1 and 166 more: from ship
-  the action ship may have happened, and runs again with the same key
 `, redo...)
 	results(app, "shipped")
 	prints(t, v1.ExitDone, "there are no such runs", redo...)

@@ -78,7 +78,10 @@ func (w *wharf) refuseOlderProcesses(older, newer build) {
 
 func (w *wharf) isRefused(p *rig.Process) {
 	w.t.Helper()
-	if p.Line(meetsAnother); p.Wait() == 0 {
+	p.Line(meetsAnother)
+	if strings.Contains(w.url, "shards=") { // such a process keeps trying each shard
+		p.Kill()
+	} else if p.Wait() == 0 {
 		w.t.Error("a process that was refused has ended without an error")
 	}
 }

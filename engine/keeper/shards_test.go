@@ -149,7 +149,7 @@ func (*Wallet) Run(ctx context.Context, e errand) (n int, err error) {
 	case "key":
 		return 0, pawl.Tell(ctx, to, (*Wallet).Add, e.N, pawl.Key("k"))
 	case "once":
-		if err = pawl.Go(pawl.Detach(ctx), to, (*Wallet).Add, 1, pawl.Once("coin")).Err(); err == nil && pawl.Attempt(ctx) < 3 {
+		if err = pawl.Tell(ctx, to, (*Wallet).Add, 1, pawl.Once("coin")); err == nil && pawl.Attempt(ctx) < 3 {
 			err = pawl.Retry(errors.New("again"))
 		}
 		return 0, err

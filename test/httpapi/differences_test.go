@@ -265,13 +265,12 @@ func TestAKeyWithTwoInputsShowsThemOnlyToReadersOfTheRun(t *testing.T) {
 		})
 	}
 	defer app.Close()
-	if err := app.Admin().ResumeAccepting(t.Context(), aPayment.Start(app.Context(t.Context()), "1", 0).ID(), pawl.AcceptRecorded); err != nil {
-		t.Fatal(err)
+	refusal := app.Admin().ResumeAccepting(t.Context(), aPayment.Start(app.Context(t.Context()), "1", 0).ID(), pawl.AcceptRecorded)
+	if !errors.Is(refusal, pawl.ErrBadMethod) {
+		t.Fatalf("the acceptance of a second input for a key gives %v", refusal)
 	}
-	poll(t, "the end of the run", func() bool {
-		return strings.Contains(readAs(t, app, "viewer", "invocations/payment%2F1"), `"status":"done"`)
-	})
-	for _, path := range []string{"invocations?only=reports", "invocations/payment%2F1/steps"} {
+	wantNoMarker(t, "the refusal", refusal.Error())
+	for _, path := range []string{"invocations?status=parked", "invocations/payment%2F1"} {
 		if shown := readAs(t, app, "viewer", path); !strings.Contains(shown, firstSecret) || !strings.Contains(shown, secondSecret) {
 			t.Errorf("%s lacks an input: %s", path, shown)
 		}
