@@ -91,10 +91,11 @@ test('changed prompts of several runs fail the check', async () => {
   assert.match((await pawl.rehearse([release(reading(['b, please', 'a, please']))])).misfits.join(), /another run could own/)
 })
 
-test('an added run is rehearsed, and takes no record', async () => {
+test('an added run parks its workflow, and does not call the model', async () => {
   const { release, wake } = await suspended(reading(['b']))
-  assert.match((await pawl.rehearse([release(reading(['a', 'b']))])).summary, /would run the new step "agent\/model 1"(: the later|$)/)
-  assert.deepEqual(await wake(reading(['a', 'b'])), [['read a', 'read b'], 2])
+  assert.match((await pawl.rehearse([release(reading(['a', 'b']))])).summary, /would park at "go": the code has a new step before it/)
+  await assert.rejects(wake(reading(['a', 'b'])), { code: 'parked' })
+  assert.equal(model.doGenerateCalls.length, 1)
 })
 
 test('a continuation after an approval belongs to its run under other instructions', async () => {
