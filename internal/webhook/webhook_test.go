@@ -24,8 +24,8 @@ var quiet = slog.New(slog.DiscardHandler)
 
 func failWith(ctx context.Context, text string) (string, error) {
 	return pawl.ActOn(ctx, "ship", func(_ context.Context, text string) (string, error) {
-		return "", fmt.Errorf("the carrier says %s", text)
-	}, text)
+		return "", fmt.Errorf("422 %s", text)
+	}, text, pawl.Backoff{Attempts: 1})
 }
 
 // receiver is a server on loopback that refuses its first requests.
@@ -88,7 +88,7 @@ func must(t *testing.T, err error) {
 func openShop(t *testing.T, dir, url string) *shop {
 	eng, err := engine.Open(t.Context(), "local:"+dir+"?durability=process", engine.Options{App: "shop", Logger: quiet})
 	must(t, err)
-	made, err := probe.NewApp(eng, pawl.Config{App: "shop", Logger: quiet})
+	made, err := probe.NewApp(eng, pawl.Config{App: "shop", Version: "v1", Logger: quiet}) // another release would continue the parked runs
 	must(t, err)
 	app := made.(*pawl.App)
 	pawl.RegisterWorkflow(app, order, failWith)
