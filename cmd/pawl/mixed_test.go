@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/testkit/rig"
 )
 
-// What a process says of another release. Release 0.10 has only one message for all mismatches of a handshake.
+// The messages of a process about another release. Release 0.10 has only one message for all mismatches of a handshake.
 const (
 	meetsOlder   = "an older release of Pawl"
 	meetsAnother = "bring both to the same release"

@@ -63,7 +63,7 @@ func TestAnswerToAStartOutlivesItsServer(t *testing.T) {
 		for _, lose := range []func(*stage){(*stage).mute, (*stage).deafen} {
 			perform(t, ending, func(s *stage) {
 				ran := s.hostPlan(time.Hour)
-				for _, c := range [][3]string{{"a", "", "true"}, {"b", "", "false"}, {"c", "k", "true"}, {"d", "k", "true"}} {
+				for _, c := range [][3]string{{"a", "", "true"}, {"b", "", "false"}, {"c", "k", "true"}, {"c", "k", "true"}, {"d", "k", "?key_reused"}} {
 					lose(s)
 					answer := s.startPlan(s.client.Component, c[0], c[1])
 					s.restart()

@@ -67,6 +67,7 @@
 //   - Cancellations and cleanups: workflow_passover.go, workflow_cleanup.go, workflow_cleanupreport.go.
 //   - Rewinding a run: workflow_goback.go, workflow_redo.go.
 //   - Checking a new step by a trial replay (package rehearsal): workflow_proof.go, workflow_rehearsed.go, workflow_exact.go.
+//   - The new steps of a stored run that has no trail: workflow_inherited.go.
 //   - Comparing changed code with the record: workflow_formernames.go, workflow_values.go, workflow_waivers.go, workflow_eachstep.go.
 //   - Whether a waiting run stays in memory or moves to disk: workflow_stay.go, workflow_suspend.go.
 //

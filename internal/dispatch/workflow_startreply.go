@@ -14,7 +14,7 @@ import (
 
 // ErrNoAnswer is the error for a question about a start that its maker cannot ask.
 var ErrNoAnswer error = &engine.Error{Code: engine.ErrBadMethod, Err: errors.New(
-	"it is unknown whether a run has begun: only the client or the workflow that made the start can ask that")}
+	"it is unknown whether a run started: only the client or the workflow that made the start can ask that")}
 
 // asStarter returns engine.Request.Starter for the starts of the attempt.
 func (attempt *Attempt) asStarter() *engine.Starter {

@@ -102,7 +102,7 @@ func (r *Run) handOver(w *Wait, now time.Time) {
 	inPlace, isWait := w.inPlace, kinds[w.step.Kind].wait
 	r.close(w)
 	w.step.hasValue, w.step.result = w.end.How == Ended, w.end.Result
-	if !isWait && w.end.isRefusal() && (inPlace || w.step.refusedInPlace) {
+	if isEarly := inPlace || w.step.refusedInPlace; isEarly && !isWait && w.end.isRefusal() {
 		r.refusedEarly = w.step
 	}
 	e := w.recorded

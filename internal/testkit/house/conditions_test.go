@@ -30,11 +30,11 @@ var longConditions = map[string]int{
 	"internal/repair":    0,
 	"internal/replay":    0,
 	"internal/rewind":    7,
-	"internal/fate":      11,
-	"internal/lines":     18,
-	"internal/rehearsal": 20,
-	"internal/dispatch":  135,
-	"engine/local":       240,
+	"internal/fate":      9,
+	"internal/lines":     17,
+	"internal/rehearsal": 14,
+	"internal/dispatch":  126,
+	"engine/local":       230,
 }
 
 func TestTheConditionsOfTheCoreHaveNames(t *testing.T) {

@@ -175,7 +175,7 @@ func TestArrows(t *testing.T) {
 
 // In the dispatcher, the rules of workflows stay in the files workflow*.go. These other files make steps of runs too, or ask a rehearsal.
 func TestDispatcherOfActorsLeavesWorkflowsAside(t *testing.T) {
-	want := strings.Fields("action call cancelrequest component offer olddefaults once openactions question read repetition request requestwait rest wait")
+	want := strings.Fields("action call cancelrequest component offer once openactions question read repetition request requestwait rest wait")
 	var got []string
 	sources(t, func(file string, text []byte) {
 		name, ok := strings.CutPrefix(strings.TrimSuffix(file, ".go"), "internal/dispatch/")
