@@ -22,8 +22,6 @@ type SavedRun struct {
 	Parked bool `json:"parked,omitempty"`
 	// Releases lists the versions that have hosted the workflow, the oldest first.
 	Releases []string `json:"releases,omitempty"`
-	// Untried is true if two or more releases are up on which the replay has not differed.
-	Untried bool `json:"untried,omitempty"`
 
 	// These fields are those of the Request.
 

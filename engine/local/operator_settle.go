@@ -13,7 +13,7 @@ import (
 // Settle implements engine.Operator.
 func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement) error {
 	if s.Step == "" {
-		return o.hold(ctx, id, &s)
+		return o.hold(ctx, id)
 	}
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchWithCallers(id)
@@ -39,13 +39,13 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 }
 
 // hold has the failing actions of an invocation park it. A try that is running ends first.
-func (o operator) hold(ctx context.Context, id engine.ID, s *engine.Settlement) error {
+func (o operator) hold(ctx context.Context, id engine.ID) error {
 	o.e.hearAll(ctx)
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.findFor(ctx, id)
 		switch {
 		case p != nil && p.Status == flow.Parked:
-			return o.holdParked(ctx, f, p, s)
+			return o.holdParked(ctx, f, p)
 		case p != nil && (p.Status == flow.Failed || p.FindingAwaitsHost()):
 			return 0, err
 		case p == nil || !p.HasFailingAction():
@@ -63,7 +63,7 @@ func (o operator) hold(ctx context.Context, id engine.ID, s *engine.Settlement) 
 	})
 }
 
-func (o operator) holdParked(ctx context.Context, f *flow.Flow, p *flow.Pending, s *engine.Settlement) (engine.Position, error) {
+func (o operator) holdParked(ctx context.Context, f *flow.Flow, p *flow.Pending) (engine.Position, error) {
 	w := record.NewEncoder()
 	defer w.Free()
 	w.Call = o.as(ctx).call

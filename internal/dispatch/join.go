@@ -73,8 +73,6 @@ func (attempt *Attempt) checkDelegate(name string, call *Call) error {
 		return attempt.errorf(engine.ErrBadMethod, "the child %q starts exactly once by itself: leave out the option Key", name)
 	case call.Once != "":
 		return attempt.errorf(engine.ErrBadMethod, "the child %q starts exactly once by itself: leave out the option Once", name)
-	case call.AtOnce:
-		return attempt.errorf(engine.ErrBadMethod, "the child %q starts only when the method ends: leave out the option Immediately", name)
 	}
 	for above := attempt.req.Caller; above != nil; above = above.Caller {
 		if above.Actor == call.To {

@@ -148,9 +148,11 @@ type (
 	mendedCode struct{ code }
 )
 
-func (p prefix) AppendText(b []byte) ([]byte, error)     { return fmt.Appendf(b, "#%d", p.N), nil }
-func (c code) MarshalText() ([]byte, error)              { return fmt.Appendf(nil, "code %d", c.N), nil }
+func (p prefix) AppendText(b []byte) ([]byte, error) { return fmt.Appendf(b, "#%d", p.N), nil }
+func (c code) MarshalText() ([]byte, error)          { return fmt.Appendf(nil, "code %d", c.N), nil }
+
 func (c mendedCode) AppendText(b []byte) ([]byte, error) { return fmt.Appendf(b, "code %d", c.N), nil }
+
 func (c *code) UnmarshalText(b []byte) error {
 	_, err := fmt.Sscanf(string(b), "code %d", &c.N)
 	return err

@@ -23,7 +23,7 @@ func TestASlowGoroutineDoesNotParkItsRun(t *testing.T) {
 						var wg sync.WaitGroup
 						wg.Go(func() { _, _ = releasedFlow(o, other)(ctx, 0) })
 						_, _ = releasedFlow(o, "nap:first")(ctx, 0)
-						time.Sleep(delay)
+						time.Sleep(delay) //nolint:forbidigo // virtual time, in which the goroutine has no processor
 						_, err := releasedFlow(o, "a:x ?go")(ctx, 0)
 						wg.Wait()
 						return "done", err

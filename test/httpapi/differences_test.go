@@ -142,7 +142,7 @@ func wantNoMarker(t *testing.T, where, text string) {
 }
 
 // openMail opens a release that has all differences as workflows.
-func openMail(t *testing.T, dir string, secret string, logs io.Writer) (*pawl.App, engine.Engine) {
+func openMail(t *testing.T, dir, secret string, logs io.Writer) (*pawl.App, engine.Engine) {
 	log := slog.New(slog.NewTextHandler(logs, &slog.HandlerOptions{Level: slog.LevelDebug}))
 	eng, err := engine.Open(t.Context(), "local:"+dir+"?durability=process", engine.Options{App: "mail", Logger: log})
 	if err != nil {

@@ -41,7 +41,7 @@ func TestLives(t *testing.T) {
 	})
 }
 
-func (r rollout) play(t *testing.T, player []string, names []string, setting lives.Setting) {
+func (r rollout) play(t *testing.T, player, names []string, setting lives.Setting) {
 	var all []*lives.Life
 	for _, name := range names {
 		l, err := lives.Generate(name, setting)

@@ -60,7 +60,7 @@ func (f *Flow) Save(p *Pending, asResumed bool) func(engine.Origin) *engine.Save
 		Format: engine.SavedRunFormat, Workflow: r.Actor.Type, ID: []byte(r.Actor.ID), Parked: p.Status == Parked || p.Status == Failed,
 		Step: r.Step, Generation: r.Generation, Payload: r.Payload, Created: r.Created, NotBefore: r.NotBefore, Labels: []byte(r.Labels), Undo: r.Undo,
 		Attempts: p.Attempts, Rests: p.rests, Undos: len(p.Undos()) > 0, Release: r.Release, Releases: f.Releases.Hosting(r.Actor.Type),
-		Cut: p.wasCut(), Untried: p.Component != nil && f.hasUntriedRelease(p),
+		Cut: p.wasCut(),
 	}
 	if p.Status != Failed { // its cancel and its deadline have ended with it
 		s.Mark = f.CancelOf(p)
