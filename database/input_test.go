@@ -40,7 +40,7 @@ func TestATransactionFindsItsRecordByItsInput(t *testing.T) {
 		program.Wait()
 		s.start(engine, "STATUSES=accepted paid")
 		s.pawl("offer", "statuses/a", "go", "true", "--engine", s.data, "--app", "main")
-		s.parked(`"status" has a different input`)
+		s.parked("got a step of that name that no record fits")
 		s.expect(rows, "1 paid")
 	})
 }

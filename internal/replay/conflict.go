@@ -67,6 +67,9 @@ func (c *Conflict) Difference() string {
 	case GivenUp:
 		return fmt.Sprintf("the code no longer waits for %v, whose outcome it received in an earlier attempt", c.Step)
 	case Renamed, Overtaken:
+		if c.isOfNamesake() {
+			return fmt.Sprintf("expected %s, got a step of that name that no record fits", c.record())
+		}
 		if c.Step.Kind <= ActionWithInput {
 			return fmt.Sprintf("expected step %q, got %q", c.Step.Unique, c.other)
 		}
@@ -84,6 +87,11 @@ func (c *Conflict) Difference() string {
 		return fmt.Sprintf("the run already reached %s, but the code no longer reaches it", c.record())
 	}
 	return fmt.Sprintf("%v already ran, but the code no longer reaches it", c.Step)
+}
+
+// isOfNamesake reports whether the new step has the name of the recorded one, as when one helper takes both with different inputs.
+func (c *Conflict) isOfNamesake() bool {
+	return c.Step.Kind <= ActionWithInput && c.other == c.Step.Name
 }
 
 func (c *Conflict) record() string {

@@ -59,7 +59,9 @@ func (c *Conflict) fixes(to Reader) []string {
 	switch c.Reason {
 	case Renamed, Overtaken:
 		fixes := to.NewStepFixes(c.Step.Name, c.other)
-		if !c.Step.Kind.canBeRenamed() {
+		if c.isOfNamesake() {
+			fixes[0] = "  Changed its input? Keep the old one for open runs, under " + to.Patched + "."
+		} else if !c.Step.Kind.canBeRenamed() {
 			fixes[0] = "  Removed the step?  Keep it for open runs, under " + to.Patched + "."
 		}
 		return fixes
