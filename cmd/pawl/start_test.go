@@ -49,6 +49,6 @@ func TestStartOfANewRun(t *testing.T) {
 	prints(t, v1.ExitDone, `"began":false`, "start", "plan/ann", `"pro"`, "-o", "jsonl")
 	prints(t, v1.ExitDone, `"began":true`, "start", "plan/ann", `"pro"`, "--new-run=c1", "-o", "jsonl")
 	for range 2 {
-		prints(t, v1.ExitDone, "pro", "start", "plan/ann", `"max"`, "--new-run=c1", "--wait=1m")
+		prints(t, v1.ExitDone, "pro", "start", "plan/ann", `"pro"`, "--new-run=c1", "--wait=1m")
 	}
 }
