@@ -30,7 +30,7 @@ func TestPrune(t *testing.T) {
 
 	s.writes(Job{SQL: insert("ended", "true")})
 	s.exec("ALTER TABLE taken_back RENAME TO hidden") // the undo fails, and is parked
-	_, _ = s.outcome(s.begin("b", "write", Job{SQL: insert("undo", "true"), Ending: "fail"}))
+	_, _ = s.outcome(s.begin("gives up", "write", Job{SQL: insert("undo", "true"), Ending: "fail"}))
 	var undo string
 	for undo == "" {
 		for in, err := range s.app.Invocations(t.Context(), client.Filter{Status: string(engine.StatusParked)}, 1) {

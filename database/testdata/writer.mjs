@@ -48,7 +48,7 @@ class Writer extends Actor {
   }
 
   plain({ sql, attempts }) {
-    return act('plain', async () => (await query(source, sql)).rows[0].n, backoff({ attempts }))
+    return act(this, 'plain', async () => (await query(source, sql)).rows[0].n, backoff({ attempts }))
   }
 
   forward(job) {
@@ -58,7 +58,7 @@ class Writer extends Actor {
   async note(told) {
     assert.deepStrictEqual([told, label('tenant')], [stamp, 'a'])
     assert.deepStrictEqual(await (await ask('stamp')).wait(), stamp)
-    await db.transact('note', async tx => void (await query(tx, "INSERT INTO entries (name) VALUES ('noted')")))
+    await db.transact(this, 'note', async tx => void (await query(tx, "INSERT INTO entries (name) VALUES ('noted')")))
   }
 }
 

@@ -141,7 +141,7 @@ class Plain(pawl.Actor, type="Writer"):
                 connection.execute(text(job.sql))
             return 0
 
-        return pawl.act("plain", code, pawl.backoff(attempts=job.attempts))
+        return pawl.act(self, "plain", code, pawl.backoff(attempts=job.attempts))
 
     def take_back(self) -> None:
         def code(tx, written: Written):
@@ -163,7 +163,7 @@ class Plain(pawl.Actor, type="Writer"):
     def note(self, told: Stamp) -> None:
         assert (repr(told), pawl.label("tenant")) == (repr(STAMP), "a")
         assert pawl.ask("stamp", Stamp).wait() == STAMP
-        db.transact("note", lambda tx: executor(tx).execute(text(NOTE)).rowcount)
+        db.transact(self, "note", lambda tx: executor(tx).execute(text(NOTE)).rowcount)
 
 
 class Async(pawl.Actor, type="Writer"):
@@ -198,7 +198,7 @@ class Async(pawl.Actor, type="Writer"):
                 await connection.execute(text(job.sql))
             return 0
 
-        return await pawl.act("plain", code, pawl.backoff(attempts=job.attempts))
+        return await pawl.act(self, "plain", code, pawl.backoff(attempts=job.attempts))
 
     async def take_back(self) -> None:
         async def code(tx, written: Written):
@@ -222,7 +222,7 @@ class Async(pawl.Actor, type="Writer"):
 
         assert await pawl.receive("stamp", Stamp) == STAMP
         assert (repr(told), pawl.label("tenant")) == (repr(STAMP), "a")
-        await db.transact("note", code)
+        await db.transact(self, "note", code)
 
 
 @pawl.workflow

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict'
 import { after, beforeEach, test } from 'node:test'
 import { drizzle as drizzleOnPostgresJs } from 'drizzle-orm/postgres-js'
-import { Actor, close, database, Failure, outbox, outcomeUnknown, serve, workflow } from 'pawl'
+import { Actor, backoff, close, database, Failure, outbox, outcomeUnknown, serve, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import pg from 'pg'
 import * as libraries from './libraries.mjs'
@@ -22,7 +22,7 @@ class Job extends Actor {
 }
 
 function transact(orm, code) {
-  body = (...owner) => database(orm).transact(...owner, 'write', code)
+  body = (...owner) => database(orm).transact(...owner, 'write', code, backoff({ attempts: 2, first: 10 }))
   return Job.ref(crypto.randomUUID()).run()
 }
 

@@ -41,7 +41,7 @@ def refuse():
 
 
 def transact(code):
-    return job(lambda: db.transact(*owner(), "write", lambda _: code())).plain()
+    return job(lambda: db.transact(*owner(), "write", lambda _: code(), pawl.backoff(attempts=2))).plain()
 
 
 def until(condition):

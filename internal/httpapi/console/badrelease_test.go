@@ -30,7 +30,7 @@ func TestABadReleaseIsFoundAndRepaired(t *testing.T) {
 	p.Click("h1 a", "order")
 	p.Click(".cause button", "Redo from ship")
 	p.Shows("dialog", "and 2 more: from reserve, since the failure of the run has undone this step")
-	p.Shows("dialog .plum", "The action confirm happens a second time")
+	p.Shows("dialog .plum", "The action confirm has happened, and needs your choice")
 	picture(p, "redo-undecided")
 	p.Click(`dialog button[aria-label="Keep: confirm"]`, "")
 	p.Shows("dialog", "The action confirm keeps its result.")

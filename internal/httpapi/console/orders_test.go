@@ -151,7 +151,8 @@ func TestQuestionsAboutOrders(t *testing.T) {
 		o.Shows(".say", "Place for Order/23")
 		o.Shows(".side", "503 Service Unavailable")
 	})
-	for _, line := range []string{"\npawl_retrying 12\n", "\npawl_retrying_tries 1\n", `pawl_failed_tries_total{type="Order",method="Place"} 12`} {
+	// A wait that the bank has asked for is no failure in a row.
+	for _, line := range []string{"\npawl_retrying 12\n", "\npawl_retrying_tries 0\n", `pawl_failed_tries_total{type="Order",method="Place"} 12`} {
 		if _, text := s.send("GET", "/metrics", ""); !strings.Contains(text, line) {
 			t.Errorf("the metrics lack %s", line)
 		}
