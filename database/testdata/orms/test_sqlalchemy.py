@@ -64,6 +64,10 @@ class Binds(Case):
         asyncio.run(job(lambda: db.transact(*owner(), "write", lambda session: session.run_sync(code))).awaited())
         self.assertEqual(names(), ["run 2"])
 
+    def test_a_sessionmaker_without_an_engine_is_refused(self):
+        with self.assertRaisesRegex(pawl.PawlError, "has no engine"):
+            transact(orm.sessionmaker(), lambda session: session.add(Entry(name="x")))
+
     def test_a_write_through_a_second_engine_is_reported(self):
         sessions = orm.sessionmaker(engine, binds={Entry: create_engine(ADDRESS)})
         with self.assertNoLogs("pawl"):
@@ -75,7 +79,7 @@ class Binds(Case):
 
 class Autocommit(Case):
     def test_transact_refuses_the_engine(self):
-        with self.assertRaisesRegex(Exception, "AUTOCOMMIT"):
+        with self.assertRaisesRegex(pawl.PawlError, "AUTOCOMMIT"):
             transact(orm.sessionmaker(autocommit), lambda session: session.add(Entry(name="x")))
 
     def test_the_outbox_refuses_the_connection(self):

@@ -6,13 +6,11 @@ from .misuse import misuse
 
 
 def main_engine(sessions: Any) -> Any:
-    """Returns the engine on which the transactions of a sessionmaker hold their keys."""
+    """Returns the engine on which the transactions of a sessionmaker hold their keys, or None."""
     if (engine := sessions.kw.get("bind")) is not None:
         return engine
     binds: dict[object, Any] = sessions.kw.get("binds") or {}
-    if len(engines := set(binds.values())) != 1:
-        raise TypeError("the sessionmaker has no engine for the table pawl_transactions: write sessionmaker(engine)")
-    return engines.pop()
+    return engines.pop() if len(engines := set(binds.values())) == 1 else None
 
 
 def route_to_transaction(session: Any) -> None:

@@ -3,7 +3,6 @@
 Each function is a coroutine for plain and async drivers alike. With a plain driver it never suspends.
 """
 
-import contextlib
 import importlib
 import inspect
 import logging
@@ -102,23 +101,26 @@ class SQLAlchemy:
     def __init__(self, sessions: Any) -> None:
         self._sessions = sessions
         self.is_async = inspect.iscoroutinefunction(sessions.class_.commit)
-        with contextlib.suppress(TypeError):  # the sessionmaker may get its engine later
-            if problem := self._other_database():
-                log_once(logging.ERROR, problem)  # a program that runs no transaction works all the same
+        # The sessionmaker may get its engine later.
+        if main_engine(sessions) is not None and (problem := self._wrong_engine()):
+            log_once(logging.ERROR, problem)  # a program that runs no transaction works all the same
 
-    def _other_database(self) -> str:
-        dialect = main_engine(self._sessions).dialect
+    def _wrong_engine(self) -> str:
+        if (engine := main_engine(self._sessions)) is None:
+            return "the sessionmaker has no engine for the table pawl_transactions: write sessionmaker(engine)"
+        dialect = engine.dialect
         if any(base.__name__ == "PGDialect" for base in type(dialect).__mro__):  # a derived dialect has another name
             return ""
         advice = "use PostgreSQL, also in tests, or write with a plain action that is idempotent"
         return f"Database needs PostgreSQL, and its sessionmaker is for {dialect.name}: {advice}"
 
     async def begin(self, stack: AsyncExitStack) -> Any:
-        if problem := self._other_database():
+        if problem := self._wrong_engine():
             raise misuse("bad_method", problem)
         connection = await _enter(stack, main_engine(self._sessions).begin())
         if getattr(getattr(connection, "sync_connection", connection).connection, "autocommit", False) is True:
-            raise TypeError("the engine has the isolation level AUTOCOMMIT: give Database an engine with transactions")
+            problem = "the engine has the isolation level AUTOCOMMIT: give Database an engine with transactions"
+            raise misuse("bad_method", problem)
         return connection
 
     async def first_row(self, connection: Any, statement: str, parameters: Parameters) -> Any:
