@@ -40,7 +40,6 @@ func TestAnExactReplayDiffers(t *testing.T) {
 		"a step is added ahead":          {"a:x ?go", "a:x ?go b:y", "", "x y", "x y"},
 		"under a patch":                  {"a:x ?go", "+b:y a:x ?go", "", "x", "x"},
 		"at the top":                     {"a:x ?go", "b:y a:x ?go", `expected step "a", got "b"`, "x", "x y"},
-		"with the name of the next":      {"a:x ?go", "a:y a:x ?go", `got a step of that name that no record fits`, "x", "x y"},
 		"before the open wait":           {"a:x ?go", "a:x b:y ?go", `expected the wait for the event "go", got the new step "b"`, "x", "x y"},
 		"between question and wait":      {"ask:go a:x wait", "ask:go a:x b:y wait", `expected the wait for the event "go", got`, "x", "x y"},
 		"there under a patch":            {"ask:go a:x wait", "ask:go a:x +b:y wait", "", "x", "x"},

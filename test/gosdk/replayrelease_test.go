@@ -88,7 +88,7 @@ func TestReplayAfterARelease(t *testing.T) {
 	}{
 		"adds a call":            {old: "100 nap", next: "2 100 nap", parked: `got the new step "tally.Add"`, sum: 100},
 		"swaps calls":            {old: "1 2 nap", next: "2 1 nap 4", sum: 7},
-		"adds an action":         {old: "a nap b", next: "c a nap b", parked: `got "pay"`, paid: "a b"},
+		"adds an action":         {old: "a nap b", next: "c a nap b", parked: "got a step of that name that no record fits", paid: "a b"},
 		"adds a patch to a loop": {old: "a nap b nap", next: "patch a nap patch b nap", paid: "a patch b"},
 		"has the order of a map": {old: "1 nap 2 nap", next: "2 nap 1 nap", parked: "has the input 2, and is recorded with the input 1", sum: 3},
 		"changes an input":       {old: "a nap b", next: "c nap b", parked: `"pay" has the input "c"`, paid: "a b"},

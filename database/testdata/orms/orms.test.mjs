@@ -183,15 +183,12 @@ test('pg: explore gives each run keys of its own, and relays the outbox', async 
   assert.ok(runs > 2)
 })
 
-test('pg: a handle outside of a transaction is a warning, and an error in explore', async t => {
-  const [client, { mock }] = [await pool.connect(), t.mock.method(console, 'warn', () => {})]
+test('pg: a handle outside of a transaction is refused', async t => {
+  const client = await pool.connect()
   t.after(() => client.release())
   await client.query('BEGIN')
   await outbox(client, Job.ref('a').run)
   await client.query('ROLLBACK')
-  assert.equal(mock.callCount(), 0)
-  await outbox(opened.drizzle.orm.$client, Job.ref('b').run, 1)
-  assert.match(mock.calls[0].arguments[0], /outside of a transaction/)
-  assert.deepEqual(await told(), ['b', 1])
-  for (const handle of [pool, client]) await assert.rejects(explore([Job], () => outbox(handle, Job.ref('c').run)), /outside of a transaction/)
+  for (const handle of [pool, client, opened.drizzle.orm.$client]) await assert.rejects(outbox(handle, Job.ref('b').run, 1), /outside of a transaction/)
+  assert.deepEqual(await told(), [])
 })

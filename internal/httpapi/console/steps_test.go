@@ -55,7 +55,7 @@ func TestProgressIsCleared(t *testing.T) {
 func TestARedoThatWouldFailAgainIsNotOffered(t *testing.T) {
 	s := billing(t)
 	s.do("POST", "workflows/closed/shop", `"shop"`)
-	s.until("invocations/closed%2Fshop", `"status":"parked"`)
+	s.until("invocations/closed%2Fshop", `"status":"failed"`)
 	p := s.open("invocations/closed%2Fshop")
 	p.Click(".top button", "Redo")
 	p.Shows("dialog .plan .red", "it would stop with the same error")
