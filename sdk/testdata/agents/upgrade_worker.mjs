@@ -1,5 +1,6 @@
 // A program for the release a6e1fcd9, which upgrade.py runs with that release and then with this checkout.
 
+import { execFileSync } from 'node:child_process'
 import { openai } from '@ai-sdk/openai'
 import { generateText, stepCountIs, tool } from 'ai'
 import { act, ask, close, offer, serve, start, workflow } from 'pawl'
@@ -25,13 +26,20 @@ const support = workflow('support', async name => {
   return text
 })
 
+/** The sub-agent is not durable, which parks the run before its tool pays. An operator lets it continue with its old key. */
+function acceptSubAgent(error, started) {
+  if (!error.message.includes('a tool of a sub-agent takes a key')) throw error
+  execFileSync(process.env.PAWL_BIN, ['runs', 'resume', 'support/pay', '--accept', 'recorded'], { stdio: ['ignore', 'ignore', 'inherit'] })
+  return started.result()
+}
+
 await serve(support)
 for (const name of ['refund', 'pay']) {
   const started = await start(support.ref(name), name)
   if (process.argv[2] === 'begin') await waiting
   else {
     await offer(support.ref(name), 'go', true)
-    console.log(await started.result())
+    console.log(await started.result().catch(error => acceptSubAgent(error, started)))
   }
 }
 if (process.argv[2] === 'end') await close()

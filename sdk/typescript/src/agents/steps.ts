@@ -41,6 +41,9 @@ export function toolKey(): string {
   if (!step) throw misuse('not_in_method', 'toolKey works only in the tools and the recorded callbacks of a durable agent. This code runs again in each replay: put its effect in act')
   step.isLasting = step.journal.keyWasRead = true
   if (!stray) return step.key
-  context.getStore()?.run?.complain('bad_method', 'a tool of a sub-agent takes a key, but the sub-agent starts again after a crash and may decide differently: pass its settings through durable')
-  return step.journal.keyOf((stray.path ??= `${step.path}/stray ${++step.strayKeys}`))
+  stray.path ??= `${step.path}/stray ${++step.strayKeys}`
+  const run = context.getStore()?.run
+  run?.complain('bad_method', 'a tool of a sub-agent takes a key, but the sub-agent starts again after a crash and may decide differently: pass its settings through durable')
+  if (run?.mistake) throw run.mistake // before the effect, since the corrected code has another key
+  return step.journal.keyOf(stray.path)
 }
