@@ -89,9 +89,13 @@ class PydanticAI(unittest.TestCase):
         self.begin(self.reading(DOCUMENTS))
         self.assert_own_answers(self.end(self.reading("cedab"), "v1"), DOCUMENTS)
 
-    def test_runs_of_the_released_adapter_that_begin_in_another_order(self) -> None:
-        can = Link.can
-        with mock.patch.object(Link, "can", lambda link, ability: ability != "agent_runs" and can(link, ability)):
+    def test_runs_that_were_stored_without_agent_run_begin_in_another_order(self) -> None:
+        request = Link.request
+
+        async def without_agent_run(link: Link, m: Any, run: Any = None) -> Any:
+            return {"value": {}} if m["op"] == "agent_run" else await request(link, m, run)
+
+        with mock.patch.object(Link, "request", without_agent_run):
             self.begin(self.reading(DOCUMENTS))
         self.assert_own_answers(self.end(self.reading("cedab")), DOCUMENTS)
 
@@ -114,25 +118,26 @@ class PydanticAI(unittest.TestCase):
         self.begin(self.reading("a"))
         self.assert_own_answers(self.end(self.reading("a", wording="please")), "a")
 
-    def test_an_added_run_takes_no_record(self) -> None:
+    def test_an_added_run_parks_its_workflow_and_does_not_call_the_model(self) -> None:
         self.begin(self.reading("bc"))
         next_release = self.reading("abc")
-        self.assertRegex(
-            pawl.rehearse(self.release(next_release)).summary, 'would run the new step "agent/model 1"(: the later|$)'
-        )
-        self.assert_own_answers(self.end(next_release), "abc")
+        self.assertIn('would park at "go": the code has a new step', pawl.rehearse(self.release(next_release)).summary)
+        with self.assertRaisesRegex(pawl.PawlError, "is parked"):
+            self.end(next_release)
+        self.assertEqual(len(server.requests), 2)
 
-    def test_changed_prompts_of_several_runs_park_under_another_release(self) -> None:
+    def accept_changed_prompts(self, version: str) -> None:
         self.begin(self.reading("ab"))
         with self.assertRaisesRegex(pawl.PawlError, "another run could own"):
-            self.end(self.reading("ab", wording="please"))
+            self.end(self.reading("ab", wording="please"), version)
         self.command("invocations", "resume", "flow/a", "--accept", "recorded")
         self.assert_own_answers(pawl.attach(self.ref).result(), "ab")
 
-    def test_changed_prompts_of_several_runs_are_reported_under_the_same_release(self) -> None:
-        self.begin(self.reading("ab", wording="Monday"))
-        self.assert_own_answers(self.end(self.reading("ab", wording="Tuesday"), "v1"), "ab")
-        self.assertIn("another run could own", self.command("invocations", "ls", "--status", "parked", "-o", "json"))
+    def test_changed_prompts_of_several_runs_park_under_another_release(self) -> None:
+        self.accept_changed_prompts("v2")
+
+    def test_changed_prompts_of_several_runs_park_under_the_same_release(self) -> None:
+        self.accept_changed_prompts("v1")
 
 
 class OpenAIAgents(PydanticAI):

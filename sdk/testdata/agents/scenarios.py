@@ -196,8 +196,9 @@ class Scenarios(unittest.TestCase):
 
     def test_a_time_out_is_no_stop(self):
         self.use("impatient")
-        with self.assertRaisesRegex(pawl.Failure, "timed out"):
+        with self.assertRaisesRegex(Exception, "timed out") as caught:
             self.send(UNANSWERED).result()
+        self.assertTrue(pawl.outcome_unknown(caught.exception))
 
     def test_two_adapters_may_have_one_name(self):
         self.use("twice")
@@ -219,13 +220,14 @@ class Scenarios(unittest.TestCase):
 
     def test_the_policy_bounds_the_tries(self):
         server.play(*[Status(500)] * 20)
-        with self.assertRaisesRegex(pawl.Failure, "scripted 500"):
+        with self.assertRaisesRegex(Exception, "scripted 500"):
             self.send().result()
         self.assertEqual(len(server.requests), 4)
 
     def test_a_rejected_request_is_not_repeated(self):
         for status in Status(400), Status(429, "insufficient_quota"):
             with self.subTest(status.code):
+                self.use("")  # the parked turn holds its chat
                 server.play(status)
                 with self.assertRaisesRegex(pawl.Failure, f"scripted {status.code}"):
                     self.send().result()

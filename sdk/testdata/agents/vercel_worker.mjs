@@ -1,4 +1,4 @@
-import { act, Actor, ask, backoff, defer, limit, log, onAnswer, once, serve, signal as actionSignal } from 'pawl'
+import { act, Actor, ask, backoff, defer, Failure, limit, log, onAnswer, once, serve, signal as actionSignal } from 'pawl'
 import { durable, Stopped, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
 
@@ -13,7 +13,7 @@ const inputSchema = z.object({ order: z.number() })
 async function request(name, signal, key = toolKey()) {
   const response = await fetch(process.env.SHOP, { method: 'POST', body: JSON.stringify({ tool: name, key }), signal })
   const result = await response.json()
-  if (result === 'fail') throw new RangeError('there is no such order')
+  if (result === 'fail') throw new Failure('there is no such order')
   return result
 }
 

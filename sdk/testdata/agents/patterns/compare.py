@@ -36,8 +36,8 @@ def differences(name, plain, way, durable):
     if durable["results"] != plain["results"] * 2 or plain["results"][0].startswith("raised"):
         yield f"the results are {durable['results']}, and without Pawl {plain['results']}"
     effects = [tuple(effect) for effect in durable["effects"]]
-    if way != "workflow":  # a replay in the middle of a tool starts that tool again, with its key
-        effects = [e for i, e in enumerate(effects) if e[0] != "before the sub-agent" or e not in effects[:i]]
+    # A replay in the middle of a tool starts that tool again, with its key.
+    effects = [e for i, e in enumerate(effects) if e[0] != "before the sub-agent" or e not in effects[:i]]
     if sorted(e[0] for e in effects) != sorted(e[0] for e in plain["effects"]):
         yield f"the effects are {effects}, and without Pawl {plain['effects']}"
     if len({key for _, key in effects}) < len(effects):

@@ -1,6 +1,6 @@
 // Runs the patterns of the Vercel AI SDK in each way that compare.py judges.
 
-import { act, Actor, around, current, retry, sleep, start, workflow } from 'pawl'
+import { act, Actor, around, current, notDone, sleep, start, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 import { durable, toolKey } from 'pawl/vercel-ai'
 
@@ -13,14 +13,17 @@ export function effect(name, key = current() ? toolKey() : String(effects.length
   return `${name} is done`
 }
 
+/** Returns the arguments before the name of an action: the actor in a method, and none in a workflow. */
+export const actorOf = owner => (owner instanceof Actor ? [owner] : [])
+
 /** Protects an effect as code of the method must. */
-export const ownAction = async (owner, name) => (current() ? act(owner, name, key => effect(name, key)) : effect(name))
+export const ownAction = async (owner, name) => (current() ? act(...actorOf(owner), name, key => effect(name, key)) : effect(name))
 
 /** Fails every other try of an action before its code, so that the run goes to disk and replays. */
 function suspend(step) {
   if (tried.delete(step)) return
   tried.add(step)
-  throw retry('a replay comes first', '10m')
+  throw notDone('a replay comes first', '10m')
 }
 
 async function observed(results) {
@@ -54,7 +57,8 @@ export async function main(patterns, groups) {
   }
   around(async ({ kind, actor, name }, next) => {
     // The step that records the members of a model's last error has them only from memory, as the guide says.
-    if (kind === 'action' && actor.includes('each step') && !name.endsWith(' error')) suspend(`${actor} ${name}`)
+    // A tool that times out in a later try than its first leaves a report.
+    if (kind === 'action' && actor.includes('each step') && !/ error$| hang /.test(name)) suspend(`${actor} ${name}`)
     return next()
   })
 
@@ -65,7 +69,6 @@ export async function main(patterns, groups) {
       for (name of names) {
         seen[name]['without Pawl'] = await observed([await resultOf(name, settings => settings)])
         for (const way of ['workflow', 'workflow, each step', 'method, each step']) {
-          if (name.includes('uses Pawl') && !way.includes('method')) continue // only the hook of a method can leave its action
           const id = `${name} ${way}`
           const started = await start(way.includes('method') ? Host.ref(id).run : asWorkflow.ref(id), name)
           await advance('2d')

@@ -79,7 +79,7 @@ def suspending(operation):
     if operation.kind == "action" and "each step" in operation.actor and not operation.name.endswith(" error"):
         if (step := (operation.actor, operation.name)) not in tried:
             tried.add(step)
-            raise pawl.Retry("a replay comes first", after="10m")
+            raise pawl.NotDone("a replay comes first", after="10m")
         tried.remove(step)
     yield
 

@@ -3,9 +3,9 @@
 import { once } from 'node:events'
 import { openai } from '@ai-sdk/openai'
 import { APICallError, defaultSettingsMiddleware, generateText, Output, stepCountIs, streamText, tool, ToolLoopAgent, wrapLanguageModel } from 'ai'
-import { act, Actor, current } from 'pawl'
+import { act, backoff, current, Failure } from 'pawl'
 import { z } from 'zod'
-import { effect, main, ownAction } from './harness.mjs'
+import { actorOf, effect, main, ownAction } from './harness.mjs'
 
 const model = openai.chat('scripted')
 const inputSchema = z.object({ order: z.number() })
@@ -22,8 +22,13 @@ const run = (...args) => generate(...args).then(r => [r.text, r.steps.length, r.
 const statusOf = work => work.catch(e => [APICallError.isInstance(e), e.statusCode, e.responseBody])
 const after = (prompt, result, message) => [{ role: 'user', content: prompt }, ...result.responseMessages, message]
 
+const withOptions = (durable, options) => settings => durable(settings, options)
+const fewAttempts = backoff({ attempts: 8, first: '500ms' })
+
+class NoSuchOrder extends Failure {}
+
 function check() {
-  throw Object.assign(new RangeError(effect('check')), { left: 2 })
+  throw Object.assign(new NoSuchOrder(effect('check')), { left: 2 })
 }
 
 function add({ order }, { context }) {
@@ -63,7 +68,7 @@ await main({
   "a tool's error goes to the model": durable => run(durable, 'check | say Sorry.', { check }),
   async "catching a tool's error"(durable) {
     const { error } = (await generate(durable, 'check | say Sorry.', { check })).steps[0].content.find(part => part.type === 'tool-error')
-    return [error instanceof RangeError, error.left]
+    return [error instanceof NoSuchOrder, error.left]
   },
   'invalid arguments of a tool'(durable) {
     const repairToolCall = async ({ toolCall }) => ({ ...toolCall, input: (await generateText({ model, prompt: 'say {"order":1} |' })).text })
@@ -78,14 +83,14 @@ await main({
     return run(durable, 'hang | say Too late.', { hang }, { timeout: { toolMs: 10 } })
   },
   "catching a model's error": durable => statusOf(run(durable, 'find | fail 400')),
-  'a model that stays down': durable => statusOf(run(durable, 'fail 503 |')),
+  'a model that stays down': durable => statusOf(run(withOptions(durable, { modelPolicy: fewAttempts }), 'fail 503 |')),
   'a fallback model': durable => run(durable, FIND, {}, { model: openai.chat('broken') }).catch(e => APICallError.isInstance(e) && run(durable, FIND)),
   'a limit on turns': durable => run(durable, 'find |', {}, { stopWhen: stepCountIs(2) }),
   async 'an approval'(durable, owner) {
     const [prompt, settings] = ['refund | say Paid.', { toolApproval: { refund: 'user-approval' } }]
     const paused = await generate(durable, prompt, {}, settings)
     const request = paused.content.find(part => part.type === 'tool-approval-request')
-    const approvalId = current() ? await act(...(owner instanceof Actor ? [owner] : []), 'mail the id', () => request.approvalId) : request.approvalId
+    const approvalId = current() ? await act(...actorOf(owner), 'mail the id', () => request.approvalId) : request.approvalId
     return run(durable, after(prompt, paused, { role: 'tool', content: [{ type: 'tool-approval-response', approvalId, approved: true }] }), {}, settings)
   },
   async 'a tool whose result comes later'(durable) {
@@ -120,7 +125,8 @@ await main({
       const saved = await ownAction(owner, 'save')
       owner.notes.push(saved)
     }
-    return [await run(durable, FIND, {}, { onStart: () => owner.notes.push('begun'), onFinish }), owner.notes]
+    const plainTools = actorOf(owner).length ? [] : ['onFinish'] // only a method notices by itself that a hook uses Pawl
+    return [await run(withOptions(durable, { plainTools }), FIND, {}, { onStart: () => owner.notes.push('begun'), onFinish }), owner.notes]
   },
   'a model summarizes the history'(durable) {
     const prepareStep = async ({ messages }) => ({ instructions: (await generateText({ model, prompt: `say ${messages.length} so far. |` })).text })
