@@ -31,7 +31,7 @@ model = OpenAIChatCompletionsModel("scripted", client)
 @function_tool
 async def find_order(order: int) -> str:
     if (result := await shop.request("find_order")) == "fail":
-        raise LookupError("there is no such order")
+        raise pawl.Failure("there is no such order")
     return result
 
 

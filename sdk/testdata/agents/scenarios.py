@@ -225,13 +225,14 @@ class Scenarios(unittest.TestCase):
         self.assertEqual(len(server.requests), 4)
 
     def test_a_rejected_request_is_not_repeated(self):
-        for status in Status(400), Status(429, "insufficient_quota"):
-            with self.subTest(status.code):
-                self.use("")  # the parked turn holds its chat
-                server.play(status)
-                with self.assertRaisesRegex(pawl.Failure, f"scripted {status.code}"):
-                    self.send().result()
-                self.assertEqual(len(server.requests), 1)
+        server.play(Status(400))
+        with self.assertRaisesRegex(pawl.PawlError, "parked.*scripted 400"):
+            self.send().result()
+        self.assertEqual(len(server.requests), 1)
+
+    def test_an_exhausted_quota_is_waited_for(self):
+        server.play(Status(429, "insufficient_quota"), Reply("Paid up."))
+        self.assertEqual(self.send().result(), "Paid up.")
 
     def test_the_result_of_a_tool_need_not_be_plain_json(self):
         server.play(Reply("", "weigh"), Reply("Heavy."))

@@ -57,8 +57,7 @@ export async function main(patterns, groups) {
   }
   around(async ({ kind, actor, name }, next) => {
     // The step that records the members of a model's last error has them only from memory, as the guide says.
-    // A tool that times out in a later try than its first leaves a report.
-    if (kind === 'action' && actor.includes('each step') && !/ error$| hang /.test(name)) suspend(`${actor} ${name}`)
+    if (kind === 'action' && actor.includes('each step') && !name.endsWith(' error')) suspend(`${actor} ${name}`)
     return next()
   })
 
