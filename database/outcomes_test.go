@@ -4,6 +4,7 @@ package database_test
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"os"
 	"regexp"
@@ -140,8 +141,10 @@ func (s site) stops(id string) (in v1.Invocation) {
 func (s site) isRejected(job Job, text string) {
 	s.Helper()
 	in := s.stops(s.begin("a", "write", job))
-	if in.Status != engine.StatusParked || !strings.Contains(in.LastError, text) || len(in.Doubts) > 0 {
-		s.Fatalf("the job is %s with %q and the doubts %v, want it parked with %q", in.Status, in.LastError, in.Doubts, text)
+	problem, err := json.Marshal(in.Error) // an ORM has the database's words in a cause, or in a later line
+	s.must(err)
+	if in.Status != engine.StatusParked || !strings.Contains(string(problem), text) || len(in.Doubts) > 0 {
+		s.Fatalf("the job is %s with %s and the doubts %v, want it parked with %q", in.Status, problem, in.Doubts, text)
 	}
 	s.skipKeepingKeys(in.ID)
 	s.settle()

@@ -29,8 +29,8 @@ func TestPrune(t *testing.T) {
 	const names = "SELECT string_agg(name, ', ' ORDER BY name) FROM pawl_transactions JOIN entries ON result LIKE '{\"N\":' || n || ',%'"
 
 	s.writes(Job{SQL: insert("ended", "true")})
-	s.exec("ALTER TABLE taken_back RENAME TO hidden") // the undo fails, and is parked
-	_, _ = s.outcome(s.begin("gives up", "write", Job{SQL: insert("undo", "true"), Ending: "fail"}))
+	s.exec(rejectUndos)
+	_, _ = s.outcome(s.begin("b", "write", Job{SQL: insert("undo", "true"), Ending: "fail"}))
 	var undo string
 	for undo == "" {
 		for in, err := range s.app.Invocations(t.Context(), client.Filter{Status: string(engine.StatusParked)}, 1) {
@@ -50,7 +50,7 @@ func TestPrune(t *testing.T) {
 	prunes("deleted 1 key(s); 3 older key(s) are still needed", "--older=1ms")
 	s.expect(names, "callee, pending, undo")
 
-	s.exec("ALTER TABLE hidden RENAME TO taken_back")
+	s.exec(acceptUndos)
 	_, err := s.app.Resume(t.Context(), undo, v1.Resume{})
 	s.must(err)
 	_, err = s.app.Wait(t.Context(), undo, -1)

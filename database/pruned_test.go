@@ -29,12 +29,18 @@ var prunes = []testCase{
 	}},
 }
 
+// A violated constraint parks an undo. Other errors would be retried.
+const (
+	rejectUndos = "ALTER TABLE taken_back ADD CONSTRAINT closed CHECK (false) NOT VALID"
+	acceptUndos = "ALTER TABLE taken_back DROP CONSTRAINT closed"
+)
+
 // holdUndo runs a job that commits and fails, and returns its undo, which is parked before it has had an effect.
 func (s site) holdUndo(job Job) string {
-	s.exec("ALTER TABLE taken_back RENAME TO hidden")
-	defer s.exec("ALTER TABLE hidden RENAME TO taken_back")
+	s.exec(rejectUndos)
+	defer s.exec(acceptUndos)
 	s.begin("a", "write", job)
-	return s.parked("") // each ORM has its own words for the missing table
+	return s.parked("") // each ORM has its own words for the violation
 }
 
 // pruneAndRestore requires that an undo parks without its key, and takes the transaction back when an operator has inserted that.

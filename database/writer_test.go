@@ -89,7 +89,7 @@ func (w *Writer[Tx]) write(ctx context.Context, self string, job Job) (int, erro
 	return got.N, nil
 }
 
-// The actor "commits" commits in its revert, the actor "twice" reverts twice, and the actor "gives up" has one attempt.
+// The actor "commits" commits in its revert, and the actor "twice" reverts twice.
 func (w *Writer[Tx]) takeBack(ctx context.Context, self string) error {
 	code := func(ctx context.Context, tx Tx, got written) error {
 		if err := w.query(ctx, tx, fmt.Sprintf("SELECT take_back(%d)", got.N)).Scan(new(int)); err != nil || self != "commits" {
@@ -97,11 +97,7 @@ func (w *Writer[Tx]) takeBack(ctx context.Context, self string) error {
 		}
 		return w.end(ctx, tx)
 	}
-	policy := pawl.Backoff{}
-	if self == "gives up" {
-		policy.Attempts = 1
-	}
-	if err := database.Revert(ctx, w.db, "take back", code, policy); err != nil || self != "twice" {
+	if err := database.Revert(ctx, w.db, "take back", code); err != nil || self != "twice" {
 		return err
 	}
 	return database.Revert(ctx, w.db, "again", code)
