@@ -19,6 +19,7 @@ import (
 	"github.com/pawl-go/pawl/engine/local"
 	"github.com/pawl-go/pawl/engine/shelf/memshelf"
 	"github.com/pawl-go/pawl/engine/tape/memtape"
+	"github.com/pawl-go/pawl/internal/dispatch"
 	"github.com/pawl-go/pawl/internal/encryption"
 	"github.com/pawl-go/pawl/internal/testkit/sim/memnet"
 )
@@ -149,7 +150,9 @@ func (*Wallet) Run(ctx context.Context, e errand) (n int, err error) {
 	case "key":
 		return 0, pawl.Tell(ctx, to, (*Wallet).Add, e.N, pawl.Key("k"))
 	case "once":
-		if err = pawl.Tell(ctx, to, (*Wallet).Add, 1, pawl.Once("coin")); err == nil && pawl.Attempt(ctx) < 3 {
+		// As the SDKs of other languages start a request: it leaves before the method ends.
+		coin := dispatch.Call{To: engine.Actor{Type: "Wallet", ID: e.To}, Method: "Add", Payload: []byte("1"), Once: "coin", AtOnce: true}
+		if _, err = dispatch.From(ctx).Tell(ctx, coin); err == nil && pawl.Attempt(ctx) < 3 {
 			err = pawl.Retry(errors.New("again"))
 		}
 		return 0, err
