@@ -3,6 +3,7 @@ package gosdk
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -55,6 +56,25 @@ func TestWhenTellsLeave(t *testing.T) {
 		if n := next(t, rung); n != want {
 			t.Errorf("with the outcome %d rings, want %d", n, want)
 		}
+	}
+}
+
+// The record of a method does not have its detached calls, so only a key keeps a retry from repeating one.
+func TestADetachedCallRunsOnceByItsKey(t *testing.T) {
+	_, run := openShop(t)
+	a := pawl.Actor[*counter]("a")
+	got, err := run(func(ctx context.Context, _ *shop) (string, error) {
+		if _, err := pawl.Call(pawl.Detach(ctx), a, (*counter).Add, 10, pawl.Once("add")); !errors.Is(err, pawl.ErrBadMethod) {
+			t.Errorf("with Once the error is %v", err)
+		}
+		n, err := pawl.Call(pawl.Detach(ctx), a, (*counter).Add, 1, pawl.Key(pawl.StepID(ctx)+"/add"))
+		if err == nil && pawl.Attempt(ctx) < 3 {
+			err = pawl.Retry(errors.New("again"))
+		}
+		return fmt.Sprint(n), err
+	})
+	if got != "1" || err != nil {
+		t.Errorf("the counter has %s, with the error %v; want 1", got, err)
 	}
 }
 
