@@ -79,7 +79,8 @@ func Go[A, In, Out any](
 //
 // In a method, tells are sent only when the method succeeds: all of them, once and in order. That way a retry cannot
 // send an email twice. But a method must not wait for the effect of its own tell, and its later calls overtake its
-// tells. To send a request at once, use [Go] with the context from [Detach]; a retry of the method then sends it again.
+// tells. To send a request at once, use [Go] with the context from [Detach]; a retry of the method then sends it again,
+// unless it has a [Key].
 //
 // By the time a caller has the method's result, the method's tells are queued at their actors, unless they are delayed.
 // So a call that the caller then makes to one of those actors runs after the tell. Read-only calls and calls back into

@@ -60,7 +60,7 @@ func Key(k string) SendOption {
 // A call that failed is made again if the method returns [Retry], or if an operator resumes it.
 //
 // The name has at most 1 KiB, and must be unique within the method's step. Workflows do not need Once. In a client the
-// error is [ErrNotInMethod]; use [Key] there.
+// error is [ErrNotInMethod]; use [Key] there, and for a call with the context of [Detach].
 func Once(name string) SendOption {
 	return callFunc(func(c dispatch.Call) dispatch.Call { c.Once = name; return c })
 }

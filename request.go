@@ -77,6 +77,9 @@ func (r *request) checkOptions() error {
 	case c.Undo != nil && (c.Once == "" && r.run() == nil || c.Detached || r.readOnly):
 		return r.about(misuse(ErrBadMethod, errors.New("this call cannot have an Undo, because it is not recorded, is detached, or goes to a read-only method. "+
 			"Make the call in a workflow, or in a method with the option pawl.Once(name), which records it")))
+	case c.Once != "" && c.Detached:
+		return r.about(misuse(ErrBadMethod, errors.New("a detached call cannot have Once, because its method does not record it. "+
+			`So that a retry does not repeat the call, write pawl.Key(pawl.StepID(ctx) + "/name")`)))
 	case c.Within > 0 && r.readOnly:
 		return r.about(misuse(ErrBadMethod, errors.New("a read-only method cannot have Within: give its context a deadline")))
 	case c.Once != "" && c.Key != "":
