@@ -44,6 +44,6 @@ export function toolKey(): string {
   stray.path ??= `${step.path}/stray ${++step.strayKeys}`
   const run = context.getStore()?.run
   run?.complain('bad_method', 'a tool of a sub-agent takes a key, but the sub-agent starts again after a crash and may decide differently: pass its settings through durable')
-  if (run?.mistake) throw run.mistake // before the effect, since the corrected code has another key
+  if (run?.mistake) throw run.mistake // before the effect, since the fixed code has another key
   return step.journal.keyOf(stray.path)
 }
