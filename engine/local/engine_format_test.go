@@ -35,7 +35,25 @@ import (
 // oldDisk is a simulated disk with a directory that a release has written.
 type oldDisk struct {
 	journal *memfs.FS
-	files   *vfs.MemFS
+	files   *cloneableFS
+}
+
+// cloneableFS may be cloned at any moment. MemFS.Link takes the lock for clones twice, so a clone between the two would deadlock.
+type cloneableFS struct {
+	*vfs.MemFS
+	linking sync.Mutex
+}
+
+func (c *cloneableFS) Link(oldName, newName string) error {
+	c.linking.Lock()
+	defer c.linking.Unlock()
+	return c.MemFS.Link(oldName, newName)
+}
+
+func (c *cloneableFS) crashed(cfg vfs.CrashCloneCfg) *cloneableFS {
+	c.linking.Lock()
+	defer c.linking.Unlock()
+	return &cloneableFS{MemFS: c.CrashClone(cfg)}
 }
 
 // lastOfFormat47 is the archive of release 0.10.
@@ -54,7 +72,7 @@ func eachOldDisk(t *testing.T, test func(*testing.T, oldDisk)) {
 	for _, archive := range archives {
 		t.Run(filepath.Base(archive), func(t *testing.T) {
 			t.Parallel()
-			d := oldDisk{memfs.NewSparse(), vfs.NewCrashableMem()}
+			d := oldDisk{memfs.NewSparse(), &cloneableFS{MemFS: vfs.NewCrashableMem()}}
 			if err := d.load(archive); err != nil {
 				t.Fatal(err)
 			}
@@ -115,13 +133,13 @@ func (d oldDisk) putCycle(name string, content []byte) error {
 
 // killed returns the disk after the death of the process. The store comes first, since it is never ahead of the journal.
 func (d oldDisk) killed() oldDisk {
-	files := d.files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(0, 0))})
+	files := d.files.crashed(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(0, 0))})
 	return oldDisk{d.journal.Kill(), files}
 }
 
 // cutOff returns the disk after a power cut.
 func (d oldDisk) cutOff(r *rand.Rand) oldDisk {
-	files := d.files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: r.IntN(101), RNG: r})
+	files := d.files.crashed(vfs.CrashCloneCfg{UnsyncedDataPercent: r.IntN(101), RNG: r})
 	return oldDisk{d.journal.Crash(r), files}
 }
 
@@ -239,25 +257,29 @@ func TestAKillDuringTheUpgradeLosesNothing(t *testing.T) {
 	t.Parallel()
 	eachOldDisk(t, func(t *testing.T, d oldDisk) {
 		var mu sync.Mutex
-		var deaths []oldDisk
+		deaths, writes := map[string]oldDisk{}, 0
+		triesAll := !testing.Short() && path.Base(t.Name()) == lastOfFormat47
 		r := rand.New(rand.NewPCG(48, 0))
 		want := d.open(t, func() {
 			mu.Lock()
 			defer mu.Unlock()
-			deaths = append(deaths, d.killed(), d.cutOff(r))
+			if writes++; triesAll || writes%13 == 1 {
+				deaths[fmt.Sprint("a kill before write ", writes)] = d.killed()
+				deaths[fmt.Sprint("a power cut before write ", writes)] = d.cutOff(r)
+			}
 		}).upgrade()
-		if len(want) < 10 || len(deaths) < 20 {
-			t.Fatalf("the upgrade has %d writes, and the data have %q", len(deaths)/2, want)
+		if len(want) < 10 || writes < 10 {
+			t.Fatalf("the upgrade has %d writes, and the data have %q", writes, want)
 		}
-		t.Logf("%d writes, %d invocations and cells", len(deaths)/2, len(want))
-		triesAll := !testing.Short() && path.Base(t.Name()) == lastOfFormat47
-		for i, after := range deaths {
-			if !triesAll && i%13 != 0 {
-				continue
-			}
-			if got := after.open(t, func() {}).upgrade(); !slices.Equal(got, want) {
-				t.Fatalf("after a death before write %d (power cut: %v) (-want +got):\n%s", i/2, i%2 == 1, cmp.Diff(want, got))
-			}
+		t.Logf("%d writes, %d invocations and cells", writes, len(want))
+		for death, after := range deaths {
+			delete(deaths, death) // each disk takes megabytes
+			t.Run(death, func(t *testing.T) {
+				if got := after.open(t, func() {}).upgrade(); !slices.Equal(got, want) {
+					t.Errorf("the data differ (-want +got):
+%s", cmp.Diff(want, got))
+				}
+			})
 		}
 	})
 }
