@@ -148,7 +148,7 @@ def with_sentry() -> object:
 
     @pawl.workflow
     def ingest() -> str:
-        return pawl.act_on("parse", parse, dict[str, str](), pawl.backoff(first="1ms", max="1ms"))
+        return pawl.act_on("parse", parse, dict[str, str](), pawl.backoff(attempts=3, first="1ms"))
 
     def summary(event: Any) -> dict[str, Any]:
         frames = event["exception"]["values"][-1]["stacktrace"]["frames"] if "exception" in event else [{}]

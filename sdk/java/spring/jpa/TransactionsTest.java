@@ -224,9 +224,12 @@ class TransactionsTest {
     assertEquals("parked", ref(Flow.class, id).attach(Flow::run).status().status());
   }
 
-  /** Starts a run whose first step is inside a transaction, and lets it continue as an operator would. */
+  /** Starts a run whose second step is inside a transaction, and lets it continue as an operator would. */
   Invocation<Void, Exception> startAndAccept(Block<?> function) throws Exception {
-    code = function;
+    code = () -> {
+      act("begin", key -> 1);
+      function.run();
+    };
     var run = ref(Flow.class, id).start(Flow::run);
     assertSays("remove @Transactional", assertThrows(PawlError.class, run::result));
     var resume = new ProcessBuilder("java", "-cp", System.getProperty("java.class.path"), "pawl.Main",
