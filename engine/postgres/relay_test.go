@@ -155,7 +155,7 @@ func TestRelayCanBeTurnedOff(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer e.Close()
-	keepertest.Rejects(t, without+"&keeper=no", "an upgrade helps too")
+	keepertest.Rejects(t, without+"&keeper=no", "since it has relay=no")
 }
 
 // The role's limit has no room for a further worker. That worker waits and says why, and the others outlive their keeper.

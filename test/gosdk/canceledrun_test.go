@@ -142,7 +142,7 @@ func TestAFailedStepOfACleanUpIsReported(t *testing.T) {
 			return napDays(ctx, 2)
 		}
 		run := s.start(w)
-		w.Advance(day)
+		w.Advance(time.Hour) // within the life of a key that a lost attempt may have sent
 		wantNoError(w, run.Cancel(w.Context(), "enough"))
 		wantCanceled(w, run, 1)
 		wantReports(w, `the action "ship" of a clean-up failed`, "the call of tally/t.Add", `the child workflow "child1"`)
