@@ -276,8 +276,7 @@ func TestAKillDuringTheUpgradeLosesNothing(t *testing.T) {
 			delete(deaths, death) // each disk takes megabytes
 			t.Run(death, func(t *testing.T) {
 				if got := after.open(t, func() {}).upgrade(); !slices.Equal(got, want) {
-					t.Errorf("the data differ (-want +got):
-%s", cmp.Diff(want, got))
+					t.Errorf("the data differ (-want +got):\n%s", cmp.Diff(want, got))
 				}
 			})
 		}
