@@ -60,6 +60,19 @@ func (w *world) sleepers(s engine.Session, n int, expires time.Time, actor func(
 	return a
 }
 
+// The next step goes to disk with its outcome, so the record must first say what the ended step has changed.
+func TestAStepThatAwaitsAnAnswerKeepsItsEffectOverACrash(t *testing.T) {
+	w := newWorld(t, "durability=process")
+	s := w.joinAs("c", deaf{newProbe()}, "A")
+	r := tell(s, "A", "1")
+	w.send(s, engine.Attempt{}, r)
+	a := askOf(r, "approval", w.e.set.Now().Add(time.Hour))
+	_, err := s.Send(attempt(r, 1), &engine.Effects{Progress: &engine.Progress{Ask: a}})
+	w.succeeds(err)
+	w.finish(s, attempt(r, 1), &engine.Effects{Writes: []engine.Write{put("n", "1")}}, onAnswer(r, a))
+	w.crash() // compares
+}
+
 func TestQuestionsTakeDisk(t *testing.T) {
 	w, n := newWorld(t, "durability=process"), *manyQuestions
 	s := w.joinAs("c", deaf{newProbe()}, "A")
