@@ -399,9 +399,6 @@ func (s *session) finish(p *flow.Pending, by engine.Attempt, ef *flow.Effects, x
 	e := s.e
 	undone := x.Outcome.Failure != nil && slices.ContainsFunc(p.Undos(), func(u *engine.Request) bool { return u.Undo.When != engine.UndoDeferred })
 	e.writeEnding(w, p, x, flow.Ender{Near: true, Attempt: ef.Effects})
-	if x.Outcome.Tail != nil {
-		e.mu.flow.WriteLink(w, p, ef.Effects)
-	}
 	withdrawn := e.mu.flow.WithdrawPartlyDone(w, p, ef.Effects, x.Outcome)
 	at, err := e.append(w)
 	if err != nil {

@@ -12,16 +12,19 @@ import (
 func (e *Engine) writeEnding(w *record.Encoder, p *flow.Pending, x *record.Ending, by flow.Ender) {
 	given := x.Outcome
 	leftovers := e.mu.flow.Settle(p, x, by)
-	var bug *record.ProgressOp
-	if x.Flags&record.FlagKept != 0 {
-		bug = e.mu.flow.BugOfFiring(p, x.Outcome.Failure)
+	var note *record.ProgressOp // it precedes the outcome, after which a replay may no longer have p in memory
+	switch {
+	case x.Outcome.Tail != nil && by.Attempt != nil:
+		note = p.LinkOp(by.Attempt)
+	case x.Flags&record.FlagKept != 0:
+		note = e.mu.flow.BugOfFiring(p, x.Outcome.Failure)
 	}
-	if w.Asked == 0 || leftovers != nil || bug != nil || x.Undos != nil || x.Finger != 0 || x.Lost != 0 || x.Outcome != given {
+	if w.Asked == 0 || leftovers != nil || note != nil || x.Undos != nil || x.Finger != 0 || x.Lost != 0 || x.Outcome != given {
 		if w.Asked != 0 {
 			w.DropOutcome()
 		}
-		if bug != nil {
-			w.Progress(record.OpWorkflow, bug)
+		if note != nil {
+			w.Progress(record.OpWorkflow, note)
 		}
 		for _, u := range leftovers {
 			if !u.IsReport() {

@@ -82,16 +82,18 @@ func (f *Flow) WriteCallBack(w *record.Encoder, p *Pending, callBack *engine.Req
 	}
 }
 
-// WriteLink notes in the record of a tail call what the step that ends has changed. A loop on one actor needs no op after its first round.
-func (f *Flow) WriteLink(w *record.Encoder, p *Pending, ef *engine.Effects) {
+// LinkOp returns the op which notes what a step that ends with a tail call has changed, or nil. A loop on one actor needs no op after its
+// first round.
+func (p *Pending) LinkOp(ef *engine.Effects) *record.ProgressOp {
 	if !p.notesPartial() {
-		return
+		return nil
 	}
 	r, known, hasEffect := p.Request, p.partial(), p.hasEffect(ef)
 	changesActor, isNewStep := hasEffect && known.changed != r.Actor, known.visited != nil && !p.isInLoop()
-	if changesActor || isNewStep {
-		writePartial(w, p, &record.ProgressOp{Workflow: record.EndsLink, Actor: r.Actor, Method: r.Method, Shielded: hasEffect})
+	if !changesActor && !isNewStep {
+		return nil
 	}
+	return &record.ProgressOp{Invocation: r.ID, Workflow: record.EndsLink, Actor: r.Actor, Method: r.Method, Shielded: hasEffect}
 }
 
 // hasEffect reports whether a step that succeeds with some effects has changed anything.
