@@ -294,6 +294,13 @@ func (m *machine) known() engine.ID {
 	return rapid.SampledFrom(ids).Draw(m.rt, "invocation")
 }
 
+func (m *machine) isReport(id engine.ID) bool {
+	m.e.mu.Lock()
+	defer m.e.mu.Unlock()
+	p := m.e.mu.flow.Requests[id]
+	return p != nil && p.Request.IsReport()
+}
+
 func (m *machine) operate(*rapid.T) {
 	o := operator{e: m.e}
 	id := m.known()
@@ -306,7 +313,9 @@ func (m *machine) operate(*rapid.T) {
 	case 1:
 		err = o.Answer(ctx, id, value("answer"))
 	case 2, 3:
-		err = o.Resume(ctx, id)
+		if err = o.Resume(ctx, id); engine.CodeOf(err) == engine.ErrBadMethod && m.isReport(id) {
+			return // it has nothing to resume
+		}
 	case 4:
 		err = o.Skip(ctx, id)
 	case 5:
