@@ -227,7 +227,7 @@ class TransactionsTest {
   /** Starts a run whose second step is inside a transaction, and lets it continue as an operator would. */
   Invocation<Void, Exception> startAndAccept(Block<?> function) throws Exception {
     code = () -> {
-      act("begin", key -> 1);
+      act("begin", key -> {});
       function.run();
     };
     var run = ref(Flow.class, id).start(Flow::run);
