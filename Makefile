@@ -8,7 +8,7 @@ ROUNDS ?= 20
 PROGRAMS ?= 10000
 FROM    = 1
 TESTS   = Programs|Books|Twins|Lives|Releases|Lapses|Requests|NextRuns|Starts|Chains|Turns|Reads|Drains|DrainsAtEveryPoint
-FAILOVER = $(GO) run ./test/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
+FAILOVER = $(GO) run ./internal/test/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
 
 # Tests, demos and linters compile with the same settings, and so share Go's build cache. They leave out DWARF, which only a debugger reads.
 # With GOGC=400 the compiler and the linker take about a quarter less time; their output is the same.
@@ -40,7 +40,7 @@ endif
 .PHONY: pictures
 pictures: ## screenshots of the console in bin/pictures, and those of the docs; needs Chromium (about 8 minutes)
 	mkdir -p bin/pictures
-	$(GO) test -tags packages ./internal/httpapi/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 2m
+	$(GO) test -tags packages ./internal/server/httpapi/console -count=1 -timeout 20m -run TestPictures -pictures $(CURDIR)/bin/pictures -traffic 2m
 	cp bin/pictures/console-*.png docs/operate
 
 demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)
@@ -50,7 +50,7 @@ demo20: ## the demo for 20 seeds in both durabilities (about 25 minutes)
 		echo "$$d, seed $$s: $$(tail -n 1 bin/airline.out)"; \
 	done; done
 
-SUITES = $(GO) run ./internal/testkit/suites
+SUITES = $(GO) run ./internal/test/suites
 
 test: ## the quick tests of the core, which need only Go; installs nothing, and repeats no test whose inputs are unchanged
 	@$(SUITES) gate core
@@ -66,15 +66,15 @@ test-release: ## every test in every variant, without the parts that have passed
 test-release-status: ## the parts of test-release, each with its last result and the commit of that result
 	@$(SUITES) status
 
-RACED = ./engine/local/... ./test/dispatch ./internal/dispatch/... ./internal/replay/...
+RACED = ./internal/engine/local/... ./internal/test/dispatch ./internal/worker/dispatch/... ./internal/rules/replay/...
 test-race: ## the quick tests of the dispatcher, the replay and the local engine, with the race detector; needs a C compiler
 	CGO_ENABLED=1 GOGC=400 $(GO) test -race -vet=off -short -timeout 30m $(RACED)
 
 test-all: test-release cross ## test-release, and what takes further hours: data races, every path of the semantics, fuzzing, and hundreds of processes killed
 	$(GO) test -tags systems -count=1 -timeout 20m ./engine/kafka -long -run 'TestLeaderKilled|TestRealServers/broker_killed'
-	$(GO) test -count=1 -timeout 20m ./engine/local -v -run TestQuestionsTakeDisk -questions 1000000
+	$(GO) test -count=1 -timeout 20m ./internal/engine/local -v -run TestQuestionsTakeDisk -questions 1000000
 	cd examples/uploads && $(GO) test . -mib 1024
-	$(GO) test -count=1 -timeout 20m ./engine/remote -v -run TestLimitOverKills -kills 1000
+	$(GO) test -count=1 -timeout 20m ./internal/engine/remote -v -run TestLimitOverKills -kills 1000
 	$(GO) test -tags packages -count=1 -timeout 20m ./sdk -long -run 'TestKotlin|TestPackages/maven/tutorial'
 	cd deploy/test && $(GO) test -tags packages -count=1 -timeout 25m -run TestPods . -long
 	$(MAKE) spec
@@ -88,11 +88,11 @@ test-all: test-release cross ## test-release, and what takes further hours: data
 	$(MAKE) soak demo evaluation ENGINE=kafka KILLS=100
 
 mutants: ## the faults built into the runtime on purpose: the check of traces, and the simulation, catch each
-	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./engine/keeper ./engine/local ./engine/remote ./internal/testkit/sim/program ./internal/testkit/sim/unattended ./internal/testkit/sim/unkind ./internal/testkit/sim/wallets ./internal/testkit/sim/careless ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
+	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./internal/engine/keeper ./internal/engine/local ./internal/engine/remote ./internal/test/sim/program ./internal/test/sim/unattended ./internal/test/sim/unkind ./internal/test/sim/wallets ./internal/test/sim/careless ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
 
 plainfiles: ## the queue and the engine suite without mapped files, as on Windows
 	$(GO) test -vet=off -tags plainfiles ./queue ./queue/memfs
-	$(GO) test -vet=off -tags plainfiles ./engine/local -run 'TestConformance(WithoutFlushes)?$$|Disk|Killed|Gone'
+	$(GO) test -vet=off -tags plainfiles ./internal/engine/local -run 'TestConformance(WithoutFlushes)?$$|Disk|Killed|Gone'
 
 race: ## all tests with the race detector; needs a C compiler
 	CGO_ENABLED=1 $(GO) test -race -tags systems,packages -timeout 20m ./...
@@ -114,16 +114,16 @@ cross/%:
 .PHONY: test-windows test-arm64
 test-windows: smoke/windows quick/windows ## under Wine: hello, the demo, a backup, the Python SDK and quick tests; downloads Wine and Python
 test-arm64: smoke/arm64 quick/arm64 ## the same under QEMU, which it downloads
-FOREIGN_TEST = test/foreign/on $* $(GO) test -vet=off -count=1 -timeout 45m
+FOREIGN_TEST = internal/test/foreign/on $* $(GO) test -vet=off -count=1 -timeout 45m
 smoke/%:
 	$(if $(filter windows,$*),GOOS,GOARCH)=$* $(GO) build -ldflags=-w -o bin/test/$*/ ./cmd/pawl ./examples/hello ./examples/flights/cmd/airline ./sdk/conform
-	PAWL_TEST_PROGRAMS=bin/test/$* $(FOREIGN_TEST) -tags packages ./test/foreign
+	PAWL_TEST_PROGRAMS=bin/test/$* $(FOREIGN_TEST) -tags packages ./internal/test/foreign
 
-# All of make test would take too long there. These packages meet the system: test/foreign/README.md gives the rules.
-quick/windows: PACKAGES = test/gosdk engine/local engine/remote mesh sidecar pawltest queue queue/replica queue/replica/config queue/replica/core \
-	queue/replica/soak service . engine/trace engine/local/internal/completed engine/local/internal/divide engine/local/internal/store \
-	internal/sys/... internal/audit internal/cron internal/encryption internal/shell internal/topics
-quick/arm64: PACKAGES = internal/dispatch queue internal/sys/...
+# All of make test would take too long there. These packages meet the system: internal/test/foreign/README.md gives the rules.
+quick/windows: PACKAGES = internal/test/gosdk internal/engine/local internal/engine/remote mesh internal/server/sidecar pawltest queue queue/replica queue/replica/config internal/replica/core \
+	internal/test/queuesoak service . internal/contract/trace internal/engine/local/internal/completed internal/engine/local/internal/divide internal/engine/local/internal/store \
+	internal/sys/... internal/contract/audit internal/rules/cron internal/engine/encryption internal/worker/topics
+quick/arm64: PACKAGES = internal/worker/dispatch queue internal/sys/...
 quick/%:
 	GOGC=400 $(FOREIGN_TEST) -short -p 3 -parallel 4 $(PACKAGES:%=./%)
 
@@ -147,25 +147,25 @@ soak: ## KILLS=1000 times kill -9 over bank, counter and flights; nothing lost, 
 ifdef ENGINE
 	$(FAILOVER) --kills $(KILLS) $(if $(VICTIMS),--victims $(VICTIMS))
 else
-	$(GO) run ./test/soak --kills $(KILLS) $(if $(SEED),--seed $(SEED))
+	$(GO) run ./internal/test/soak --kills $(KILLS) $(if $(SEED),--seed $(SEED))
 endif
 
 soak-queue: ## KILLS=1000 times kill -9 over three hosts that copy a queue, the network failing; nothing lost, all the same
-	$(GO) build -o bin/queuesoak ./queue/replica/soak/cmd/queuesoak
+	$(GO) build -o bin/queuesoak ./internal/test/queuesoak/cmd/queuesoak
 	bin/queuesoak --kills $(KILLS) $(if $(SEED),--seed $(SEED))
 
 soak-mesh: ## MESSAGES=10000000 between two nodes whose connections are killed at random: none twice, none late
-	$(GO) run ./mesh/soak --messages $(or $(MESSAGES),10000000) $(if $(SEED),--seed $(SEED))
+	$(GO) run ./internal/test/meshsoak --messages $(or $(MESSAGES),10000000) $(if $(SEED),--seed $(SEED))
 
 histories: ## what CLIENTS=8 are told over KILLS=1000 times kill -9 is linearizable
-	$(GO) run ./test/histories --kills $(KILLS) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(SEED),--seed $(SEED))
+	$(GO) run ./internal/test/histories --kills $(KILLS) $(if $(CLIENTS),--clients $(CLIENTS)) $(if $(SEED),--seed $(SEED))
 
 orders: ## an order service on three replicas: ORDERS=600 with KILLS=20, cancels and an upgrade, then stock, money and mails are checked; ORDERS=0: try it by hand; needs PostgreSQL
 	$(GO) run ./examples/orders/cmd/orders $(if $(ORDERS),--orders $(ORDERS)) $(if $(filter file,$(origin KILLS)),,--kills $(KILLS)) $(if $(SEED),--seed $(SEED)) $(if $(SHARDS),--shards $(SHARDS))
 
 .PHONY: agent
 agent: ## an AI agent in Python at http://127.0.0.1:8096, started again whenever you kill it; needs python3
-	$(GO) run ./test/examples/agentrun
+	$(GO) run ./internal/test/examples/agentrun
 
 otel: ## one trace over two processes and a restart, as an OpenTelemetry Collector receives it; builds the collector first
 	cd tools/collector && $(GO) build -o $(CURDIR)/bin/collector .
@@ -192,53 +192,53 @@ evaluation-all: ## all 2,520 failures of docs/reference/evaluation.md (an hour);
 	$(SHIPPING) publish --from chaos-results
 
 sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; TESTS=Books FROM=5001: a part; SEED=42 tells of one program
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run '^Test($(TESTS))$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS) -from $(FROM))
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run '^Test($(TESTS))$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS) -from $(FROM))
 
 .PHONY: ordinary
 ordinary: ## ROUNDS=20 times 765 random workflows in each language, judged by their debts; PLAYER=python or python/kills: a part; ONLY=race-7: one program
-	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestOrdinary/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
+	$(GO) test -tags packages ./internal/test/ordinary -count=1 -timeout 3h -v -run 'TestOrdinary/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
 
 .PHONY: lives
 lives: ## ROUNDS=20 times 630 lives of workflows in each language, through releases and repairs; PLAYER=go/back: a part; ONLY=rename-7: one life
-	$(GO) test -tags packages ./test/ordinary -count=1 -timeout 3h -v -run 'TestLives/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
+	$(GO) test -tags packages ./internal/test/ordinary -count=1 -timeout 3h -v -run 'TestLives/$(PLAYER)' $(if $(ONLY),-only $(ONLY),-rounds $(ROUNDS)) $(if $(SEED),-seed $(SEED))
 
 CLUSTERS ?= 1000
 TWINS ?= 500
 REPAIRS ?= 4000
 CARELESS ?= 1000
 sim-unattended: ## TWINS=500 patient programs on bad days beside their calm twins, and 10,000 runs in an outage
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/unattended -count=1 -timeout 60m -v -programs $(TWINS) -from $(FROM) -runs 10000
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/unattended -count=1 -timeout 60m -v -programs $(TWINS) -from $(FROM) -runs 10000
 
 sim-repairs: ## REPAIRS=4000 half-declared programs whose operator follows each command that Pawl offers; each plan is checked against the world
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/repairs -count=1 -timeout 60m -v -programs $(REPAIRS) -from $(FROM)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/repairs -count=1 -timeout 60m -v -programs $(REPAIRS) -from $(FROM)
 
 sim-careless: ## CARELESS=1000 workflows under careless and patched releases: no guess, and no needless stop
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/careless -count=1 -timeout 60m -v -programs $(CARELESS) -from $(FROM)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/careless -count=1 -timeout 60m -v -programs $(CARELESS) -from $(FROM)
 
 UNKIND ?= 2000
 sim-unkind: ## UNKIND=2000 orders whose requests take time: no undo overtakes its action, and no post happens twice
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/unkind -count=1 -timeout 60m -v -programs $(UNKIND) -from $(FROM)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/unkind -count=1 -timeout 60m -v -programs $(UNKIND) -from $(FROM)
 
 WALLETS ?= 3000
 sim-wallets: ## WALLETS=3000 programs of actors whose methods fail after writes and actions: each payment is whole, or has a report
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/wallets -count=1 -timeout 60m -v -programs $(WALLETS) -from $(FROM)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/wallets -count=1 -timeout 60m -v -programs $(WALLETS) -from $(FROM)
 
 sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run 'TestShards$$' -sharded $(CLUSTERS)
-	GOGC=400 $(GO) test -vet=off ./internal/testkit/sim/program -count=1 -timeout 60m -v -run 'TestTurnsOfKeepers|TestDrainsOfKeepers' -shrinks 0 -clusters $(CLUSTERS)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run 'TestShards$$' -sharded $(CLUSTERS)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run 'TestTurnsOfKeepers|TestDrainsOfKeepers' -shrinks 0 -clusters $(CLUSTERS)
 
 bench: build ## the durable counter, both durabilities, beside a bare probe; and beside DBOS Transact
 	bin/pawl bench call --clients 1 --durability process
 	bin/pawl bench call --clients 64 --keys 1000 --durability process
 	bin/pawl bench call --clients 1 --durability disk
 	bin/pawl bench call --clients 64 --keys 1000 --durability disk
-	cd bench/dbos && $(GO) run . --beside $(CURDIR)/bin/pawl --rounds 3 --clients 1
-	cd bench/dbos && $(GO) run . --beside $(CURDIR)/bin/pawl --rounds 3 --clients 64 --keys 1000
+	cd internal/bench/dbos && $(GO) run . --beside $(CURDIR)/bin/pawl --rounds 3 --clients 1
+	cd internal/bench/dbos && $(GO) run . --beside $(CURDIR)/bin/pawl --rounds 3 --clients 64 --keys 1000
 
 .PHONY: figures
 figures: ## measures and writes all tables of docs/performance.md (about 35 minutes, with nothing else running); TABLES='kafka long' for some
-	$(GO) run ./bench/figures $(TABLES)
+	$(GO) run ./internal/bench/figures $(TABLES)
 
 fuzz: ## every fuzz target, FUZZTIME=10s each
 	@for p in $$($(GO) list ./...); do \
@@ -247,8 +247,8 @@ fuzz: ## every fuzz target, FUZZTIME=10s each
 		done; done
 
 spec: ## the semantics: every path of the small programs, with failures; the mutants; 300 random programs
-	$(GO) run ./spec/explore -all
-	$(GO) run ./spec/explore -random 300 -max-states 3000 $(if $(SEED),-seed $(SEED))
+	$(GO) run ./internal/spec/explore -all
+	$(GO) run ./internal/spec/explore -random 300 -max-states 3000 $(if $(SEED),-seed $(SEED))
 
 release: ## VERSION=v0.1.0: binaries, packages and checksums of the last commit, in dist
 	cd tools/release && $(GO) run . --version "$(VERSION)" $(if $(KEY),--key "$(KEY)")
@@ -259,7 +259,7 @@ site: ## the guides and examples as HTML, with generated references, a search an
 	cd tools/site && $(GO) run . --out $(CURDIR)/dist/site
 
 golden: ## VERSION=v0.1.0: records the names, data, messages and routes of this release, which later builds must understand
-	$(GO) test -tags systems,packages -count=1 -timeout 30m ./api ./cmd/pawl ./engine/remote/wire ./test/ordinary -run 'TestGolden|TestNames' -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
+	$(GO) test -tags systems,packages -count=1 -timeout 30m ./internal/test/api ./cmd/pawl ./internal/engine/remote/wire ./internal/test/ordinary -run 'TestGolden|TestNames' -golden $(or $(VERSION),$(error name the release: make golden VERSION=v0.1.0))
 
 .PHONY: packages npm wheel jars
 PACK = $(GO) run ./sdk/pack $(if $(VERSION),--version $(VERSION))

@@ -9,10 +9,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/errmark"
-	"github.com/pawl-go/pawl/internal/fate"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/errmark"
+	"github.com/pawl-go/pawl/internal/rules/fate"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Act runs f as an action: code with a side effect, such as an HTTP request. Pawl records the result under the name. If

@@ -11,11 +11,11 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/errcodec"
-	"github.com/pawl-go/pawl/internal/fate"
-	"github.com/pawl-go/pawl/internal/sqlstate"
+	"github.com/pawl-go/pawl/internal/codec/errcodec"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/fate"
+	"github.com/pawl-go/pawl/internal/rules/sqlstate"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // describe returns the ending of an attempt whose code has failed, and the error of that code. Package fate decides what follows.

@@ -6,9 +6,9 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/errcodec"
-	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/errcodec"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // The error of a workflow's action is recorded with the types and fields of all errors in its tree, registered or not. So errors.Is

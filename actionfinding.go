@@ -5,9 +5,9 @@ import (
 	"reflect"
 	"strings"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/errcodec"
-	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/errcodec"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // examine returns the outcome with which an operator has settled the action, if its function could have had that outcome.

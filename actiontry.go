@@ -7,10 +7,10 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/probe"
-	"github.com/pawl-go/pawl/internal/structcopy"
-	"github.com/pawl-go/pawl/internal/testkit/mutant"
+	"github.com/pawl-go/pawl/internal/codec/structcopy"
+	"github.com/pawl-go/pawl/internal/sys/mutant"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 // tryContext is the context of one attempt of an action. Code that outlives its attempt still finds that attempt here, and not the present one.

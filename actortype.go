@@ -8,12 +8,12 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/errcodec"
-	"github.com/pawl-go/pawl/internal/errmark"
-	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/scan"
+	"github.com/pawl-go/pawl/internal/codec/errcodec"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/errmark"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // actorType is a registered actor type.

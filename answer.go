@@ -11,10 +11,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // Answer sends an event to a run or an actor that is already waiting for an event with this name ([Receive], [Ask]). It

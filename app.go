@@ -17,17 +17,17 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	_ "github.com/pawl-go/pawl/engine/local"  // the engine in this process
-	_ "github.com/pawl-go/pawl/engine/remote" // the engine of a pawl serve
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/live"
-	"github.com/pawl-go/pawl/internal/member"
-	"github.com/pawl-go/pawl/internal/probe"
-	"github.com/pawl-go/pawl/internal/testengine"
-	"github.com/pawl-go/pawl/internal/webhook"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	_ "github.com/pawl-go/pawl/internal/engine/local"  // the engine in this process
+	_ "github.com/pawl-go/pawl/internal/engine/remote" // the engine of a pawl serve
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/member"
+	"github.com/pawl-go/pawl/internal/server/webhook"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/live"
+	"github.com/pawl-go/pawl/internal/worker/probe"
+	"github.com/pawl-go/pawl/internal/worker/testengine"
 )
 
 // Config configures an [App]. Zero fields have the defaults that are given below.
@@ -152,7 +152,7 @@ type App struct {
 //	pawl://host:7070                the engine of a pawl serve elsewhere
 //	pawl://h1:7070,h2:7070,h3:7070  the engine of pawl serve on three hosts
 //
-// Packages engine/local and engine/remote describe all parameters. If the server is not up yet, Open logs that and
+// Packages internal/engine/local and internal/engine/remote describe all parameters. If the server is not up yet, Open logs that and
 // waits until ctx ends. In tests that use pawltest.Main, Open opens the engine of those tests instead.
 // In any test, an engine in a temporary directory skips its flushes to the disk, unless go test runs with -bench.
 func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {

@@ -4,7 +4,7 @@ import (
 	"context"
 	"strconv"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // InvocationID returns the id of the current invocation: the run of a workflow, or the request to an actor. The id is

@@ -4,7 +4,7 @@ import (
 	"context"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Backoff is a retry policy: how many attempts to make, how long each may take, and how long to wait in between.

@@ -3,7 +3,7 @@ package pawl
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/fields"
+	"github.com/pawl-go/pawl/internal/test/kit/fields"
 )
 
 func TestBackoffHasEachFieldOfThePolicy(t *testing.T) {

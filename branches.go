@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Group runs parallel branches of a [Workflow], each with a result of type T. Create it with [Branches].

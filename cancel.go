@@ -5,8 +5,8 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Cancel cancels the invocation that currently holds an actor, and those that wait there for events, as [Future.Cancel]

@@ -14,14 +14,14 @@ import (
 	"sync"
 	"unicode"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/args"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/fit"
-	"github.com/pawl-go/pawl/internal/live"
-	"github.com/pawl-go/pawl/internal/scan"
+	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/fit"
+	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
 // MisfitError is the error of [App.Check] if this build is not compatible with the stored data or the open runs.

@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // CleanUp runs f even if the workflow or method was canceled or is past its deadline. You need it because canceled

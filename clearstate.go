@@ -4,7 +4,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/pawl-go/pawl/internal/live"
+	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
 var errWorkflowHasNoState = errors.New("ClearState is for actors, and a workflow has no state: use Keep to limit how long an ended run stays")

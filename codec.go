@@ -3,7 +3,7 @@ package pawl
 import (
 	"fmt"
 
-	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
 )
 
 // None is the argument or result type of a method or workflow that needs no argument or returns no result. Pass

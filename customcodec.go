@@ -7,8 +7,8 @@ import (
 	"reflect"
 	"sync"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // A replay compares inputs as JSON, and looks for the fields that a type would lose. With a codec of the application, it gets that JSON

@@ -1,6 +1,6 @@
 package pawl
 
-import "github.com/pawl-go/pawl/internal/dispatch"
+import "github.com/pawl-go/pawl/internal/worker/dispatch"
 
 // Declaration tells Pawl whether a step without an [Undo] may run again when a [Workflow] rewinds past it. A run
 // rewinds in a redo ([Admin.Redo]), when a parent retries its child, and when it continues after a [CleanUp]. Without a

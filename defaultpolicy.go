@@ -3,7 +3,7 @@ package pawl
 import (
 	"errors"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // DefaultPolicy sets the retry policy for all actions of the app, including database transactions and undo functions.

@@ -7,8 +7,8 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Delegate runs a method of an actor as a child of the current [Workflow]. Use it instead of [Call] for work that may

@@ -1,6 +1,6 @@
 package pawl
 
-import "github.com/pawl-go/pawl/engine"
+import "github.com/pawl-go/pawl/internal/contract/engine"
 
 // Code says which kind of [Error] occurred. The constants below are errors themselves, so you can write errors.Is(err,
 // pawl.ErrExpired). The same codes appear in the HTTP API and in logs. [Code.Retryable] and [Code.OutcomeUnknown] tell

@@ -3,7 +3,7 @@ package pawl
 import (
 	"errors"
 
-	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
 )
 
 // Before Go 1.27, encoding/json wrote some values differently, such as a field with the tag `json:"rent_€"`. The default codec reads both

@@ -6,8 +6,8 @@ import (
 	"fmt"
 	"iter"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // WithLabel returns a context whose requests carry a label, such as a trace id or a tenant. An empty value removes the

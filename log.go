@@ -7,8 +7,8 @@ import (
 	"iter"
 	"reflect"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/live"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
 // Log is a durable, append-only list in an actor, such as the messages of a conversation. Appending costs the same at

@@ -8,9 +8,9 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/overlay"
-	"github.com/pawl-go/pawl/internal/scan"
+	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/overlay"
 )
 
 // Map is a durable map in an actor. Each entry is read and written separately, so the map may be larger than memory.

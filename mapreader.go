@@ -4,9 +4,9 @@ import (
 	"context"
 	"iter"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/overlay"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/overlay"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // pageSize is the number of recorded entries that an iteration reads at once. Its first page is

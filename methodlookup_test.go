@@ -3,7 +3,7 @@ package pawl
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // A method stays known as read-only while no member hosts its type, until a member reports otherwise.

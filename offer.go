@@ -8,10 +8,10 @@ import (
 	"iter"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Offer sends an event (signal) to a run or an actor. Pawl buffers the event until the code waits for it with [Receive]

@@ -3,7 +3,7 @@ package pawl
 import (
 	"time"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // CallOption is an option of [Call], [Go] and [CallRaw].

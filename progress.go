@@ -8,8 +8,8 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // SaveProgress records a checkpoint of a long action. If the action is retried, [SavedProgress] returns the last

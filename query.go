@@ -4,8 +4,8 @@ import (
 	"cmp"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
 )
 
 // Query filters a list of invocations or runs. An empty field matches everything. A query with ID, Since or Until also

@@ -4,9 +4,9 @@ import (
 	"context"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Limit is a concurrency limit or a rate limit that holds across all processes of the application. Pass it to [Act] or

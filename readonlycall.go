@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // reading is a call of a read-only method that runs beside its caller. Its goroutine ends with

@@ -6,12 +6,12 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/args"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/rehearsal"
-	"github.com/pawl-go/pawl/internal/scan"
+	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/rehearsal"
 )
 
 // A release may change a type whose values are on record. If a recorded value then lost a field, the code would continue with a zero in

@@ -3,7 +3,7 @@ package pawl
 import (
 	"context"
 
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // RedoPlan says what [Admin.Redo] will do with each step of a run, and with its children.

@@ -5,7 +5,7 @@ import (
 	"reflect"
 	"sync"
 
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // Ref is the address of an actor or a run: its type and id. Get one from [Actor] or [Workflow.Ref]. It is a plain value

@@ -5,7 +5,7 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // A decoder often quotes the value that it refuses. If a release no longer reads a recorded value, that text would reach logs, notices and

@@ -5,12 +5,12 @@ import (
 	"fmt"
 	"reflect"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/fate"
-	"github.com/pawl-go/pawl/internal/scan"
-	"github.com/pawl-go/pawl/internal/topics"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/fate"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
 // registry holds the types of an app, and the mistakes in them until Start.

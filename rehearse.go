@@ -6,9 +6,9 @@ import (
 	"os"
 	"strings"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/fit"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/fit"
 )
 
 // Rehearsal is the result of [App.Rehearse]: it says what the open runs would do if you deployed this build.

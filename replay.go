@@ -9,7 +9,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // runOf returns the run whose function has ctx. It is nil in an action, and outside of workflows.

@@ -6,8 +6,8 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // Request sends an event to a run, as [Offer] does, and waits for the run's reply ([Question.Reply]). Other systems

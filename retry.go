@@ -5,7 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/errcodec"
+	"github.com/pawl-go/pawl/internal/codec/errcodec"
 )
 
 // retryError is an error that asks for another attempt.

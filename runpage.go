@@ -7,9 +7,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/args"
-	"github.com/pawl-go/pawl/internal/httpapi/view"
+	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
 )
 
 // RunPage is one page of a list of runs, as [Workflow.Page] returns it.

@@ -7,9 +7,9 @@ import (
 	"iter"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // SetLabel sets a searchable label on the current run of a [Workflow], such as customer=ann. [Workflow.Runs] can then

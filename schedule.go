@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/cron"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/cron"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // When is the time or schedule of a reminder: the result of [After], [At], [Every], [Months] or [Cron].

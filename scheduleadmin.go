@@ -7,9 +7,9 @@ import (
 	"iter"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Schedules returns up to limit reminders of all actors of a type, or of any type for "". The next

@@ -4,8 +4,8 @@ import (
 	"context"
 	"errors"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // NewRun lets [Workflow.Start] reuse an id whose last run has ended, for example when a former customer subscribes

@@ -5,8 +5,8 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/topics"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
 // Topic is the name of a topic, of at most 128 bytes, with events of type E:

@@ -5,8 +5,8 @@ import (
 	"context"
 	"reflect"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // UndoOption attaches an undo to an action, a call or a child. [Undo], [Finally] and the methods of an [UndoFunc]

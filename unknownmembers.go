@@ -6,10 +6,10 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
-	"github.com/pawl-go/pawl/internal/fate"
-	"github.com/pawl-go/pawl/internal/scan"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/rules/fate"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // The recorded value of a cell may have members that its type lacks: those of a newer release that was rolled back or runs beside this one,

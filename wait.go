@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Sleep pauses a workflow for d, which may be months. Unlike time.Sleep it survives restarts: the time counts from when

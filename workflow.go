@@ -8,8 +8,8 @@ import (
 	"reflect"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Workflow names a durable function with the input In and the result Out. The function survives crashes and

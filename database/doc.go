@@ -37,7 +37,7 @@
 // its undo if Pawl has recorded that the transaction succeeded, or if the trigger of [Owners] has noted a deletion that
 // may have included the row.
 //
-// The packages for TypeScript, Python and Java use the same table and statements. Package spec/transaction is the
+// The packages for TypeScript, Python and Java use the same table and statements. Package internal/spec/transaction is the
 // model.
 package database
 

@@ -7,8 +7,8 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/sqlstate"
+	"github.com/pawl-go/pawl/internal/rules/sqlstate"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // now() is the start of the transaction, so it tells whether this transaction has inserted the row. The update changes

@@ -10,7 +10,7 @@ import (
 	"sync"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 const ormsDir = "testdata/orms"

@@ -7,10 +7,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/engine"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 func TestPrune(t *testing.T) {

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // notePruned is the second part of [Owners]. The owner's own prune names itself in the setting pawl.owner, and deletes no row that is

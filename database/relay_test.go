@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/sys/ports"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // relay is a server with data of its own, which relays the outbox of a site.

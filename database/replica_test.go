@@ -10,8 +10,8 @@ import (
 
 	"github.com/jackc/pgx/v5/stdlib"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // wrapped hides pgx and its notices, as lib/pq and the wrappers for tracing do.

@@ -7,8 +7,8 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 var errClosed = pawl.Final(errors.New("the key of the transaction is closed: its undo has run"))

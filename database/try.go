@@ -9,8 +9,8 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/sqlstate"
+	"github.com/pawl-go/pawl/internal/rules/sqlstate"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // conflictRuns is how often one try runs a transaction that conflicts with others. Such a transaction has certainly not

@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/ports"
+	processes "github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	processes "github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/mesh"
 )
 

@@ -26,7 +26,7 @@ import (
 	"os"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 // Schema is the SQL that creates the outbox table, unless it exists. Run it and [Owners] with your migrations. Other

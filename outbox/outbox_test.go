@@ -22,9 +22,9 @@ import (
 
 	"github.com/pawl-go/pawl"
 	_ "github.com/pawl-go/pawl/engine/postgres"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/servers"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/servers"
 	"github.com/pawl-go/pawl/outbox"
 )
 

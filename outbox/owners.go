@@ -5,7 +5,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 // Owners is the SQL that lets several applications share the outbox table, by giving each row an owner. Run it after

@@ -1,6 +1,6 @@
 package pawltest
 
-import "github.com/pawl-go/pawl/engine"
+import "github.com/pawl-go/pawl/internal/contract/engine"
 
 // Cancels makes [Explore] also test cancellations, with up to n in one run. The default is 0. Each invocation that the
 // scenario starts with pawl.Go or Workflow.Start is canceled at every step at which it, a callee or a child can fail.

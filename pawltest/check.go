@@ -4,7 +4,7 @@ import (
 	"errors"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // Check tests whether a next release is compatible with the data in this world. It calls register on a new app, and

@@ -8,7 +8,7 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // client makes the scenario's calls, as a client outside the process. It outlives

@@ -6,10 +6,10 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/probe"
-	"github.com/pawl-go/pawl/internal/testkit/sim"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/trace"
+	"github.com/pawl-go/pawl/internal/devtools/sim"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 // Component is one worker of the application under test. [World.Host] returns one. You can kill, pause, drain and

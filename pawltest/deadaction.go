@@ -3,8 +3,8 @@ package pawltest
 import (
 	"context"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 var _ probe.Mortal = observer{}

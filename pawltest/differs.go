@@ -1,8 +1,8 @@
 package pawltest
 
 import (
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // build stands for one code. A scenario can bring other code with another worker, or with Component.Restart.

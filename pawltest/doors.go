@@ -8,7 +8,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // The engines of tests have URLs with a scheme of their own: "pawltest:7/0" is the

@@ -3,8 +3,8 @@ package pawltest
 import (
 	"slices"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 // One schedule of Explore has each run replayed after each of its steps. It has no failures and no successors: the schedules

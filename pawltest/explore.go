@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/shell"
+	"github.com/pawl-go/pawl/internal/sys/shell"
 )
 
 var replayFlag = flag.String("pawltest.schedule", "",

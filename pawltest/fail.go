@@ -3,7 +3,7 @@ package pawltest
 import (
 	"slices"
 
-	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 // nextFailure is a failure requested by FailNext.

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"unsafe"
 
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // A plain field goes wrong in two ways: it is lost when its actor leaves memory, and it keeps the change of a method that has failed.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // LostAnswers makes [Explore] also test lost responses, with up to n in one run. The default is 0. The action runs and

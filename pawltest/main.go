@@ -5,9 +5,9 @@ import (
 	"os"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/encryption"
-	"github.com/pawl-go/pawl/internal/testengine"
-	"github.com/pawl-go/pawl/internal/webhook"
+	"github.com/pawl-go/pawl/internal/engine/encryption"
+	"github.com/pawl-go/pawl/internal/server/webhook"
+	"github.com/pawl-go/pawl/internal/worker/testengine"
 )
 
 // productionVariables lead to the systems of a real deployment, or only fit its engine.

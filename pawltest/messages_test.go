@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/testkit/messages"
+	"github.com/pawl-go/pawl/internal/test/kit/messages"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -26,7 +26,7 @@ func mailingOnce(workflow func(ctx context.Context, send func()) error) func(*pa
 	}
 }
 
-// TestMessages compares the reports of Explore on the usual mistakes with test/messages/pawltest.txt.
+// TestMessages compares the reports of Explore on the usual mistakes with internal/test/messages/pawltest.txt.
 func TestMessages(t *testing.T) {
 	golden := messages.Open(t, "pawltest")
 	for situation, scenario := range map[string]func(*pawltest.World){

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/mutant"
+	"github.com/pawl-go/pawl/internal/sys/mutant"
 	"github.com/pawl-go/pawl/pawltest"
 )
 

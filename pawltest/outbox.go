@@ -6,8 +6,8 @@ import (
 	"net"
 	"sync"
 
-	"github.com/pawl-go/pawl/internal/outboxfeed"
-	"github.com/pawl-go/pawl/internal/probe"
+	"github.com/pawl-go/pawl/internal/worker/outboxfeed"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 // Outbox makes the world relay the table pawl_outbox, in place of outbox.Register. Whenever all goroutines wait, the

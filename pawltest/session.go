@@ -6,9 +6,9 @@ import (
 	"sync"
 	"sync/atomic"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/replay"
-	"github.com/pawl-go/pawl/internal/testkit/sim"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/devtools/sim"
+	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
 // session is a worker's session: a simulated one, with places to fail before

@@ -17,14 +17,14 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local/memdisk"
-	"github.com/pawl-go/pawl/engine/trace"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/outboxfeed"
-	"github.com/pawl-go/pawl/internal/wording"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/trace"
+	"github.com/pawl-go/pawl/internal/contract/wording"
+	"github.com/pawl-go/pawl/internal/engine/local/memdisk"
+	"github.com/pawl-go/pawl/internal/spec/check"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/outboxfeed"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/spec/check"
 )
 
 // World is the simulated environment that [Run] and [Explore] pass to your scenario: the real engine, with a virtual

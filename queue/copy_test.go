@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 	"github.com/pawl-go/pawl/queue/memfs"
 )
 

@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 )
 
 // TestFilesAreGone: a queue whose files are deleted or moved rejects appends, with any durability.

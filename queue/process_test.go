@@ -18,9 +18,9 @@ import (
 
 	"go.uber.org/goleak"
 
-	"github.com/pawl-go/pawl/internal/testkit/platform"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 func TestMain(m *testing.M) {

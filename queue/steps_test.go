@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 	"github.com/pawl-go/pawl/queue/memfs"
 )
 

@@ -8,8 +8,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestAgentFrameworks runs the same scenarios with each adapter and its real framework, against a scripted model on

@@ -16,7 +16,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // terminated is the exit code with which a JVM and Next.js report SIGTERM, after an orderly end.

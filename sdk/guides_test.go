@@ -8,8 +8,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestGuides runs the programs of guides. examples/tutorial runs those in Go.

@@ -12,8 +12,8 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/sys/ports"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // failingPartner redirects its second request to a closed port, and goes down during its fourth.

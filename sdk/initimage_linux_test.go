@@ -20,7 +20,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestInitImages follows the README of pawl init to an image, and runs that image on PostgreSQL as a user without a name

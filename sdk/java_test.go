@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 var long = flag.Bool("long", false, "also run the test that fetches the compiler of Kotlin, and the whole tutorial of Java")

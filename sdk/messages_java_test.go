@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/messages"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/messages"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 func TestMessagesInJava(t *testing.T) {

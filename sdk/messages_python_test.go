@@ -7,11 +7,11 @@ import (
 	"regexp"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/messages"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/messages"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
-// The errors and warnings that a Python user meets are those of test/messages/python.txt, and give no advice for another language.
+// The errors and warnings that a Python user meets are those of internal/test/messages/python.txt, and give no advice for another language.
 func TestMessagesInPython(t *testing.T) {
 	t.Parallel()
 	otherLanguage := regexp.MustCompile(`\b(Go|Java|TypeScript|FormerStep|RegisterError)\b`)

@@ -8,10 +8,10 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/messages"
+	"github.com/pawl-go/pawl/internal/test/kit/messages"
 )
 
-// TestMessagesInTypeScript keeps the errors and warnings that a user of the TypeScript package meets in test/messages/typescript.txt.
+// TestMessagesInTypeScript keeps the errors and warnings that a user of the TypeScript package meets in internal/test/messages/typescript.txt.
 func TestMessagesInTypeScript(t *testing.T) {
 	t.Parallel()
 	golden := messages.Open(t, "typescript")

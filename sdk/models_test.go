@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestPydantic runs the tests of models, which TestPython skips on a Python without pydantic.

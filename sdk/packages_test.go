@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestPackages builds the packages for this system, installs each into an empty project, and

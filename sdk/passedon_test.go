@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestPassedOnErrors: a redo begins at the step whose exception the run has passed on, whatever the messages are.

@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // peers are the programs in testdata, by the type that they host.

@@ -13,9 +13,9 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/bench/rounds"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 func TestMain(m *testing.M) {
@@ -133,7 +133,7 @@ func TestBenchLanguages(t *testing.T) {
 
 func TestBenchRehearsal(t *testing.T) {
 	t.Parallel()
-	if out := run(t, "", sources(t), rig.Python(t), "../bench/rehearsal/rehearsal.py", "100"); !strings.HasPrefix(out, "order: 100 continue") {
+	if out := run(t, "", sources(t), rig.Python(t), "../internal/bench/rehearsal/rehearsal.py", "100"); !strings.HasPrefix(out, "order: 100 continue") {
 		t.Error(out)
 	}
 }

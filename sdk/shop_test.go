@@ -11,10 +11,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/servers"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
 // shopGates holds the commits of reservations at the lock 1, and those of payments at the lock 2.

@@ -10,8 +10,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 func TestSpringChecksWithItsBeansAndSettings(t *testing.T) {

@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 const bookingsJar = "java -jar target/bookings-1.jar"

@@ -6,7 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // testTypeScriptToolchains builds a workspace of pnpm in three ways. Its workflow has a package of its own. Each server runs away from the workspace.

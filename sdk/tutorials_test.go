@@ -14,7 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // testTutorials follows the tutorials of Go, TypeScript and Python. Their blocks of sh install Pawl from a checkout,

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/config"
-	"github.com/pawl-go/pawl/queue/replica/core"
 	"github.com/pawl-go/pawl/service"
 )
 

@@ -7,7 +7,7 @@ import (
 	"math"
 	"sync"
 
-	"github.com/pawl-go/pawl/internal/progress"
+	"github.com/pawl-go/pawl/internal/replica/progress"
 	"github.com/pawl-go/pawl/queue"
 )
 

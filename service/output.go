@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/pawl-go/pawl/internal/progress"
+	"github.com/pawl-go/pawl/internal/replica/progress"
 	"github.com/pawl-go/pawl/queue"
 )
 

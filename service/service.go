@@ -8,7 +8,7 @@ import (
 	"reflect"
 	"sync/atomic"
 
-	"github.com/pawl-go/pawl/internal/progress"
+	"github.com/pawl-go/pawl/internal/replica/progress"
 	"github.com/pawl-go/pawl/queue"
 )
 

@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/pawl-go/pawl/internal/progress"
+	"github.com/pawl-go/pawl/internal/replica/progress"
 	"github.com/pawl-go/pawl/queue"
 )
 

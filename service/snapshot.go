@@ -10,7 +10,7 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/progress"
+	"github.com/pawl-go/pawl/internal/replica/progress"
 )
 
 const snapshotSuffix = ".snapshot"

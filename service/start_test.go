@@ -13,7 +13,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/memfs"
 )

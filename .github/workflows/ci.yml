@@ -72,10 +72,10 @@ jobs:
         run: make test
       - if: runner.os == 'Windows'
         name: make test, without make
-        run: go run ./internal/testkit/suites gate core
+        run: go run ./internal/test/suites gate core
       - if: ${{ !cancelled() }}
         name: hello, the demo, a backup and the Python SDK
-        run: go test -tags packages -count=1 -timeout 30m ./test/foreign
+        run: go test -tags packages -count=1 -timeout 30m ./internal/test/foreign
 
   govulncheck:
     runs-on: ubuntu-24.04

@@ -7,8 +7,8 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // inputInPlan stands for the input of a run among the steps of a plan.

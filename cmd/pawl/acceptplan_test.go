@@ -5,10 +5,10 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/rules/replay"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 func differingRun(id string, plan *engine.AcceptPlan) *v1.Invocation {

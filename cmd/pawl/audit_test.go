@@ -9,9 +9,9 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/audit"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/contract/audit"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // operated is the application orders at the URL of an engine.

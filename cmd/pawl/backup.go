@@ -12,12 +12,12 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine/local"
-	"github.com/pawl-go/pawl/internal/backup"
-	"github.com/pawl-go/pawl/internal/encryption"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/shell"
+	"github.com/pawl-go/pawl/internal/engine/backup"
+	"github.com/pawl-go/pawl/internal/engine/encryption"
+	"github.com/pawl-go/pawl/internal/engine/local"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/sys/shell"
 )
 
 func (c *commands) backupCommand() *cobra.Command {

@@ -16,10 +16,10 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/internal/engine/local"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // This file has the places in which TestDamage harms files.

@@ -11,9 +11,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/tripwire"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/tripwire"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // These tests follow docs/operate/engine-bug.md.

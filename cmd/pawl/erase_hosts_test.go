@@ -12,7 +12,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // A run's page is in a blob file of each host, and a drawer's sheet in a table. Both have been in the journal and in the history. One

@@ -16,7 +16,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // random puts a random text into a variable. Compression leaves such a text as it is, except in Zstandard.

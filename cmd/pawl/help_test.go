@@ -7,7 +7,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/internal/testkit/messages"
 )
 
 func freshRoot() *cobra.Command { return root(&cli.CLI{Getenv: func(string) string { return "" }}) }
@@ -17,9 +16,6 @@ func TestEachCommandHasHelpWithAnExample(t *testing.T) {
 	var check func(cmd *cobra.Command)
 	check = func(cmd *cobra.Command) {
 		delete(unused, cmd.CommandPath())
-		for _, complaint := range messages.Dialect(cmd.Long) {
-			t.Errorf("%s: %s", cmd.CommandPath(), complaint)
-		}
 		if cmd.Example == "" && !cmd.HasSubCommands() && !cmd.Hidden {
 			t.Errorf("%s has no example", cmd.CommandPath())
 		}

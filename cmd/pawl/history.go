@@ -6,7 +6,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/report"
 )
 
 func (c *commands) historyCommand() *cobra.Command {

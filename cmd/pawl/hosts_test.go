@@ -19,12 +19,12 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/spec/check"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/spec/check"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // trio is pawl serve on three hosts, each a process.

@@ -6,8 +6,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 )
 
 func (c *commands) indexesCommand() *cobra.Command {

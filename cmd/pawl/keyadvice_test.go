@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/encryption"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/engine/encryption"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 var wrappingKey = regexp.MustCompile(`the first key wraps the data key; its id is (\w+)`)

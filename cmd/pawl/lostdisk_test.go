@@ -15,10 +15,10 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/serve"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/hosts"
-	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/hosts"
+	"github.com/pawl-go/pawl/internal/engine/remote"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/system"
 )
 

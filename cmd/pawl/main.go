@@ -2,7 +2,7 @@
 // their state and its invocations, does an operator's work, and measures.
 //
 // It finds the application by --engine, PAWL_ENGINE, ./data/pawl.sock and 127.0.0.1:7070,
-// in this order, and speaks /v1 to it (internal/httpapi/v1). The exit codes are those
+// in this order, and speaks /v1 to it (internal/server/httpapi/v1). The exit codes are those
 // of the table there.
 //
 // The commands for actors are here, one file for each noun. The others have packages in internal:
@@ -18,12 +18,12 @@ import (
 	"slices"
 	"syscall"
 
-	"github.com/pawl-go/pawl/bench"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/kafka"      // for --engine kafka://...
 	_ "github.com/pawl-go/pawl/engine/postgres" // for --engine postgres://...
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/bench"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 func main() {

@@ -16,7 +16,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/sys/ports"
-	"github.com/pawl-go/pawl/internal/testkit/messages"
+	"github.com/pawl-go/pawl/internal/test/kit/messages"
 )
 
 // operatorMistakes has command lines for the application of openMessageShop. None of them changes anything.

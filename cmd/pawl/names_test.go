@@ -9,12 +9,12 @@ import (
 	"github.com/spf13/pflag"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestNamesOfCommands checks that each released command, alias and flag is still accepted.
 func TestNamesOfCommands(t *testing.T) {
-	listed, err := os.ReadFile("../../api/commands.txt")
+	listed, err := os.ReadFile("../../internal/test/api/commands.txt")
 	succeeds(t, err)
 	var lines []string
 	var visit func(path string, cmd *cobra.Command)

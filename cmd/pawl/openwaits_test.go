@@ -3,9 +3,9 @@ package main
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // The engine calls a run running during the first second of its wait, which no script can be sure to meet.

@@ -17,7 +17,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 const (

@@ -43,7 +43,7 @@ func TestPagesNameRealCommands(t *testing.T) {
 		if isFetchedOrBuilt && d.IsDir() {
 			return fs.SkipDir
 		}
-		isPage, hasMessages := slices.Contains([]string{".md", ".tmpl"}, path.Ext(file)), path.Dir(file) == "test/messages"
+		isPage, hasMessages := slices.Contains([]string{".md", ".tmpl"}, path.Ext(file)), path.Dir(file) == "internal/test/messages"
 		if err != nil || !isPage && !hasMessages {
 			return err
 		}

@@ -9,11 +9,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine/local"
-	"github.com/pawl-go/pawl/engine/remote/wire"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/wording"
+	"github.com/pawl-go/pawl/internal/contract/wording"
+	"github.com/pawl-go/pawl/internal/engine/local"
+	"github.com/pawl-go/pawl/internal/engine/remote/wire"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 )
 
 func (c *commands) psCommand() *cobra.Command {

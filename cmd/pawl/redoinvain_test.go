@@ -8,7 +8,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // The release v2 renames the charge of an open run. The list of releases, a bar and the current release survive a backup and a restore.

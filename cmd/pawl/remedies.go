@@ -4,9 +4,9 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/wording"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // remedyWidth is the width at which the prose of a remedy is wrapped. Commands stay whole, so that they can be pasted.

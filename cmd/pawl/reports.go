@@ -11,11 +11,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/wording"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
+	"github.com/pawl-go/pawl/internal/report"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 )
 
 // parameters are those of a route of /v1.

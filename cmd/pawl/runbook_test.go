@@ -15,9 +15,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/doctor"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // The tests of this file walk docs/operate/hosts.md.

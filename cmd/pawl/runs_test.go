@@ -18,8 +18,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/replay"
+	"github.com/pawl-go/pawl/internal/rules/replay"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 const subscription pawl.Workflow[string, string] = "subscription"

@@ -4,7 +4,7 @@ import (
 	"strings"
 	"testing"
 
-	v1 "github.com/pawl-go/pawl/internal/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 func TestRunsSkipEndsOnlyAParkedRun(t *testing.T) {

@@ -5,7 +5,7 @@ package main
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 func TestSettleFromAFileOnShards(t *testing.T) {

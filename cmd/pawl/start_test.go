@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // hostPlan hosts a workflow that returns its input. For the input "long" it makes a tail call first.

@@ -13,11 +13,11 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/report"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/wording"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
+	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 )
 
 func stepsPath(id string) string { return "/v1/invocations/" + v1.Segment(id) + "/steps" }

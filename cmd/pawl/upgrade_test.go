@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/engine/local"
+	"github.com/pawl-go/pawl/internal/engine/local"
 )
 
 // TestUpgrade stops all processes of the real release 0.10, and starts those of this build on their data.

@@ -20,7 +20,7 @@ package main
 import (
 	"golang.org/x/tools/go/analysis/singlechecker"
 
-	"github.com/pawl-go/pawl/internal/slips"
+	"github.com/pawl-go/pawl/internal/devtools/slips"
 )
 
 func main() { singlechecker.Main(slips.Analyzer) }

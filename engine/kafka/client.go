@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"github.com/pawl-go/pawl/engine/keeper"
-	"github.com/pawl-go/pawl/engine/shelf/redis"
+	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/shelf/redis"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 )

@@ -14,13 +14,13 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/keeper"
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/keeper"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // fake starts three brokers in memory, and returns the beginning of their URL.

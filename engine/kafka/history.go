@@ -8,10 +8,10 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kerr"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/tape"
-	"github.com/pawl-go/pawl/engine/tape/kafka"
-	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/engine/tape/kafka"
+	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
 // The engine works without its history, so a fault of that topic prevents no start. It causes a warning then, and not

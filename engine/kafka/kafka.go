@@ -13,12 +13,12 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/keeper"
-	"github.com/pawl-go/pawl/engine/shelf"
-	"github.com/pawl-go/pawl/engine/shelf/redis"
-	"github.com/pawl-go/pawl/engine/tape"
-	"github.com/pawl-go/pawl/engine/tape/kafka"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/shelf"
+	"github.com/pawl-go/pawl/internal/engine/shelf/redis"
+	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/engine/tape/kafka"
 )
 
 func init() { keeper.Register("kafka", parse) }

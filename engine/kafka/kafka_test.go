@@ -12,12 +12,12 @@ import (
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
 
-	"github.com/pawl-go/pawl/engine"
 	_ "github.com/pawl-go/pawl/engine/kafka"
-	"github.com/pawl-go/pawl/engine/keeper"
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/servers"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
 var long = flag.Bool("long", false, "run the tests with three brokers, and with an outage of a minute")

@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	_ "github.com/pawl-go/pawl/engine/kafka"
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
 )
 
 func TestWrongURLs(t *testing.T) {

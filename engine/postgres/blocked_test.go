@@ -11,11 +11,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/engine/keeper"
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/engine/shelf"
-	"github.com/pawl-go/pawl/engine/tape"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/shelf"
+	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // blocked is a tape and a shelf that give a statement up after 2.1 s, the least time.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/internal/bus"
+	"github.com/pawl-go/pawl/internal/engine/bus"
 )
 
 // notifier implements bus.Bus with LISTEN and NOTIFY. A message is the payload of a notification, in base64, and the bell is the channel

@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgproto3"
 
-	"github.com/pawl-go/pawl/internal/bus"
+	"github.com/pawl-go/pawl/internal/engine/bus"
 )
 
 // The statements of a busConn. Their comment marks the session for endStalled.

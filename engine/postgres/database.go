@@ -15,7 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
 // database is a schema on a server. It implements keeper.Service.

@@ -16,11 +16,11 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/servers"
-	"github.com/pawl-go/pawl/queue/replica/faultnet"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
 // TestRunbook walks the procedures of docs/operating.md that can share a server.

@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // Examine checks the server and the tables. It needs no more rights than the engine.

@@ -5,8 +5,8 @@ package postgres_test
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // The log takes records meanwhile, so callers notice nothing.

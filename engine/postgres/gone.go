@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
 // A schema without tables is new, or its data are gone. Empty tables in the place of missing data would acknowledge

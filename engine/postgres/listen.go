@@ -8,7 +8,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/internal/bus"
+	"github.com/pawl-go/pawl/internal/engine/bus"
 )
 
 const (

@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/queue/replica/faultnet"
+	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 const relaySessions = `FROM pg_stat_activity WHERE starts_with(query, '/* pawl relay */')`

@@ -13,12 +13,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/engine/keeper"
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/engine/shelf"
-	"github.com/pawl-go/pawl/engine/tape"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
-	"github.com/pawl-go/pawl/internal/testkit/servers"
+	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/shelf"
+	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
 // store is the tape and the shelf of one tenure, for a role that owns only its schema.

@@ -13,9 +13,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/keeper/keepertest"
-	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
 )
 
 // createAsReleased creates the tables of the releases up to 0.9.

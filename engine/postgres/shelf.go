@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/internal/engine/shelf"
 )
 
 // files implements shelf.Shelf on the tables head, files, chunks with its rings, and cells.

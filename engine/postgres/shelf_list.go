@@ -6,7 +6,7 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/internal/engine/shelf"
 )
 
 // listFiles returns the files, the newest first. Each has its size, and its table if that is a single table which the role may

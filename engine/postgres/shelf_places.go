@@ -5,7 +5,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/pawl-go/pawl/engine/shelf"
+	"github.com/pawl-go/pawl/internal/engine/shelf"
 )
 
 // fileRings has the names of the rings of files. Files of one kind live about equally long: blob files for a Keep, the history

@@ -12,7 +12,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
 
-	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
 // table implements tape.Tape on the table pawl.log and its ring.

@@ -9,7 +9,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pawl-go/pawl/engine/postgres/internal/ring"
-	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
 type handed struct {

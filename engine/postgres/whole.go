@@ -7,7 +7,7 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/pawl-go/pawl/engine/postgres/internal/ring"
-	"github.com/pawl-go/pawl/engine/tape"
+	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
 // pg_restore creates the tables, fills them one by one, and adds each primary key after the rows of its table. A process

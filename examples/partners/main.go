@@ -24,7 +24,7 @@ import (
 	"net/http"
 	"os"
 
-	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 )
 
 func main() {

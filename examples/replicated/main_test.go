@@ -5,7 +5,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 func TestMasterIsKilled(t *testing.T) {

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/waiters"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/waiters"
 )
 
 // Append adds an entry at the source and returns its index; p is copied. It returns

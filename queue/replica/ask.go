@@ -8,7 +8,7 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/pawl-go/pawl/queue/replica/wire"
+	"github.com/pawl-go/pawl/internal/replica/wire"
 )
 
 // answerBytes is how much of answers may wait to be written to a peer. One that asks

@@ -9,9 +9,9 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/elect"
-	"github.com/pawl-go/pawl/queue/replica/wire"
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/elect"
+	"github.com/pawl-go/pawl/internal/replica/wire"
 )
 
 const electionName = "replica.election"

@@ -7,8 +7,8 @@ import (
 	"hash/crc32"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // piece is what one host sends another of a queue: a block as it lies in the

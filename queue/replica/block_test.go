@@ -11,9 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/wire"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/wire"
 )
 
 // sample is a queue with entries of all kinds over some cycles.

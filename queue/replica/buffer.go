@@ -3,8 +3,8 @@ package replica
 import (
 	"sync"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/wire"
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/wire"
 )
 
 const (

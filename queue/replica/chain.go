@@ -11,8 +11,8 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 const chainName = "replica.chain"

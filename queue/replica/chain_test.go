@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/memfs"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // longQueue is a queue with six cycles, with its chain.

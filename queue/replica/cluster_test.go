@@ -12,11 +12,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/faultnet"
 )
 
 // patience is how long a test waits for what must happen, on a busy machine.

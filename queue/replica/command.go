@@ -5,7 +5,7 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/core"
 )
 
 // results are the commands that wait for the core.

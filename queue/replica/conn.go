@@ -11,9 +11,9 @@ import (
 	"sync"
 	"sync/atomic"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/wire"
 	"github.com/pawl-go/pawl/internal/sys/socket"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/wire"
 )
 
 // outboxBytes is how much may wait to be written before streams pause, so that

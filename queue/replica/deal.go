@@ -4,8 +4,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // Events are usually processed by the goroutine of the queue, which takes all waiting ones

@@ -11,9 +11,9 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // smallDisk mounts a file system of 1 MiB, of which a file takes a part until the

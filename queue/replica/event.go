@@ -6,8 +6,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // Event is something that an operator may want to know.

@@ -4,7 +4,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/core"
 )
 
 // AppendMessage appends the frame of a message that has no entries.

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/faultnet"
 )
 
 // link is the proxy between two hosts, and the way from the first to the second.

@@ -6,9 +6,9 @@ import (
 	"fmt"
 	"net"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/wire"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/wire"
 )
 
 // protocol is what hosts speak after the handshake: frames, messages and control entries.

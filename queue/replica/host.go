@@ -10,8 +10,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // maxStrangers bounds the connections that have not proved who they are.

@@ -5,8 +5,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/pawl-go/pawl/internal/replica/wire"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
-	"github.com/pawl-go/pawl/queue/replica/wire"
 )
 
 // errForeign is the error for a host of another queue with the same name and addresses.

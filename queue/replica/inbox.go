@@ -3,7 +3,7 @@ package replica
 import (
 	"sync"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/core"
 )
 
 // inboxBytes is how much of other hosts may wait to be dealt with before their

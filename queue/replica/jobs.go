@@ -4,8 +4,8 @@ import (
 	"errors"
 	"sync"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // jobs is what one goroutine has to do, in order.

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/memfs"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // TestDeathAtEachStep: a host dies instead of its first effect in an operation, of

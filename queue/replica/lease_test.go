@@ -6,9 +6,9 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/faultnet"
 )
 
 // leaseCluster is three hosts whose source, host 1, has a short lease.

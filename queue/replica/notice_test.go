@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/wire"
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/wire"
 )
 
 // FuzzNotice: a notice names no file but a service's, and is read again as it was written.

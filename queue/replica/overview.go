@@ -7,8 +7,8 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // Overview is the status of a queue on all its hosts: each host's own report, and the

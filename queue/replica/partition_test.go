@@ -6,10 +6,10 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/replica/faultnet"
 )
 
 // isolate parts a host from all others: their connections end, or else nothing gets

@@ -9,12 +9,12 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/progress"
-	"github.com/pawl-go/pawl/internal/shell"
+	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/progress"
+	"github.com/pawl-go/pawl/internal/replica/waiters"
+	"github.com/pawl-go/pawl/internal/sys/shell"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
-	"github.com/pawl-go/pawl/queue/waiters"
 )
 
 func compare(a, b string) int { return cmp.Compare(a, b) }

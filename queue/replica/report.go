@@ -9,7 +9,7 @@ import (
 	"time"
 	"unicode"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/core"
 )
 
 // Report is a host's status of a queue, as it sends it to other hosts.

@@ -21,8 +21,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // authority issues certificates for hosts.

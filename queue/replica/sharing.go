@@ -9,7 +9,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/core"
 )
 
 // retryAfter is how often a host looks whether it has the entries by now that a position or a snapshot waits for.

@@ -8,8 +8,8 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 var errHostClosed = fmt.Errorf("the host has ended: %w", queue.ErrClosed)

@@ -9,8 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // The file of a shared snapshot, with numbers in little endian:

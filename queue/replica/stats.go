@@ -4,8 +4,8 @@ import (
 	"context"
 	"fmt"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // Stats is the status of a replicated queue at this host, for metrics and operators.

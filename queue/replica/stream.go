@@ -7,8 +7,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // stream sends entries to one host. It has a goroutine, run; a lone appender does the work

@@ -7,7 +7,7 @@ import (
 	"fmt"
 	"net"
 
-	"github.com/pawl-go/pawl/queue/replica/wire"
+	"github.com/pawl-go/pawl/internal/replica/wire"
 )
 
 // verifyServer checks the certificate of a host that was dialled: its chain, and

@@ -5,8 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/pawl-go/pawl/internal/replica/waiters"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/waiters"
 )
 
 // await waits until a waiter is called, or ctx ends.

@@ -25,8 +25,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/lines"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/server/lines"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 //go:embed cases/*.txt

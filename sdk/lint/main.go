@@ -16,7 +16,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 // exempt is the commit whose files the linters leave alone.

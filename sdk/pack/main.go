@@ -23,7 +23,7 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 // system holds the names of a system at npm, in a wheel and in Maven. The program is static, so the

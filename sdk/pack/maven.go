@@ -18,7 +18,7 @@ import (
 	"strings"
 	"text/template"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 //go:embed pom.xml.tmpl

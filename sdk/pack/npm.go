@@ -14,7 +14,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 func (s system) npmName() string { return "@pawl-go/" + s.os + "-" + s.cpu }

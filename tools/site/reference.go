@@ -8,7 +8,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 // reference is a page that the tree does not have, since it is made of doc comments or help texts.

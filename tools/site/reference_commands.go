@@ -9,7 +9,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 var (

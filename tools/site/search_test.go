@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/browser"
+	"github.com/pawl-go/pawl/internal/test/kit/browser"
 )
 
 // queriesFor has, for a page or a section in docs, the queries that must find it among their first three results.

@@ -18,7 +18,7 @@ var (
 )
 
 const (
-	console    = "internal/httpapi/console/web/"
+	console    = "internal/server/httpapi/console/web/"
 	mermaid    = "tools/site/node_modules/@mermaid-js/tiny/"
 	miniSearch = "tools/site/node_modules/minisearch/"
 )

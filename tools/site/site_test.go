@@ -18,7 +18,7 @@ import (
 	"testing"
 	"testing/fstest"
 
-	"github.com/pawl-go/pawl/internal/testkit/browser"
+	"github.com/pawl-go/pawl/internal/test/kit/browser"
 )
 
 var (

@@ -10,9 +10,9 @@ import (
 	"net/http"
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
-	"github.com/pawl-go/pawl/internal/chaos"
-	"github.com/pawl-go/pawl/internal/chaos/report"
-	"github.com/pawl-go/pawl/internal/httpapi/console"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos/report"
+	"github.com/pawl-go/pawl/internal/server/httpapi/console"
 )
 
 //go:embed web page.html

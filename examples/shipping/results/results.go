@@ -5,8 +5,8 @@ import (
 	"embed"
 	"io/fs"
 
-	"github.com/pawl-go/pawl/internal/chaos"
-	"github.com/pawl-go/pawl/internal/chaos/report"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos/report"
 )
 
 // Kept is the results on record.

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/examples/shipping"
-	"github.com/pawl-go/pawl/internal/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
 )
 
 // The invariants.

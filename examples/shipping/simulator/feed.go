@@ -7,7 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/examples/shipping"
-	"github.com/pawl-go/pawl/internal/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
 )
 
 // feed is all that the page shows. Times are seconds since the start.

@@ -7,7 +7,7 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
 )
 
 // Handler returns the routes /works, /check, /finish and /events for a plan of pawl chaos, and

@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
 // Renewing returns a function with the present tokens: first the own one, then those on the lines of the file

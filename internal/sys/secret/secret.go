@@ -10,7 +10,7 @@ import (
 	"runtime"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
 // least is the length in bytes below which a token can be guessed.

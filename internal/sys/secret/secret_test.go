@@ -7,7 +7,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 )
 
 func TestExposed(t *testing.T) {

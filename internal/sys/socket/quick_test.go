@@ -13,7 +13,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/socket"
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 )
 
 func quickPair(t *testing.T) (a, b net.Conn) {

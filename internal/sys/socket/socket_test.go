@@ -12,7 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 )
 
 // places gives a directory with a short path and one whose path is longer than a

@@ -13,7 +13,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/platform"
+	"github.com/pawl-go/pawl/internal/test/kit/platform"
 )
 
 // role is what the test binary does instead of the tests: "child" starts a "grandchild".

@@ -19,7 +19,7 @@ import (
 	"os"
 	"sync"
 
-	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
 // Pair names the files of a certificate, with its intermediate certificates, and of its

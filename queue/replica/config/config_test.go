@@ -11,8 +11,8 @@ import (
 
 	"github.com/cockroachdb/datadriven"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // TestFiles runs the scenario files; -rewrite writes down what comes out.

@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // hostIDVariable in a path stands for the id of the host.

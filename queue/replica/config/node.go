@@ -10,7 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/pawl-go/pawl/internal/human"
+	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
 // reader walks the nodes of a file and notes mistakes. Its methods return zero

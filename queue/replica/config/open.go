@@ -10,11 +10,11 @@ import (
 	"path/filepath"
 	"sync"
 
+	"github.com/pawl-go/pawl/internal/replica/control"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/control"
 )
 
 // Options are the settings of a host that are not in the file. The zero value is ready for use.

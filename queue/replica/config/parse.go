@@ -13,7 +13,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/pawl-go/pawl/queue/replica/core"
+	"github.com/pawl-go/pawl/internal/replica/core"
 )
 
 // The tags of the two forms.

@@ -4,7 +4,7 @@ from pathlib import Path
 
 from pawl._wire.duration import seconds
 
-CASES = Path(__file__).resolve().parents[3] / "internal/human/testdata/durations.json"
+CASES = Path(__file__).resolve().parents[3] / "internal/sys/human/testdata/durations.json"
 
 
 class Durations(unittest.TestCase):

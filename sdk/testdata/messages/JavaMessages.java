@@ -7,7 +7,7 @@ import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import pawl.Pawl;
 
-/** Causes the situations of test/messages/java.txt. It prints a line "== SITUATION" for each, and then the text that the user gets. */
+/** Causes the situations of internal/test/messages/java.txt. It prints a line "== SITUATION" for each, and then the text that the user gets. */
 public final class JavaMessages {
   private static final Logger LOGGER = Logger.getLogger("pawl");
   private static final List<String> LOGGED = new CopyOnWriteArrayList<>();

@@ -12,10 +12,10 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pawl-go/pawl/bench"
-	"github.com/pawl-go/pawl/bench/measure"
-	"github.com/pawl-go/pawl/bench/rounds"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/bench"
+	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/bench/rounds"
 )
 
 func (c *commands) benchCommand() *cobra.Command {

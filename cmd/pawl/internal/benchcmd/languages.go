@@ -7,9 +7,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/pawl-go/pawl/bench"
-	"github.com/pawl-go/pawl/bench/measure"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/bench"
+	"github.com/pawl-go/pawl/internal/bench/measure"
 )
 
 func (c *commands) benchLanguages() *cobra.Command {

@@ -7,7 +7,7 @@ import (
 	"io"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // Confirm asks a question on a terminal. Without one it refuses: a program

@@ -11,14 +11,14 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/encryption"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/httpapi/web"
-	"github.com/pawl-go/pawl/internal/member"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/encryption"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/server/httpapi/web"
+	"github.com/pawl-go/pawl/internal/server/member"
 	"github.com/pawl-go/pawl/internal/sys/inlet"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // guestPatience is how long a command waits for a keeper: longer than a take-over lasts.

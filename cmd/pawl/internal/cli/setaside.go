@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/local"
-	"github.com/pawl-go/pawl/engine/remote"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/local"
+	"github.com/pawl-go/pawl/internal/engine/remote"
 	"github.com/pawl-go/pawl/queue/replica"
 )
 

@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/probe"
-	"github.com/pawl-go/pawl/internal/release"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/sys/release"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 	"github.com/pawl-go/pawl/outbox"
 )
 

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/queue"
 )

@@ -13,9 +13,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine/local"
-	"github.com/pawl-go/pawl/internal/audit"
-	"github.com/pawl-go/pawl/internal/shell"
+	"github.com/pawl-go/pawl/internal/contract/audit"
+	"github.com/pawl-go/pawl/internal/engine/local"
+	"github.com/pawl-go/pawl/internal/sys/shell"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 )

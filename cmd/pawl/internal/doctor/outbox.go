@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
-	"github.com/pawl-go/pawl/engine/report"
+	"github.com/pawl-go/pawl/internal/report"
 )
 
 // examineOutbox reports the relay of the outbox, whose invocation keeps failing while rows cannot be sent.

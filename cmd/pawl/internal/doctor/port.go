@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/sys/system"
 )
 

@@ -12,8 +12,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/replica/control"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/control"
 )
 
 type appendFlags struct {

@@ -4,8 +4,8 @@ import (
 	"bufio"
 	"context"
 
+	"github.com/pawl-go/pawl/internal/replica/control"
 	"github.com/pawl-go/pawl/queue"
-	"github.com/pawl-go/pawl/queue/replica/control"
 )
 
 // entryOverhead is the most that an entry adds to the size of a batch, besides its payload (see queue.MaxEntry).

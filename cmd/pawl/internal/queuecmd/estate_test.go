@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/control"
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/queue/replica/config"
-	"github.com/pawl-go/pawl/queue/replica/control"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // estate runs the hosts of an example configuration on loopback.

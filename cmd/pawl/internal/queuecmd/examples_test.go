@@ -7,9 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica/config"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 const chronicleExamples = "queue/replica/config/testdata/reference-"

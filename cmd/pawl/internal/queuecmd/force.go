@@ -5,10 +5,10 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/pawl-go/pawl/internal/replica/control"
+	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/control"
-	"github.com/pawl-go/pawl/queue/replica/core"
 )
 
 // confirmForce asks before a take-over by force overrules a host that has, or may have, more entries.

@@ -7,8 +7,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/replica/control"
 	"github.com/pawl-go/pawl/queue/replica/config"
-	"github.com/pawl-go/pawl/queue/replica/control"
 )
 
 // TestRepairFromTheOthers: a damaged copy is put aside, and the host copies the queue

@@ -16,11 +16,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/replica/control"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/config"
-	"github.com/pawl-go/pawl/queue/replica/control"
 )
 
 // queueHost is a running `pawl queue serve`.

@@ -11,11 +11,11 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/replica/control"
 	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
-	"github.com/pawl-go/pawl/queue/replica/control"
-	"github.com/pawl-go/pawl/queue/replica/faultnet"
 )
 
 // threeHosts writes a file with three hosts and one queue. Host three dials host one

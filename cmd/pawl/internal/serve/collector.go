@@ -7,7 +7,7 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/memory"
+	"github.com/pawl-go/pawl/internal/sys/memory"
 )
 
 // headroom is the garbage that a small heap may gather between two collections. By default Go allows

@@ -11,9 +11,9 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/internal/memory"
-	"github.com/pawl-go/pawl/sidecar"
-	"github.com/pawl-go/pawl/sidecar/pair"
+	"github.com/pawl-go/pawl/internal/server/sidecar"
+	"github.com/pawl-go/pawl/internal/server/sidecar/pair"
+	"github.com/pawl-go/pawl/internal/sys/memory"
 )
 
 type commands struct{ *cli.CLI }

@@ -4,7 +4,7 @@ import (
 	"net"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/internal/httpapi/access"
+	"github.com/pawl-go/pawl/internal/server/httpapi/access"
 )
 
 // openDoor reads the people, once the token is known.

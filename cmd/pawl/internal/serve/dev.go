@@ -16,14 +16,14 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/engine/remote"
-	"github.com/pawl-go/pawl/internal/dev"
-	"github.com/pawl-go/pawl/internal/dispatch"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/lines"
-	"github.com/pawl-go/pawl/internal/member"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/devtools/dev"
+	"github.com/pawl-go/pawl/internal/engine/remote"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/lines"
+	"github.com/pawl-go/pawl/internal/server/member"
 	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // devCommand runs an application while its author edits it.

@@ -24,11 +24,11 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/lines"
-	"github.com/pawl-go/pawl/internal/lines/explore"
-	"github.com/pawl-go/pawl/internal/memory"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/lines"
+	"github.com/pawl-go/pawl/internal/server/lines/explore"
+	"github.com/pawl-go/pawl/internal/sys/memory"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/queue"
 )

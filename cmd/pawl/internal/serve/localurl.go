@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // takeLocalURL takes the data directory and the parameters of the engine from --engine local:DIR?PARAMETERS, and clears that flag.

@@ -9,9 +9,9 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/httpapi/v1/client"
-	"github.com/pawl-go/pawl/internal/sqlstate"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/sqlstate"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 )
 
 const outboxHelp = "the `URL` of your PostgreSQL, whose table pawl_outbox this process relays; default $PAWL_OUTBOX"

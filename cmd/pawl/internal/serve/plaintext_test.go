@@ -8,7 +8,7 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
 )

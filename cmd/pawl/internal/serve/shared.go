@@ -11,9 +11,9 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/audit"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/contract/audit"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
 // isRelay reports whether --engine names other processes of pawl serve.

@@ -8,8 +8,8 @@ import (
 	"net"
 	"time"
 
-	"github.com/pawl-go/pawl/engine/local"
-	"github.com/pawl-go/pawl/internal/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/engine/local"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 

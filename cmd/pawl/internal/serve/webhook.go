@@ -4,8 +4,8 @@ import (
 	"log/slog"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/engine"
-	"github.com/pawl-go/pawl/internal/webhook"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/server/webhook"
 )
 
 // The URL of the webhook has no flag, since it is usually a secret, and other users can read the arguments of a process.

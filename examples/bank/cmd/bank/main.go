@@ -17,8 +17,8 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/examples/bank"
-	"github.com/pawl-go/pawl/test/crash"
-	"github.com/pawl-go/pawl/test/examples/bankrun"
+	"github.com/pawl-go/pawl/internal/test/crash"
+	"github.com/pawl-go/pawl/internal/test/examples/bankrun"
 )
 
 func main() {

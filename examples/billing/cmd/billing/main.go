@@ -18,8 +18,8 @@ import (
 	"strconv"
 	"syscall"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
-	"github.com/pawl-go/pawl/test/examples/billingrun"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/examples/billingrun"
 )
 
 func main() {

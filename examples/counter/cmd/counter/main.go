@@ -15,8 +15,8 @@ import (
 	"os/signal"
 	"path/filepath"
 
-	"github.com/pawl-go/pawl/test/crash"
-	"github.com/pawl-go/pawl/test/examples/counterrun"
+	"github.com/pawl-go/pawl/internal/test/crash"
+	"github.com/pawl-go/pawl/internal/test/examples/counterrun"
 )
 
 // moments are the points at which the program is killed, and the value after one

@@ -8,9 +8,9 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/examples/flights"
-	"github.com/pawl-go/pawl/spec/check"
-	"github.com/pawl-go/pawl/test/crash"
-	"github.com/pawl-go/pawl/test/examples/flightsrun"
+	"github.com/pawl-go/pawl/internal/spec/check"
+	"github.com/pawl-go/pawl/internal/test/crash"
+	"github.com/pawl-go/pawl/internal/test/examples/flightsrun"
 )
 
 func TestMain(m *testing.M) {

@@ -8,10 +8,10 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/pawl-go/pawl/spec/check"
-	"github.com/pawl-go/pawl/test/crash"
-	"github.com/pawl-go/pawl/test/crash/hosts"
-	"github.com/pawl-go/pawl/test/examples/flightsrun"
+	"github.com/pawl-go/pawl/internal/spec/check"
+	"github.com/pawl-go/pawl/internal/test/crash"
+	"github.com/pawl-go/pawl/internal/test/crash/hosts"
+	"github.com/pawl-go/pawl/internal/test/examples/flightsrun"
 )
 
 // report is the result of a run.

@@ -18,7 +18,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/ports"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // A real Prometheus scrapes the demo. The query of each panel of the dashboard, and that of each

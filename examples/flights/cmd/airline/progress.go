@@ -7,8 +7,8 @@ import (
 	"strings"
 	"time"
 
-	"github.com/pawl-go/pawl/test/crash"
-	"github.com/pawl-go/pawl/test/crash/hosts"
+	"github.com/pawl-go/pawl/internal/test/crash"
+	"github.com/pawl-go/pawl/internal/test/crash/hosts"
 )
 
 // style is the style of text: colours are used on a terminal that supports them.

@@ -15,8 +15,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/pawl-go/pawl/test/crash"
-	"github.com/pawl-go/pawl/test/examples/karrun"
+	"github.com/pawl-go/pawl/internal/test/crash"
+	"github.com/pawl-go/pawl/internal/test/examples/karrun"
 )
 
 func main() {

@@ -6,8 +6,8 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/pawl-go/pawl/test/crash"
-	"github.com/pawl-go/pawl/test/examples/karrun"
+	"github.com/pawl-go/pawl/internal/test/crash"
+	"github.com/pawl-go/pawl/internal/test/examples/karrun"
 )
 
 func TestMain(m *testing.M) {

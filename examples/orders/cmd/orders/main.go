@@ -12,8 +12,8 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
-	"github.com/pawl-go/pawl/test/examples/ordersrun"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/examples/ordersrun"
 )
 
 func main() {

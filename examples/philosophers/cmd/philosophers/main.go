@@ -11,8 +11,8 @@ import (
 	"os/signal"
 	"syscall"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
-	"github.com/pawl-go/pawl/test/examples/philosophersrun"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/examples/philosophersrun"
 )
 
 func main() {

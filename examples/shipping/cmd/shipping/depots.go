@@ -10,7 +10,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/examples/shipping"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 // foreignDepots returns the command of a replica of depots that is not in Go.

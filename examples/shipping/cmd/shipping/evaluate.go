@@ -13,7 +13,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
 )
 
 // evaluation is the flags of the command evaluate.

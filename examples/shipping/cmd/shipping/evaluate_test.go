@@ -7,8 +7,8 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
-	"github.com/pawl-go/pawl/internal/chaos"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestSittings runs a small sitting with every kind of failure. Kafka, whose keeper is that of

@@ -15,10 +15,10 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
-	"github.com/pawl-go/pawl/internal/chaos"
-	"github.com/pawl-go/pawl/internal/chaos/report"
-	"github.com/pawl-go/pawl/internal/testkit/browser"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos/report"
+	"github.com/pawl-go/pawl/internal/test/kit/browser"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // drawn counts the marks in a frame of the map, beside the numbers of the feed.
@@ -132,7 +132,7 @@ func double(t *testing.T, s site) {
 }
 
 // consoleTools is the directory in which the tests of the console install axe-core.
-const consoleTools = "../../../../internal/httpapi/console/testdata"
+const consoleTools = "../../../../internal/server/httpapi/console/testdata"
 
 func accessible(t *testing.T, p *browser.Page) {
 	axe, err := os.ReadFile(consoleTools + "/node_modules/axe-core/axe.min.js")

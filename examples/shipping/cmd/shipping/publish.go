@@ -13,9 +13,9 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
-	"github.com/pawl-go/pawl/internal/chaos"
-	"github.com/pawl-go/pawl/internal/chaos/report"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos/report"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 // The part of docs/reference/evaluation.md between these lines is generated.

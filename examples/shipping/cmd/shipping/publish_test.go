@@ -7,7 +7,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
-	"github.com/pawl-go/pawl/internal/testkit/rig"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 func TestGuideShowsTheResults(t *testing.T) {

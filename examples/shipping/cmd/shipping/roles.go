@@ -16,7 +16,7 @@ import (
 	"github.com/pawl-go/pawl/examples/shipping"
 	"github.com/pawl-go/pawl/examples/shipping/page"
 	"github.com/pawl-go/pawl/examples/shipping/simulator"
-	"github.com/pawl-go/pawl/internal/httpapi/web"
+	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 )
 

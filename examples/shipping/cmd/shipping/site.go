@@ -15,11 +15,11 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/pawl-go/pawl/examples/shipping/results"
-	"github.com/pawl-go/pawl/internal/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
 	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/sys/system"
-	"github.com/pawl-go/pawl/internal/testkit/servers"
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
 // single is the engine that is one pawl serve.

@@ -9,7 +9,7 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/chaos"
+	"github.com/pawl-go/pawl/internal/devtools/chaos"
 )
 
 func watch(ctx context.Context, args []string) error {

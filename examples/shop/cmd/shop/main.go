@@ -12,8 +12,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/testkit/spawn"
-	"github.com/pawl-go/pawl/test/examples/shoprun"
+	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/examples/shoprun"
 )
 
 func main() {

@@ -1,4 +1,4 @@
-"""Durations as people type them. The engine reads the same forms: internal/human/testdata/durations.json."""
+"""Durations as people type them. The engine reads the same forms: internal/sys/human/testdata/durations.json."""
 
 import re
 from contextlib import suppress

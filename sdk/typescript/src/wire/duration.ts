@@ -1,4 +1,4 @@
-// Durations as people type them. The engine reads the same forms: internal/human/testdata/durations.json.
+// Durations as people type them. The engine reads the same forms: internal/sys/human/testdata/durations.json.
 
 type Unit = 'ms' | 's' | 'm' | 'h' | 'd' | 'w' | 'min' | `${'second' | 'minute' | 'hour' | 'day' | 'week'}${'' | 's'}`
 

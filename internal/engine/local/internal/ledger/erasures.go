@@ -1,0 +1,47 @@
+package ledger
+
+import (
+	"context"
+	"iter"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+)
+
+// ErasureMark names an erased actor or invocation.
+type ErasureMark string
+
+// InvocationMark returns the mark of an erased invocation.
+func InvocationMark(id engine.ID) ErasureMark { return ErasureMark("i" + idKey(id)) }
+
+// ActorMark returns the mark of an erased actor. It is a digest, since the id of an actor may name a person.
+func ActorMark(a engine.Actor) ErasureMark {
+	return ErasureMark("a" + string(digest([]byte(partsKey(a.Type, a.ID)))))
+}
+
+// Erasure is a mark, and the last record that the mark is for.
+type Erasure struct {
+	Mark ErasureMark
+	UpTo engine.Position
+}
+
+// SetErasure stores a mark for the records up to a position. The position 0 removes the mark.
+func (x *Changes) SetErasure(m ErasureMark, upTo engine.Position) {
+	var value []byte
+	if upTo != 0 {
+		value = []byte(numberKey(uint64(upTo)))
+	}
+	x.Set(mapErased, string(m), value)
+}
+
+// Erasures yields all marks.
+func (r Reader) Erasures() iter.Seq2[Erasure, error] {
+	return each(context.Background(), r, mapErased, "", "", smallPage, func(c engine.Cell) (Erasure, error) { return decodeErasure(c), nil })
+}
+
+func decodeErasure(c engine.Cell) Erasure {
+	return Erasure{ErasureMark(c.Entry), engine.Position(firstNumber(string(c.Value)))}
+}
+
+// HoldsErasures reports whether a cell of an actor is the map of the marks. A backup leaves that map out, since
+// a copy has other positions, and nothing that is erased.
+func HoldsErasures(a engine.Actor, cell string) bool { return a == Actor && cell == mapErased }

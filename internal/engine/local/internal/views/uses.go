@@ -1,0 +1,135 @@
+package views
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/internal/report"
+)
+
+// Data is all that the engine has recorded, for Uses. Each method takes the engine's mutex itself.
+type Data interface {
+	// EachInMemory calls visit, without the mutex, for each invocation in memory with its undos.
+	EachInMemory(visit func(r *engine.Request, undos []*engine.Request))
+	// EachStored calls visit for the row of each invocation on disk.
+	EachStored(ctx context.Context, visit func(row []byte) error) error
+	EachReminder(typ string, visit func(*engine.Reminder)) error
+	ActorsFrom(typ, from string, limit int) (ids []string, _ error)
+	Cells(engine.Actor) ([]engine.Cell, error)
+	MapNames(engine.Actor) ([]string, error)
+	Entries(a engine.Actor, name, from string, limit int) ([]engine.Cell, error)
+}
+
+// survey finds the names of one actor type in all recorded data, while the engine continues.
+type survey struct {
+	report.Uses
+	data Data
+	typ  string // "": it finds the types that invocations and their undos name
+}
+
+// Uses returns the methods, cells and maps of a type that the data need.
+func Uses(ctx context.Context, data Data, typ string) ([]*report.Use, error) {
+	s := &survey{data: data, typ: typ}
+	data.EachInMemory(s.invocation)
+	err := data.EachStored(ctx, func(row []byte) error {
+		p, err := flow.DecodeStored(row)
+		if err == nil {
+			s.invocation(p.Request, p.Undos())
+		}
+		return err
+	})
+	if err == nil && typ != "" {
+		err = cmp.Or(data.EachReminder(typ, s.reminder), s.state(ctx))
+	}
+	return s.All(), err
+}
+
+func (s *survey) invocation(r *engine.Request, undos []*engine.Request) {
+	switch {
+	case s.typ == "":
+		for _, x := range append([]*engine.Request{r}, undos...) {
+			s.Add(report.UseType, x.Actor.Type, "", nil)
+		}
+	case r.Actor.Type != s.typ || engine.Method{Name: r.Method}.Internal():
+	case r.IsReport(): // its After has the explanation
+		if r.Undo.When == engine.UndoHeld {
+			s.Add(report.UseMethod, r.Method, fmt.Sprintf("a held undo for %v", r.Actor), r.Payload)
+		}
+	case r.After != nil && r.After.Join != nil && r.After.Join.All:
+		s.Add(report.UseAnswers, r.Method, fmt.Sprintf("the step after a wait for many of %v", r.Actor), nil)
+	case r.After != nil:
+		s.Add(report.UseAnswer, r.Method, fmt.Sprintf("the step after a wait for an event of %v", r.Actor), nil)
+	default:
+		s.Add(report.UseMethod, r.Method, fmt.Sprintf("a request for %v", r.Actor), r.Payload)
+	}
+	for _, u := range undos {
+		switch {
+		case u.Actor.Type != s.typ:
+		case u.Undo.When == engine.UndoDeferred:
+			s.Add(report.UseAnswer, u.Method, fmt.Sprintf("a deferred method of %v", u.Actor), nil)
+		default:
+			s.Add(report.UseMethod, u.Method, fmt.Sprintf("an undo for %v", u.Actor), u.Payload)
+		}
+	}
+}
+
+func (s *survey) reminder(r *engine.Reminder) {
+	s.Add(report.UseMethod, r.Method, fmt.Sprintf("the schedule %q of %v", r.Name, r.Actor), r.Payload)
+}
+
+// surveyPage is large, since each page of ids costs a walk over the actors in memory.
+const surveyPage = 100_000
+
+func (s *survey) state(ctx context.Context) error {
+	for from := ""; ; {
+		ids, err := s.data.ActorsFrom(s.typ, from, surveyPage)
+		if err != nil {
+			return err
+		}
+		for _, id := range ids {
+			if err := s.actor(ctx, engine.Actor{Type: s.typ, ID: id}); err != nil {
+				return err
+			}
+		}
+		if len(ids) < surveyPage {
+			return nil
+		}
+		from = ids[len(ids)-1] + "\x00"
+	}
+}
+
+func (s *survey) actor(ctx context.Context, a engine.Actor) error {
+	cells, err := s.data.Cells(a)
+	if err != nil {
+		return err
+	}
+	where := "the state of " + a.String()
+	for _, c := range cells {
+		s.Add(report.UseCell, c.Cell, where, c.Value)
+	}
+	names, err := s.data.MapNames(a)
+	for _, name := range names {
+		if err := s.entries(ctx, a, name); err != nil {
+			return err
+		}
+	}
+	return cmp.Or(err, context.Cause(ctx))
+}
+
+// entries reads the entries of one map of an actor.
+func (s *survey) entries(ctx context.Context, a engine.Actor, name string) error {
+	const page = 32
+	for from := ""; ; {
+		cells, err := s.data.Entries(a, name, from, page)
+		for _, c := range cells {
+			s.Add(report.UseMap, name, fmt.Sprintf("the entry %q of %v", c.Entry, a), c.Value)
+			from = c.Entry + "\x00"
+		}
+		if err = cmp.Or(err, ctx.Err()); err != nil || len(cells) < page {
+			return err
+		}
+	}
+}

@@ -1,0 +1,241 @@
+package local
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/views"
+)
+
+// Read implements engine.Session. A read-only method may run any number of times: if its
+// component ends meanwhile, another one runs it.
+func (s *session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, engine.Position, error) {
+	for {
+		m, err := s.awaitReader(ctx, r)
+		if err != nil {
+			return nil, 0, err
+		}
+		o, err := m.Handler.Read(ctx, r)
+		if err == nil {
+			return o, s.Last(), nil
+		}
+		select {
+		case <-m.Fenced:
+		default:
+			return nil, 0, err
+		}
+	}
+}
+
+// Ask implements engine.Session.
+func (s *session) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
+	m, err := s.named(q.Component)
+	if err != nil {
+		return nil, err
+	}
+	return query(s.e, "Ask", func() ([]byte, error) { return m.Handler.Ask(ctx, q) })
+}
+
+// named finds a living component.
+func (s *session) named(component string) (*flow.Member, error) {
+	s.e.mu.Lock()
+	defer s.e.mu.endRead()
+	if err := s.alive(); err != nil {
+		return nil, err
+	}
+	for _, m := range s.e.mu.members {
+		if m.Name == component {
+			return m, nil
+		}
+	}
+	return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("there is no worker %s", component)}
+}
+
+// awaitReader is like reader, but waits while no component hosts the type.
+func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*flow.Member, error) {
+	m, joined, err := s.reader(r)
+	if m != nil || err != nil {
+		return m, err
+	}
+	late := time.NewTimer(s.e.set.MissingTimeout)
+	defer late.Stop()
+	for m == nil && err == nil {
+		select {
+		case <-joined:
+		case <-s.m.Fenced:
+		case <-s.e.quit:
+			return nil, unavailable(errClosed)
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
+		case <-late.C:
+			return nil, &engine.Error{
+				Code: engine.ErrNoHost, Actor: r.Actor.String(), Method: r.Method,
+				Err: fmt.Errorf("no worker has hosted %q for %v%s", r.Actor.Type, s.e.set.MissingTimeout, s.e.set.inDirectory()+adviceOnHost),
+			}
+		}
+		m, joined, err = s.reader(r)
+	}
+	return m, err
+}
+
+// reader finds a component that has r's method as a read-only one: that of the actor,
+// if it has. If nobody hosts the type it gives a channel that is closed when another
+// component has joined.
+func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan struct{}, err error) {
+	s.e.mu.Lock()
+	defer s.e.mu.endRead()
+	if err := s.alive(); err != nil {
+		return nil, nil, err
+	}
+	f := s.e.mu.flow
+	a, hosts := f.Actors.Get(r.Actor), f.Releases.Unbarred(f.Placement.Hosts[r.Actor.Type])
+	hosts = f.Releases.Preferred(hosts, r.Method, flow.Hosting.MayRead)
+	oldest := flow.OldestFor(r.Actor, hosts, r.Method, flow.Hosting.MayRead)
+	for _, o := range hosts {
+		if o.MayRead(r.Method) && (!o.Member.Build.Before(oldest) || a != nil && a.Component == o.Member) && (best == nil || a != nil && a.Component == o.Member) {
+			best = o.Member
+		}
+	}
+	switch {
+	case best != nil:
+		return best, nil, nil
+	case len(hosts) > 0:
+		return nil, nil, &engine.Error{Code: engine.ErrNoMethod, Actor: r.Actor.String(), Method: r.Method, Err: errors.New("no worker has such a read-only method")}
+	}
+	if s.e.mu.joined == nil {
+		s.e.mu.joined = make(chan struct{})
+	}
+	return nil, s.e.mu.joined, nil
+}
+
+// Load implements engine.Session.
+func (s *session) Load(_ context.Context, a engine.Actor) ([]engine.Cell, error) {
+	return query(s.e, "Load", func() ([]engine.Cell, error) { return s.e.load(a) })
+}
+
+// Lookup implements engine.Session.
+func (s *session) Lookup(_ context.Context, a engine.Actor, k engine.Key) (value []byte, exists bool, err error) {
+	value, err = query(s.e, "Lookup", func() (value []byte, err error) {
+		value, exists, err = s.e.lookup(a, k)
+		return value, err
+	})
+	return value, exists, err
+}
+
+// Scan implements engine.Session.
+func (s *session) Scan(_ context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
+	return query(s.e, "Scan", func() ([]engine.Cell, error) { return s.e.scan(a, cell, from, limit) })
+}
+
+// Reminders implements engine.Session.
+func (s *session) Reminders(_ context.Context, a engine.Actor) ([]engine.Reminder, error) {
+	return query(s.e, "Reminders", func() ([]engine.Reminder, error) { return s.reminders(a) })
+}
+
+func (s *session) reminders(a engine.Actor) ([]engine.Reminder, error) {
+	paged := s.e.pager.pin(a, 1)
+	defer s.e.pager.pin(a, -1)
+	var stored []engine.Reminder // are read first, since they may be loaded meanwhile
+	if paged {
+		for it, err := range s.e.storedReminders(a) {
+			if err != nil {
+				return nil, err
+			}
+			stored = append(stored, it.Reminder.Reminder)
+		}
+	}
+	list := append(s.e.remindersOf(a), stored...)
+	slices.SortStableFunc(list, func(x, y engine.Reminder) int { return cmp.Compare(x.Name, y.Name) })
+	return slices.CompactFunc(list, func(x, y engine.Reminder) bool { return x.Name == y.Name }), nil
+}
+
+func (e *Engine) remindersOf(a engine.Actor) []engine.Reminder {
+	e.mu.Lock()
+	defer e.mu.endRead()
+	list := []engine.Reminder{}
+	for _, r := range e.mu.flow.Reminders.ByActor[a] {
+		list = append(list, r.Reminder)
+		e.shareMutex()
+	}
+	return list
+}
+
+// Preview implements engine.Session.
+func (s *session) Preview(p *engine.Preview) { s.e.board.Show(s.m.Fenced, p) }
+
+// Changes implements engine.Session.
+func (s *session) Changes(ctx context.Context, seen *engine.Seen) (*engine.Present, error) {
+	return query(s.e, "Changes", func() (*engine.Present, error) { return s.e.board.Wait(ctx, s.m.Fenced, seen) })
+}
+
+// Attach implements engine.Session.
+func (s *session) Attach(id engine.ID) error {
+	_, err := query(s.e, "Attach", func() (any, error) { return nil, s.attach(id) })
+	return err
+}
+
+func (s *session) attach(id engine.ID) error {
+	if done, err := s.attachPending(id); done || err != nil {
+		return err
+	}
+	l, err := s.e.outcomeOf(id)
+	if err != nil {
+		return err
+	}
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	if l == nil || l.At == 0 {
+		return views.NotFound(id)
+	}
+	s.m.Respond(engine.Response{ID: id, Outcome: l.Outcome, At: l.At, StartToken: l.StartToken})
+	return nil
+}
+
+// attachPending attaches to an invocation that is in the flow.
+func (s *session) attachPending(id engine.ID) (done bool, err error) {
+	s.e.mu.Lock()
+	defer s.e.mu.endRead()
+	if err := s.alive(); err != nil {
+		return false, err
+	}
+	p, err := s.e.find(id)
+	defer s.e.mu.breakOnPanic()
+	switch {
+	case p == nil:
+		return false, err
+	case p.Status == flow.Parked:
+		parked := &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}
+		s.m.Respond(engine.Response{ID: id, Outcome: parked, At: p.At, StartToken: p.Request.StartToken})
+	case p.Status == flow.Failed:
+		s.m.Respond(engine.Response{ID: id, Outcome: p.End.Outcome, At: s.e.mu.flow.RecordOf(p), StartToken: p.Request.StartToken})
+	default:
+		s.e.mu.flow.Watch(p, s.m)
+	}
+	return true, nil
+}
+
+// Detach implements engine.Session. That an invocation waits for one that is not nested in
+// it ends only where that invocation runs: others have but watched.
+func (s *session) Detach(id engine.ID) {
+	defer s.e.endOnPanic("the end of a wait", nil)
+	s.e.mu.Lock()
+	defer s.e.mu.Unlock()
+	p := s.e.mu.flow.Requests[id]
+	if p == nil || s.m.Gone {
+		s.e.mu.flow.Unwatch(id, s.m)
+		if !s.m.Gone {
+			delete(s.e.mu.flow.Awaited, id)
+		}
+		return
+	}
+	p.Unwait(s.m)
+	if by := p.Parent; by != nil && !p.Nested() && by.Component == s.m {
+		p.Disown()
+	}
+}

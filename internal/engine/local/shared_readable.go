@@ -1,0 +1,60 @@
+package local
+
+import (
+	"bytes"
+	"slices"
+	"time"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/pawl-go/pawl/internal/contract/audit"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/keys"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/engine/shelf"
+)
+
+// shownAtOnce bounds the bytes of one update of the readable copy.
+const shownAtOnce = 256 << 10
+
+// showCells applies the changes of state in a batch to the readable copy, if the shelf keeps one. That happens
+// before the checkpoint is complete, so the next keeper repeats any change that this one has not shown.
+func (e *Engine) showCells(b *pebble.Batch) error {
+	if e.set.show == nil {
+		return nil
+	}
+	var cells shelf.Cells
+	size, hidden := 0, keys.Actor(ledger.Actor)
+	for r := b.Reader(); ; {
+		kind, key, value, ok, err := r.Next()
+		switch {
+		case err != nil:
+			return err
+		case !ok:
+			return e.set.show(&cells)
+		case key[0] != keys.State || bytes.HasPrefix(key, hidden):
+		case kind == pebble.InternalKeyKindSet:
+			if actor, name, _ := keys.CutState(key); actor.Type != audit.Type {
+				cells.Set = append(cells.Set, shelf.Cell{Key: key, Actor: actor, Name: name, Value: value})
+			}
+		case kind == pebble.InternalKeyKindRangeDelete:
+			cells.Deleted = append(cells.Deleted, shelf.Range{Begin: key, End: value})
+		default:
+			cells.Deleted = append(cells.Deleted, shelf.Range{Begin: key, End: append(slices.Clip(key), 0)})
+		}
+		size += len(key) + len(value)
+		if size >= shownAtOnce {
+			if err := e.set.show(&cells); err != nil {
+				return err
+			}
+			cells, size = shelf.Cells{}, 0
+		}
+	}
+}
+
+// showAge notes that the readable copy has all writes before a time.
+func (e *Engine) showAge(asOf time.Time) error {
+	if e.set.show == nil {
+		return nil
+	}
+	return e.set.show(&shelf.Cells{AsOf: asOf})
+}

@@ -1,0 +1,143 @@
+package report
+
+import (
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+)
+
+// Action is an action of a step, of which at least one try has ended.
+type Action struct {
+	Name     string          `json:"name"`
+	Key      string          `json:"key"`    // its idempotency key
+	Status   engine.Status   `json:"status"` // retrying, done or failed
+	Tries    int             `json:"tries"`  // that have ended
+	Began    time.Time       `json:"began"`  // the first try
+	Ended    time.Time       `json:"ended"`  // the newest try
+	Ran      time.Duration   `json:"ran_ns"` // the newest try
+	Next     time.Time       `json:"next,omitzero"`
+	Doubt    bool            `json:"doubt,omitempty"` // it has failed, but an earlier try may have happened
+	Value    json.RawMessage `json:"value,omitempty"` // absent if it is longer than 4 KiB
+	Size     int             `json:"size,omitempty"`  // of such a value
+	Failures []Try           `json:"failures,omitempty"`
+	Undo     *Undo           `json:"undo,omitempty"`
+
+	id engine.ID
+}
+
+// Try is a failed try of an action. A history has the first 5 and the last 15.
+type Try struct {
+	Try   int           `json:"try"`
+	Time  time.Time     `json:"time"` // of its end
+	Ran   time.Duration `json:"ran_ns"`
+	Error string        `json:"error"`
+}
+
+// Undo is the tell that takes back an action or a call. It has an id once it is sent.
+type Undo struct {
+	Name
+	Input json.RawMessage `json:"input,omitempty"`
+
+	owner engine.ID
+}
+
+// Owed is an undo that an invocation, or one of its callees, sends if it fails.
+type Owed struct {
+	Undo
+	Of       string  `json:"of"`                 // the key of the action, or the id of the call
+	Deferred bool    `json:"deferred,omitempty"` // it takes nothing back, and is sent at every end
+	Action   *Action `json:"action,omitempty"`   // this and Call are set for the first invocations of a list
+	Call     *Name   `json:"call,omitempty"`
+}
+
+const (
+	mostActions = 200 // of a step: the first 100 and the last 100
+	mostTries   = 20
+	mostValue   = 4 << 10
+)
+
+// Short returns a value, or nil if it is too long for a report.
+func Short(value json.RawMessage) json.RawMessage {
+	if len(value) > mostValue {
+		return nil
+	}
+	return slices.Clone(value)
+}
+
+// acted takes the end of a try.
+func (s *Step) acted(e *engine.Event, d *Detail) {
+	i := slices.IndexFunc(s.Actions, func(a Action) bool { return a.id == d.Key })
+	if i < 0 {
+		if len(s.Actions) == mostActions {
+			s.Actions, s.Omitted = slices.Delete(s.Actions, mostActions/2, mostActions/2+1), s.Omitted+1
+		}
+		i, s.Actions = len(s.Actions), append(s.Actions, Action{id: d.Key, Name: e.Name, Key: d.Key.String(), Began: e.Time.Add(-e.Ran)})
+	}
+	a := &s.Actions[i]
+	a.Tries = max(a.Tries+1, int(e.Attempt))
+	a.Status, a.Ended, a.Ran, a.Next, a.Doubt = engine.StatusDone, e.Time, e.Ran, e.Due, d.Doubt
+	if e.Failure == nil {
+		if a.Value = Short(d.Value); a.Value == nil {
+			a.Size = max(len(d.Value), d.Omitted)
+		}
+		return
+	}
+	if a.Status = engine.StatusRetrying; e.Due.IsZero() {
+		a.Status = engine.StatusFailed
+	}
+	if len(a.Failures) == mostTries {
+		a.Failures = slices.Delete(a.Failures, 5, 6)
+	}
+	a.Failures = append(a.Failures, Try{a.Tries, e.Time, e.Ran, text(e.Failure)})
+}
+
+// UndoOf describes an undo that is not sent yet.
+func UndoOf(r *engine.Request, input json.RawMessage) Undo {
+	return Undo{Name: Name{Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method}, Input: Short(input)}
+}
+
+// Owe takes an undo that an invocation has recorded.
+func (t *Tree) Owe(by engine.ID, r *engine.Request, input json.RawMessage) {
+	u := UndoOf(r, input)
+	u.owner, t.undos[r.Undo.Of] = by, &u
+}
+
+// undone takes the request of an undo.
+func (t *Tree) undone(e *engine.Event, d *Detail) {
+	if s := t.newest[d.Sender]; s != nil {
+		name := stepOf(e).Name
+		if s.note(Note{Time: e.Time, Event: engine.EventSend, Undo: &name}); t.undos[d.Key] != nil {
+			t.undos[d.Key].Name = name
+		}
+	}
+}
+
+// undoOf returns a copy of the undo of an action or call, if that is sent or may still be.
+func (t *Tree) undoOf(id engine.ID) *Undo {
+	u := t.undos[id]
+	if u == nil || u.ID == "" && (t.newest[u.owner] == nil || t.newest[u.owner].Status.Over()) {
+		return nil
+	}
+	return new(*u)
+}
+
+// Explain sets the actions and calls that the undos take back, as far as the history has them.
+func (h *History) Explain(undos []Owed) {
+	at := map[string]*Owed{}
+	for i := range undos {
+		at[undos[i].Of] = &undos[i]
+	}
+	for i := range h.Steps {
+		s := &h.Steps[i]
+		if o := at[s.ID]; o != nil && o.Call == nil {
+			o.Call = &s.Name
+		}
+		for k := range s.Actions {
+			if o := at[s.Actions[k].Key]; o != nil {
+				o.Action = &s.Actions[k]
+			}
+		}
+	}
+}

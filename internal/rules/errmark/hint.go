@@ -1,0 +1,46 @@
+package errmark
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
+)
+
+// Hint is the advice for a parked invocation: see wording.CodeHint.
+type Hint struct {
+	Summary  string   // contains wording.ErrorInHint; empty for that alone
+	Fixes    []string // the likeliest, which the caller's error and the log show. None may repeat an effect
+	Remedies []string // for pawl runs show
+}
+
+// Put returns a copy of f with this hint in place of any other.
+func (h Hint) Put(f *engine.Failure) *engine.Failure {
+	if h.Summary == "" {
+		h.Summary = wording.ErrorInHint + "."
+	}
+	causes := []*engine.Failure{engine.Fail(wording.CodeHint, strings.Join(append([]string{h.Summary}, h.Fixes...), "\n"))}
+	for _, remedy := range h.Remedies {
+		causes = append(causes, engine.Fail(wording.CodeRemedy, remedy))
+	}
+	return WithoutHint(f).Because(causes...)
+}
+
+// HintOn returns the message of the cause wording.CodeHint, or "".
+func HintOn(f *engine.Failure) string {
+	if i := slices.IndexFunc(f.Causes, func(c *engine.Failure) bool { return c.Is(wording.CodeHint) }); i >= 0 {
+		return f.Causes[i].Message
+	}
+	return ""
+}
+
+// WithoutHint returns f, or a copy of it, without a hint and its remedies.
+func WithoutHint(f *engine.Failure) *engine.Failure {
+	if HintOn(f) == "" {
+		return f
+	}
+	bare := *f
+	bare.Causes = slices.DeleteFunc(slices.Clone(f.Causes), func(c *engine.Failure) bool { return c.Is(wording.CodeHint) || c.Is(wording.CodeRemedy) })
+	return &bare
+}

@@ -1,0 +1,155 @@
+package fate
+
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/mutant"
+)
+
+// Counts has the tries of an action that have ended without an answer.
+type Counts struct {
+	Tries      int
+	Named      int // those after which the code has named the wait
+	Unexpected int // the tries that have ended with an undeclared error
+	Streak     int // those since the last progress, and since the last wait that the code has named
+}
+
+// Past is what an action has done before the end of its present try.
+type Past struct {
+	Counts
+	Doubt   bool          // an earlier try has had no answer
+	KeyAge  time.Duration // with Doubt: the time since the key's earliest possible use
+	KeyLife Life          // as it is recorded
+
+	HasProgress bool // the action has saved progress, so a part of it has happened
+	Progressed  bool // the present try has changed that progress
+	OpenRequest bool // a request of the action to a run may still have an effect
+}
+
+// Next says what follows a try.
+type Next uint8
+
+// The steps that can follow a try.
+const (
+	Record   Next = iota // the value is the action's result
+	TryAgain             // after Fate.Wait
+	Give                 // the code gets the error
+	Park                 // the code never sees the error, and an operator's resume allows further tries
+)
+
+// Form says as what the code gets an error.
+type Form uint8
+
+// The forms.
+const (
+	Itself      Form = iota
+	Quoted           // only its text, so that the handler of a declined card does not try a second card
+	GivenUp          // the cause of an error which says that the attempts are spent
+	Unconfirmed      // the text in an error which says that an action that happens at most once may have happened
+)
+
+// Fate is the decision on an ending.
+type Fate struct {
+	Next   Next
+	Counts Counts // with the present try
+
+	Wait   time.Duration // with TryAgain
+	Spread bool          // the wait is the policy's: shorten it at random, so that actions which failed together do not return together
+	// OnRelease is true if a new release ends the wait or the park, since it may have corrected the cause.
+	OnRelease bool
+
+	Form       Form // with Give; Unconfirmed also with Park
+	Refusal    bool // with Give: the error says that this try has had no effect
+	Undeclared bool // with Give: if the code lets the error escape, that is a bug like a panic, and sends no undo
+
+	Doubt     bool // the action may have happened
+	KeepsKey  bool // a further try would have the same key, and the undo stays. It is true if Doubt is
+	Unreplied bool // with Doubt: the request of this try may still be on its way
+}
+
+// unexpectedTries is the number of unexpected errors that park the invocation, unless the policy is patient or bounds all tries. With
+// the default waits they take about 50 seconds.
+const unexpectedTries = 10
+
+// TroubleAfter is the Counts.Streak from which an action is a problem of which operators get a notice.
+const TroubleAfter = 10
+
+// Decide returns the fate of an action whose try has ended.
+func Decide(e Ending, p Policy, past Past) Fate {
+	m, doubt := meaningOf(e, p), past.Doubt
+	if p.Reads || (m == refused || m == rejected) && e.ForKey {
+		doubt = false
+	}
+	doubt = doubt || past.HasProgress || past.OpenRequest
+	f := Fate{Next: Give, Counts: past.Counts, Doubt: doubt, KeepsKey: doubt}
+	switch {
+	case m == happened:
+		return Fate{Next: Record, Counts: past.Counts, KeepsKey: true}
+	case m == spent:
+		return Fate{Next: TryAgain, Counts: past.Counts}
+	case p.AtMostOnce && m != mistaken && m != passedOn && (doubt || m != refused && m != rejected && m != notDone):
+		f = Unconfirm(p, past)
+		f.Unreplied = e.isUnreplied()
+	case m == passedOn && e.Idle && !past.Doubt && !doubt:
+	case m == refused && doubt && p.Patient && e.Kind == Signal: // a repeated call of the tool has the same key
+		f.Undeclared = true
+	case m == refused, m == rejected:
+		if f.Refusal, f.Undeclared = true, m == rejected; doubt {
+			f.Form = Quoted
+		}
+	case m == catchable:
+		f.Undeclared, f.Doubt, f.KeepsKey = true, doubt || !e.RolledBack && !e.KeyUnread, doubt || !e.KeyUnread
+		if doubt && e.Place != "" && !p.Patient { // there, handlers take the error for proof that nothing has happened
+			f.Form = Quoted
+		}
+	case m == notDone:
+		f = withoutAnswer(m, e, p, past)
+		f.Doubt, f.KeepsKey = doubt, doubt || f.Next == TryAgain
+	default:
+		f = withoutAnswer(m, e, p, past)
+		f.Unreplied = e.isUnreplied()
+	}
+	return f
+}
+
+// Unconfirm returns the fate of an action in doubt that happens at most once. A model that got the error would call its tool again.
+func Unconfirm(p Policy, past Past) Fate {
+	f := Fate{Next: Give, Counts: past.Counts, Form: Unconfirmed, Undeclared: true, Doubt: true, KeepsKey: true}
+	if p.OfTool {
+		f.Next = Park
+	}
+	return f
+}
+
+// withoutAnswer returns the fate of a try that counts as failed.
+func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
+	if mutant.Is(mutant.ActionsImpatient) {
+		p.Patient = false
+	}
+	f := Fate{Next: TryAgain, Counts: past.Counts, Doubt: true, KeepsKey: true}
+	n := &f.Counts
+	if n.Tries++; m == unexpected {
+		n.Unexpected++
+	}
+	if n.Streak++; past.Progressed || e.Wait != nil {
+		n.Streak = 0
+	}
+	switch {
+	case m == passedOn:
+		f.Next = Give
+	case m == mistaken:
+		f.Next, f.OnRelease = Park, p.Patient && !p.Spent(n.Tries)
+	case m == unexpected && (p.Spent(n.Tries) || p.Attempts == 0 && !p.Patient && n.Unexpected >= unexpectedTries):
+		f.Next = Park
+	case p.Spent(n.Tries):
+		f.Next, f.Form = Give, GivenUp
+	case e.Wait != nil:
+		f.Wait, n.Named = *e.Wait, n.Named+1
+	case e.RetryAfter != nil && *e.RetryAfter > 0:
+		f.Wait = max(*e.RetryAfter, p.waitAfter(*n))
+		f.Spread = *e.RetryAfter <= f.Wait/2
+	default:
+		f.Wait, f.Spread, f.OnRelease = p.waitAfter(*n), true, p.Patient && p.Attempts == 0 && p.First <= LongestWait
+	}
+	return f
+}

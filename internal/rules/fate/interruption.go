@@ -1,0 +1,21 @@
+package fate
+
+import "github.com/pawl-go/pawl/internal/sys/mutant"
+
+// Finishes reports whether only its own time-out interrupts a try. An interrupted request may still land: behind its undo, or
+// without a further try that could confirm it. A try without a bound, and long work, must stay interruptible.
+func Finishes(p Policy) bool {
+	if mutant.Is(mutant.UndoOvertakes) || mutant.Is(mutant.OvertakesUnseen) {
+		p.HasUndo = false
+	}
+	return p.Timeout > 0 && p.ProgressTimeout <= 0 && (p.AtMostOnce || p.HasUndo)
+}
+
+// GuardsUndo reports whether the record has to show each try without a reply, since the undo could overtake its request. The undo of a
+// transaction closes the key, so no late commit can follow.
+func GuardsUndo(p Policy) bool {
+	if mutant.Is(mutant.OvertakesUnseen) {
+		return false
+	}
+	return p.HasUndo && !p.Transaction && !p.Reads
+}

@@ -1,0 +1,61 @@
+package v1
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+)
+
+// QuestionWrites asks a component whether its types can decode the values that an operator
+// is about to write.
+const QuestionWrites = "writes"
+
+// writesToCheck is the body of QuestionWrites.
+type writesToCheck struct {
+	Type   string
+	Writes []engine.Write
+}
+
+// AnswerWrites answers QuestionWrites: with the first error that check returns for a value.
+func AnswerWrites(check func(typ string, w *engine.Write) error) dispatch.Answer {
+	return func(_ context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
+		var in writesToCheck
+		err := json.Unmarshal(body, &in)
+		for i := range in.Writes {
+			if err == nil && in.Writes[i].Op == engine.Put {
+				err = check(in.Type, &in.Writes[i])
+			}
+		}
+		if err != nil {
+			return nil, &engine.Error{Code: engine.ErrBadPayload, Err: err}
+		}
+		return nil, nil
+	}
+}
+
+// checkWrites asks a component that hosts the type whether its cells can decode the writes.
+// If none can tell, everything is accepted.
+func (h *Handler) checkWrites(ctx context.Context, typ string, writes []engine.Write) error {
+	if !slices.ContainsFunc(writes, func(w engine.Write) bool { return w.Op == engine.Put }) {
+		return nil
+	}
+	body, err := json.Marshal(writesToCheck{typ, writes})
+	if err != nil {
+		return err
+	}
+	s := h.rt.Session()
+	for _, m := range s.Members().All() {
+		if !slices.ContainsFunc(m.Types, func(t engine.Type) bool { return t.Name == typ }) {
+			continue
+		}
+		_, err := s.Ask(ctx, &engine.Question{Component: m.Name, Name: QuestionWrites, Body: body})
+		if !errors.Is(err, engine.ErrNoMethod) && !errors.Is(err, engine.ErrNotFound) { // it cannot tell, or has left
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,127 @@
+package v1
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"net/http"
+	"strings"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
+)
+
+// Tally is a value of an indexed cell, with the number of actors that have it.
+type Tally struct {
+	Value json.RawMessage `json:"value"`
+	Count int             `json:"count"`
+}
+
+// searchOf reads CELL, CELL:VALUE or CELL:FROM..BELOW, with ":" or "=". A value is JSON, or else a string.
+func searchOf(where string) engine.Search {
+	i := strings.IndexAny(where, ":=")
+	if i < 0 {
+		return engine.Search{Index: where}
+	}
+	cell, text := where[:i], where[i+1:]
+	if from, below, ok := strings.Cut(text, ".."); ok && !json.Valid([]byte(text)) {
+		return engine.Search{Index: cell, From: scalar(from), Below: scalar(below)}
+	}
+	return engine.Search{Index: cell, Value: scalar(cmp.Or(text, `""`))}
+}
+
+func scalar(text string) []byte {
+	if text == "" || json.Valid([]byte(text)) {
+		return []byte(text)
+	}
+	b, _ := json.Marshal(text) // a string always encodes
+	return b
+}
+
+// search returns the page of a search that a request asks for.
+func (h *Handler) search(r *http.Request, s engine.Search) (_ engine.Hits, err error) {
+	s.Type, s.Cursor = r.URL.Query().Get("type"), r.URL.Query().Get("cursor")
+	if s.Type == "" || s.Index == "" {
+		return engine.Hits{}, problem(CodeBadRequest, "name a type and its indexed field; GET /v1/indexes lists them")
+	}
+	if s.Limit, err = limit(r); err != nil {
+		return engine.Hits{}, err
+	}
+	op := h.rt.Session().Operator()
+	return op.Find(r.Context(), asStrings(r.Context(), op, s))
+}
+
+// asStrings quotes the numbers and booleans of a search if the index has only strings, and
+// possibly null: ref=10042 then finds "10042".
+func asStrings(ctx context.Context, op engine.Operator, s engine.Search) engine.Search {
+	quoted, changed := s, false
+	for _, v := range []*[]byte{&quoted.Value, &quoted.From, &quoted.Below} {
+		if len(*v) == 0 || strings.ContainsRune(`"n[{`, rune((*v)[0])) {
+			continue
+		}
+		changed = true
+		*v, _ = json.Marshal(string(*v)) // a string always encodes
+	}
+	if !changed {
+		return s
+	}
+	// Booleans and numbers lie between false and the empty string.
+	others, err := op.Find(ctx, engine.Search{Type: s.Type, Index: s.Index, From: []byte("false"), Below: []byte(`""`), Limit: 1})
+	if err != nil || len(others.Items) > 0 {
+		return s
+	}
+	return quoted
+}
+
+// actorsWhere serves GET /v1/actors?where=: by value, and then by id.
+func (h *Handler) actorsWhere(w http.ResponseWriter, r *http.Request) error {
+	q := r.URL.Query()
+	if q.Get("prefix") != "" || q.Get("state") != "" {
+		return problem(CodeBadRequest, "where cannot be combined with prefix or state: leave one out")
+	}
+	hits, err := h.search(r, searchOf(q.Get("where")))
+	if err != nil {
+		return err
+	}
+	paused, err := pausedActors(r.Context(), h.rt.Session().Operator())
+	if err != nil {
+		return err
+	}
+	out := Page[Actor]{Items: []Actor{}, Next: hits.Next}
+	for _, hit := range hits.Items {
+		a := engine.Actor{Type: q.Get("type"), ID: hit.ID}
+		out.Items = append(out.Items, Actor{Type: a.Type, ID: a.ID, Path: ActorPath(a), Paused: paused[a], Value: hit.Value})
+	}
+	return respond(w, http.StatusOK, out)
+}
+
+// countActors serves GET /v1/actors:count.
+func (h *Handler) countActors(w http.ResponseWriter, r *http.Request) error {
+	s := searchOf(r.URL.Query().Get("by"))
+	s.Count = true
+	hits, err := h.search(r, s)
+	if err != nil {
+		return err
+	}
+	out := Page[Tally]{Items: []Tally{}, Next: hits.Next}
+	for _, hit := range hits.Items {
+		out.Items = append(out.Items, Tally{hit.Value, hit.Count})
+	}
+	return respond(w, http.StatusOK, out)
+}
+
+// addIndexed sets the indexed cells of actors of one type, if the request asks for them.
+func (h *Handler) addIndexed(r *http.Request, actors []Actor) error {
+	if wanted, err := flag(r.URL.Query().Get, "indexed"); !wanted || len(actors) == 0 {
+		return err
+	}
+	q := engine.Inquiry{Subject: engine.SubjectIndexed, Query: engine.Query{Type: actors[0].Type}}
+	for i := range actors {
+		q.Actors = append(q.Actors, []byte(actors[i].ID))
+	}
+	cells, err := engine.Inquire[[][]report.Indexed](r.Context(), h.rt.Session().Operator(), q)
+	for i := range min(len(cells), len(actors)) {
+		actors[i].Indexed = cells[i]
+	}
+	return err
+}

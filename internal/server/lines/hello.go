@@ -1,0 +1,208 @@
+package lines
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"maps"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/fate"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/topics"
+)
+
+// Type describes an actor type in a hello.
+type Type struct {
+	Methods  []string           `json:"methods"`
+	ReadOnly []string           `json:"readonly,omitempty"` // some of Methods
+	Fields   []string           `json:"fields,omitempty"`   // maps included
+	Logs     []string           `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
+	Indexes  []string           `json:"indexes,omitempty"`  // some of Fields
+	Limits   map[string]Limit   `json:"limits,omitempty"`   // by method
+	Backoff  map[string]Backoff `json:"backoff,omitempty"`  // by method
+	// Threads lists the methods that keep a thread while they wait, so that fewer of them may.
+	Threads []string `json:"threads,omitempty"`
+	// Inputs holds the JSON Schemas of the inputs, by method. The console makes its forms from them.
+	Inputs map[string]json.RawMessage `json:"inputs,omitempty"`
+	// Was holds the former names of methods and fields, by their present ones.
+	Was  map[string]string `json:"was,omitempty"`
+	Idle Seconds           `json:"idle,omitempty"`
+	Keep Seconds           `json:"keep,omitempty"` // of a workflow
+
+	LimitRuns *Limit `json:"limit_runs,omitempty"` // of a workflow
+
+	// FormerSteps is that of dispatch.Type.
+	FormerSteps map[string]string `json:"former_steps,omitempty"`
+
+	SuspendAfter *Within `json:"suspend_after,omitempty"`
+
+	ActionsOnly bool `json:"actions_only,omitempty"`
+
+	conflicts sync.Map // the fields whose conflict of Was has been logged
+
+	fieldReports dispatch.FieldReports
+}
+
+// Cell returns the name under which a field is recorded. A renamed field keeps its cell, so
+// that two versions of an application can run side by side.
+func (t *Type) Cell(field string) string { return cmp.Or(t.Was[field], field) }
+
+// field is the reverse of Cell. It returns false for a cell that a renamed field hides.
+func (t *Type) field(cell string) (string, bool) {
+	for name, former := range t.Was {
+		if former == cell && !slices.Contains(t.Methods, name) {
+			return name, true
+		}
+	}
+	return cell, t.Was[cell] == ""
+}
+
+// defaultRuns is the number of methods that run at once unless the hello names another.
+const defaultRuns = 1000
+
+// maxWaitingThreads is the dispatch.Method.MaxWaiting of a method in Type.Threads.
+const maxWaitingThreads = 2000
+
+// hello joins the engine. A later hello joins it as a further component, with the new types.
+func (l *link) hello(m *Message) error {
+	if err := checkVersion(m.V); err != nil {
+		return err
+	}
+	if l.client == nil {
+		l.isFull, l.hasDefaults, l.language = m.Full, m.hasDefaults(), fate.Language(m.SDK)
+		l.log = l.relayLog()
+	}
+	h := Hosting{SDK: m.SDK, Version: m.Build, Logger: l.log, EndsProcess: l.cfg.Parent, Schema: inputSchemas(m.Types), Drain: func(grace time.Duration) {
+		drain := &Message{Op: "drain"}
+		if grace != 0 {
+			drain.Within = new(Within(grace.Seconds()))
+		}
+		l.send(drain)
+	}}
+	h.Answers = map[string]dispatch.Answer{engine.InquiryAnswer: l.tryAnswer}
+	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
+		if l.hosted[name] {
+			continue
+		}
+		t, err := l.typeOf(name, m.Types[name])
+		if err != nil {
+			return err
+		}
+		h.Types, l.hosted[name] = append(h.Types, t), true
+	}
+	if l.client == nil || len(h.Types) > 0 {
+		if err := l.join(h, m); err != nil {
+			return err
+		}
+	}
+	l.send(&Message{Op: "hello", Body: Body{HelloOp: HelloOp{V: Version}}})
+	return nil
+}
+
+// checkVersion rejects an SDK that speaks a version of the protocol which this engine does not.
+func checkVersion(v int) error {
+	switch {
+	case v < OldestVersion:
+		return errorf(engine.ErrBadPayload, "the SDK is too old: it speaks version %d of the protocol, and this engine version %d. "+
+			"Upgrade the SDK to the release of the engine, as the changelog describes", v, Version)
+	case v > Version:
+		return errorf(engine.ErrBadPayload, "the engine is too old: it speaks version %d of the protocol, and the SDK version %d. "+
+			"Upgrade the engine to the release of the SDK", Version, v)
+	}
+	return nil
+}
+
+// hasDefaults reports whether a hello has "defaults":true. A step has the member of that name too, with another type.
+func (m *Message) hasDefaults() bool { return string(m.Defaults) == "true" }
+
+func (l *link) join(h Hosting, m *Message) error {
+	c, err := l.cfg.New(h)
+	if err != nil {
+		return err
+	}
+	if l.client == nil {
+		l.client = c
+		l.owner = sync.OnceValue(func() string { return dispatch.KeyOwner(c.Session()) })
+	}
+	if l.slots == nil && len(h.Types) > 0 {
+		l.slots = newSlots(cmp.Or(max(m.Runs, 0), defaultRuns))
+	}
+	l.components = append(l.components, c)
+	if err := c.Join(l.ctx, l.cfg.Engine); err != nil {
+		if errors.Is(err, engine.ErrUnavailable) && l.ctx.Err() == nil { // the application gets no bye, and so no reason
+			l.cfg.Logger.Warn("an application cannot join the engine, and may try again", "error", err)
+		}
+		return err
+	}
+	l.wg.Go(func() {
+		<-c.Fenced()
+		l.end()
+	})
+	if l.cfg.Hosted != nil && len(h.Types) > 0 {
+		l.wg.Go(func() { l.cfg.Hosted(l.ctx, c.Session(), m.Types) })
+	}
+	return nil
+}
+
+func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
+	switch {
+	case name == "" || topics.IsReserved(name):
+		return nil, errorf(engine.ErrBadMethod, "%q cannot be the name of an actor type", name)
+	case d == nil || len(d.Methods) == 0:
+		return nil, errorf(engine.ErrBadMethod, "the actor type %s has no methods", name)
+	}
+	d.Fields = append(d.Fields, d.Logs...)
+	indexes, err := d.indexes(name)
+	if err != nil {
+		return nil, err
+	}
+	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
+	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
+	t.Linger = d.SuspendAfter.deadline()
+	t.FormerSteps, t.Language = d.FormerSteps, l.language
+	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
+		return nil, errorf(engine.ErrBadMethod, "the workflow %s has fields or further methods: keep its state in local variables, or in an actor that it calls", name)
+	}
+	t.New = func(id string) dispatch.Instance {
+		return &instance{l: l, typ: d, actor: engine.Actor{Type: name, ID: id}, number: l.numbers.Add(1)}
+	}
+	for _, method := range d.Methods {
+		m := &dispatch.Method{Name: method, ReadOnly: slices.Contains(d.ReadOnly, method)}
+		if slices.Contains(d.Threads, method) {
+			m.MaxWaiting = maxWaitingThreads
+		}
+		for _, called := range []string{method, cmp.Or(d.Was[method], method)} {
+			if other := t.Method(called); other != nil && other != m {
+				return nil, errorf(engine.ErrBadMethod, "%s.%s and %s.%s are one name, since case and underscores do not count: rename one", name, other.Name, name, called)
+			}
+			if err := engine.CheckNames(engine.Actor{Type: name}, called); err != nil {
+				return nil, err
+			}
+			t.Methods[called] = m
+		}
+	}
+	return t, cmp.Or(d.setLimits(t), d.setBackoffs(t))
+}
+
+// setLimits gives a hosted type the limits of its methods and of its open runs.
+func (t *Type) setLimits(hosted *dispatch.Type) error {
+	for method, limit := range t.Limits {
+		if hosted.Methods[method] == nil {
+			return errorf(engine.ErrBadMethod, "the limit %q is for %s.%s, which is no method", limit.Name, hosted.Name, method)
+		}
+		if err := hosted.Methods[method].SetLimit(*limit.limit()); err != nil {
+			return err
+		}
+	}
+	switch {
+	case t.LimitRuns == nil:
+		return nil
+	case t.LimitRuns.Cost != 0:
+		return errorf(engine.ErrBadMethod, "the limit %q on the open runs of %s has a cost, which only an action can have", t.LimitRuns.Name, hosted.Name)
+	}
+	return hosted.LimitRuns(*t.LimitRuns.limit())
+}

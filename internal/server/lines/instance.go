@@ -1,0 +1,191 @@
+package lines
+
+import (
+	"encoding/json"
+	"maps"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/overlay"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+)
+
+// instance stands for an object in the application. The object has the fields; the instance
+// has their changes from their arrival until they are recorded.
+type instance struct {
+	l      *link
+	typ    *Type
+	actor  engine.Actor
+	number int64
+	top    atomic.Pointer[run] // the innermost run that has not ended
+
+	rehearsal *rehearsedCode // nil for an instance that is hosted
+
+	// The turn of the actor guards these.
+	state map[string]json.RawMessage // not sent yet
+	ahead bool                       // the object has changes that were refused
+
+	mu struct {
+		sync.Mutex
+		known  bool // the application has the object
+		fields []engine.Write
+		maps   map[string]*overlay.Map
+		logs   map[string]*logHead // by cell
+		// Adopted has the fields that were found under their present name, and not in their cell.
+		adopted []string
+		// rolledBack is true if the application has undone changes of its fields since the last Discard.
+		rolledBack bool
+		// Writes has returned so many of fields. Entries has the writes of entries since then.
+		taken   int
+		entries []engine.Write
+	}
+}
+
+// Load implements dispatch.Instance.
+func (i *instance) Load(cells []engine.Cell) error {
+	cells, err := i.loadLogs(cells)
+	if err != nil {
+		return err
+	}
+	i.state = make(map[string]json.RawMessage, len(cells))
+	late := map[string]json.RawMessage{}
+	for _, c := range cells {
+		value, err := inline("the field "+c.Cell, c.Value)
+		if err != nil {
+			return err
+		}
+		if name, ok := i.typ.field(c.Cell); ok && len(value) > 0 {
+			i.state[name] = value
+		} else if len(value) > 0 {
+			late[name] = value
+		}
+	}
+	i.adopt(late)
+	return nil
+}
+
+// adopt takes the values that a release without was has recorded under the new names of fields.
+// If the former name has a value too, that one counts, and both are kept.
+func (i *instance) adopt(late map[string]json.RawMessage) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.mu.adopted = nil
+	for name, value := range late {
+		if _, both := i.state[name]; !both {
+			i.state[name], i.mu.adopted = value, append(i.mu.adopted, name)
+		} else if _, known := i.typ.conflicts.LoadOrStore(name, true); !known {
+			i.l.log.Warn("a conflict of was: a field has values under its present and its former name. The former counts, and both are kept; "+
+				"set the right value and delete the other with pawl state", "field", name, "was", i.typ.Was[name], "first_seen_at", i.actor)
+		}
+	}
+}
+
+// fresh returns the recorded state if the object does not have it, and otherwise nil.
+func (i *instance) fresh(try *dispatch.Attempt) (map[string]json.RawMessage, error) {
+	if i.ahead {
+		cells, err := try.Load(try)
+		if err == nil {
+			err = i.Load(cells)
+		}
+		if err != nil {
+			return nil, err
+		}
+	}
+	state := i.state
+	i.state, i.ahead = nil, false
+	return state, nil
+}
+
+// change takes the changed fields of a message.
+func (i *instance) change(m *Message) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.mu.rolledBack = i.mu.rolledBack || m.Discarded
+	for name, value := range m.Set {
+		i.mu.fields = append(i.mu.fields, engine.Write{Key: engine.Key{Cell: i.typ.Cell(name)}, Value: value})
+	}
+	for _, name := range m.Unset {
+		i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Cell: i.typ.Cell(name)}})
+	}
+	for _, name := range i.mu.adopted {
+		if _, set := m.Set[name]; set || slices.Contains(m.Unset, name) {
+			i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Cell: name}})
+		}
+	}
+}
+
+// Writes implements dispatch.Instance. Before a call comes back to the actor, it asks the
+// application for the changes of the method that waits.
+func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
+	if r := i.top.Load(); r != nil {
+		if err := r.flush(); err != nil {
+			return nil, err
+		}
+	}
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	dst = i.logWrites(append(dst, i.mu.fields...))
+	i.mu.taken, i.mu.entries = len(i.mu.fields), nil
+	if len(i.mu.maps) > 0 {
+		for _, name := range slices.Sorted(maps.Keys(i.mu.maps)) {
+			dst = i.mu.maps[name].AppendWrites(dst, engine.Key{Cell: name, InMap: true})
+		}
+	}
+	return dst, nil
+}
+
+// HasWrites implements dispatch.WriteTracker.
+func (i *instance) HasWrites() bool {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	for _, h := range i.mu.logs {
+		if h.present != h.recorded {
+			return true
+		}
+	}
+	return i.mu.rolledBack || len(i.mu.fields)+len(i.mu.maps) > 0
+}
+
+// Recorded implements dispatch.Instance. A method that waits for a call may have written
+// since Writes, in another branch of its code.
+func (i *instance) Recorded() {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.mu.fields = slices.Delete(i.mu.fields, 0, i.mu.taken)
+	i.mu.taken, i.mu.maps = 0, nil
+	for _, h := range i.mu.logs {
+		h.recorded = h.taken
+	}
+	for _, w := range i.mu.entries {
+		i.overlay(w)
+	}
+}
+
+// Discard implements dispatch.Instance. The application undoes the changes of a method that
+// fails, so changes are here only if its outcome was refused.
+func (i *instance) Discard() {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.ahead = i.ahead || len(i.mu.fields) > 0
+	i.mu.fields, i.mu.taken, i.mu.maps, i.mu.entries, i.mu.rolledBack = nil, 0, nil, nil, false
+	for _, h := range i.mu.logs {
+		h.present, h.taken = h.recorded, h.recorded
+	}
+}
+
+// Leave implements dispatch.Leaver.
+func (i *instance) Leave() {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if i.mu.known {
+		i.mu.known = false
+		i.l.send(&Message{Op: "drop", Obj: i.number})
+	}
+}
+
+// The application runs its own hooks: with the first run of an object, and at a drop.
+func (*instance) Activate(*dispatch.Attempt) error { return nil }
+func (*instance) Deactivate()                      {}
+func (*instance) Settle()                          {}

@@ -1,0 +1,166 @@
+package lines
+
+import (
+	"context"
+	"maps"
+	"slices"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/overlay"
+	"github.com/pawl-go/pawl/internal/worker/live"
+)
+
+// logHead holds the bounds of a log. The application never has them.
+type logHead struct {
+	present, recorded live.Head
+	taken             live.Head // Writes has returned it
+}
+
+// isLog reports whether a cell is that of a log.
+func (t *Type) isLog(cell string) bool {
+	return slices.ContainsFunc(t.Logs, func(field string) bool { return t.Cell(field) == cell })
+}
+
+// loadLogs takes the cells of logs, and returns the others.
+func (i *instance) loadLogs(cells []engine.Cell) ([]engine.Cell, error) {
+	if len(i.typ.Logs) == 0 {
+		return cells, nil
+	}
+	logs, others := map[string]*logHead{}, []engine.Cell{}
+	for _, field := range i.typ.Logs {
+		logs[i.typ.Cell(field)] = &logHead{}
+	}
+	for _, c := range cells {
+		if logs[c.Cell] == nil {
+			others = append(others, c)
+			continue
+		}
+		h, err := live.ParseHead(c.Value)
+		if err != nil {
+			return nil, errorf(engine.ErrBadState, "the field %s: %w", c.Cell, err)
+		}
+		logs[c.Cell] = &logHead{h, h, h}
+	}
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.mu.logs = logs
+	return others, nil
+}
+
+// log returns the bounds of the log that a message names. mu is held.
+func (i *instance) log(m *Message) (*logHead, error) {
+	if h := i.mu.logs[i.typ.Cell(m.Map)]; h != nil {
+		return h, nil
+	}
+	return nil, errorf(engine.ErrBadMethod, "the type %s has no log %q", i.actor.Type, m.Map)
+}
+
+// writeLog takes an append or a trim.
+func (i *instance) writeLog(m *Message) error {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	h, err := i.log(m)
+	if err != nil {
+		return err
+	}
+	var writes overlay.Map
+	switch {
+	case m.Op == "trim":
+		h.present.Trim(&writes, m.Limit)
+	case len(m.Value) == 0:
+		return errorf(engine.ErrBadPayload, "an entry of the log %s has no value", m.Map)
+	default:
+		h.present.Append(&writes, m.Value)
+	}
+	for _, w := range writes.AppendWrites(nil, engine.Key{Cell: i.typ.Cell(m.Map), InMap: true}) {
+		i.mu.entries = append(i.mu.entries, w)
+		i.overlay(w)
+	}
+	return nil
+}
+
+// clearState takes the removal of the fields in m.Unset, and removes all logs. The object has its first values already. If the
+// removal is discarded, the object is therefore ahead, and gets the recorded state again.
+func (i *instance) clearState(m *Message) {
+	i.change(m)
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	for _, cell := range slices.Sorted(maps.Keys(i.mu.logs)) {
+		i.mu.logs[cell].present = live.Head{}
+		w := engine.Write{Op: engine.Clear, Key: engine.Key{Cell: cell, InMap: true}}
+		i.mu.entries = append(i.mu.entries, w)
+		i.overlay(w)
+	}
+}
+
+// logWrites appends the writes of the changed bounds. mu is held.
+func (i *instance) logWrites(dst []engine.Write) []engine.Write {
+	if len(i.mu.logs) == 0 {
+		return dst
+	}
+	for _, cell := range slices.Sorted(maps.Keys(i.mu.logs)) {
+		h := i.mu.logs[cell]
+		if h.taken = h.present; h.present != h.recorded {
+			dst = append(dst, h.present.Write(cell))
+		}
+	}
+	return dst
+}
+
+// logPage is the answer to entries.
+type logPage struct {
+	First   int64   `json:"first"`
+	Next    int64   `json:"next"`
+	Entries [][]any `json:"entries"`
+}
+
+// readLog returns the waiter for entries: up to limit from a position on, or from the last so many if it is
+// negative. It sees the writes that came before it.
+func (r *run) readLog(m *Message) waiter {
+	cell := r.inst.typ.Cell(m.Map)
+	var over overlay.Map
+	var h live.Head
+	r.inst.mu.Lock()
+	log, err := r.inst.log(m)
+	if own := r.inst.mu.maps[cell]; own != nil {
+		over = own.Snapshot()
+	}
+	if err == nil {
+		h = log.present
+	}
+	r.inst.mu.Unlock()
+	return func(ctx context.Context) (*engine.Outcome, error) {
+		from := max(m.Position, h.First)
+		if m.Position < 0 {
+			from = h.Last(int(-m.Position))
+		}
+		var found []engine.Cell
+		if limit := min(int64(m.Limit), int64(h.Page(from)), h.Next-from); err == nil && limit > 0 {
+			found, err = r.scan(ctx, &over, cell, live.Key(from), int(limit))
+		}
+		if err != nil {
+			return nil, err
+		}
+		found = slices.DeleteFunc(found, func(c engine.Cell) bool { p := live.Position(c.Entry); return p == 0 || p >= h.Next })
+		page := logPage{First: max(h.First, 1), Next: max(h.Next, 1)}
+		page.Entries, err = entryList(found)
+		for n, entry := range page.Entries {
+			entry[0] = live.Position(found[n].Entry)
+		}
+		return valued(page), err
+	}
+}
+
+// preview takes text of an action whose code runs. Its turn tells it from an earlier try.
+func (r *run) preview(m *Message) error {
+	if !slices.Contains(r.inst.typ.Logs, m.Map) {
+		return errorf(engine.ErrBadMethod, "the type %s has no log %q", r.inst.actor.Type, m.Map)
+	}
+	r.mu.Lock()
+	a := r.mu.actions[m.Name]
+	r.mu.Unlock()
+	if a != nil {
+		a.Preview(m.Turn, r.inst.typ.Cell(m.Map), m.Text)
+	}
+	return nil
+}

@@ -1,0 +1,3 @@
+// Package dispatch holds the tests of internal/worker/dispatch that use only its exported names. Beside the internal tests of that package,
+// they would make Go compile every package between it and the Go SDK a second time.
+package dispatch

@@ -1,0 +1,206 @@
+package program
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+)
+
+// The state of an actor:
+//
+//	log     a line for each step that counts: a stamp, as JSON
+//	count   how many lines the log has
+//	early   a line for each early write: key and attempt
+//	marks   a map: the key of each step that counts
+//	journal a map: the key of each step that has appended
+const (
+	cellJournal = "journal"
+	cellLog     = "log"
+	cellCount   = "count"
+	cellEarly   = "early"
+	cellMarks   = "marks"
+)
+
+// stamp is the description that a completed step has written of itself.
+type stamp struct {
+	Key     string   `json:"key"` // of the step: id/step
+	Script  int      `json:"script"`
+	Attempt int      `json:"attempt"`
+	Cause   string   `json:"cause,omitempty"` // of a firing: the key of the step that set the reminder; of a run's request: see run.request
+	Early   int      `json:"early,omitempty"` // early writes of this attempt
+	Told    []told   `json:"told,omitempty"`
+	Calls   []called `json:"calls,omitempty"`
+	Set     []int    `json:"set,omitempty"` // scripts that reminders are to run
+
+	Paid      []string `json:"paid,omitempty"`      // the keys of the charges that it has used
+	Unpaid    string   `json:"unpaid,omitempty"`    // a debt for which it has received the receipt of another one: see isBorrowed
+	Delegates []told   `json:"delegates,omitempty"` // that it has sent
+	Won       []string `json:"won,omitempty"`       // the values of the delegates with which it has begun
+	Heard     []string `json:"heard,omitempty"`     // describes the answers that it has received
+	Events    []event  `json:"events,omitempty"`    // that a run has received
+}
+
+type told struct {
+	ID     string `json:"id"`
+	Script int    `json:"script"`
+}
+
+// called is a nested call and how it ended. Value is the key of the step that
+// answered.
+type called struct {
+	Script  int    `json:"script"`
+	Value   string `json:"value,omitempty"`
+	Failed  string `json:"failed,omitempty"`
+	InDoubt bool   `json:"in_doubt,omitempty"`
+}
+
+func stepKey(id engine.ID, step uint32) string { return fmt.Sprintf("%v/%d", id, step) }
+
+// payload returns the argument for a method of a program.
+func payload(script int, cause string) []byte { return fmt.Appendf(nil, "%d %s", script, cause) }
+
+func parsePayload(b []byte) (script int, cause string, err error) {
+	number, cause, _ := strings.Cut(string(b), " ")
+	script, err = strconv.Atoi(number)
+	return script, cause, err
+}
+
+// scriptOf returns the script of a request; -1 for one that cleans up.
+func scriptOf(r *engine.Request) int {
+	n, err := strconv.Atoi(r.Method)
+	if r.Method == "run" || r.Method == engine.WorkflowMethod {
+		n, _, err = parsePayload(r.Payload)
+	}
+	if err != nil || reportsEvent(r) {
+		return -1
+	}
+	return n
+}
+
+// instance is an actor in memory: flat cells of text, and marks.
+type instance struct {
+	c        *component
+	id       engine.Actor
+	recorded map[string]string
+	dirty    map[string]string
+	marks    []string // new ones
+	entries  []string // the new entries of its journal
+}
+
+func newInstance(c *component, id engine.Actor) *instance {
+	return &instance{c: c, id: id, recorded: map[string]string{}, dirty: map[string]string{}}
+}
+
+// Load implements dispatch.Instance, as the methods that follow.
+func (i *instance) Load(cells []engine.Cell) error {
+	for _, c := range cells {
+		i.recorded[c.Cell] = string(c.Value)
+	}
+	return nil
+}
+
+func (i *instance) Activate(*dispatch.Attempt) error { return nil }
+func (i *instance) Settle()                          {}
+func (i *instance) Deactivate()                      {}
+
+func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
+	for _, k := range slices.Sorted(maps.Keys(i.dirty)) {
+		dst = append(dst, engine.Write{Key: engine.Key{Cell: k}, Value: []byte(i.dirty[k])})
+	}
+	for _, m := range i.marks {
+		dst = append(dst, engine.Write{Key: engine.Key{Cell: cellMarks, Entry: m, InMap: true}, Value: []byte("1")})
+	}
+	for _, entry := range i.entries {
+		dst = append(dst, engine.Write{Key: engine.Key{Cell: cellJournal, Entry: entry, InMap: true}, Value: []byte("1")})
+	}
+	return dst, nil
+}
+
+func (i *instance) HasWrites() bool { return len(i.dirty)+len(i.marks)+len(i.entries) > 0 }
+
+func (i *instance) Recorded() {
+	maps.Copy(i.recorded, i.dirty)
+	i.Discard()
+}
+
+func (i *instance) Discard() {
+	clear(i.dirty)
+	i.marks, i.entries = nil, nil
+}
+
+func (i *instance) get(cell string) string {
+	if v, ok := i.dirty[cell]; ok {
+		return v
+	}
+	return i.recorded[cell]
+}
+
+func (i *instance) add(cell, line string) { i.dirty[cell] = i.get(cell) + line + "\n" }
+
+// Invoke implements dispatch.Instance: it runs the script that the payload names.
+func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte) dispatch.Result {
+	defer i.c.life.w.attend(try, i.c)()
+	if isOfOrders(i.id.Type) {
+		return i.c.life.w.runOfOrders(try)
+	}
+	if try.Rehearsed() {
+		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.build}.Invoke(try, m, arg)
+	}
+	if isOfClaims(i.id.Type) {
+		return i.c.life.w.runClaim(try, i.c, i.c.build)
+	}
+	if i.id.Type == inboxType {
+		return i.runInbox(try, string(arg))
+	}
+	if i.id.Type == meterType {
+		return i.runMeter(try, string(arg))
+	}
+	if isOfFees(i.id.Type) {
+		return i.c.life.w.runFee(try, i.c.build)
+	}
+	if isOfDesks(i.id.Type) {
+		return i.c.life.w.runDesk(try, i.c.build)
+	}
+	if isOfDigests(i.id.Type) {
+		return i.c.life.w.runDigest(try, func() bool { return !i.c.gone.Load() })
+	}
+	i.reportUnknownField(try)
+	if try.Method() == methodRead {
+		return dispatch.Result{Value: i.c.life.w.nextReading()}
+	}
+	if try.ReadOnly() {
+		return dispatch.Result{Value: []byte(i.get(string(arg)))}
+	}
+	if cleansUp(try.Method()) {
+		return i.cleanUp(try, arg)
+	}
+	if try.Method() != "run" && try.Run() == nil {
+		arg = []byte(try.Method())
+	}
+	n, cause, err := parsePayload(arg)
+	if err != nil {
+		return failed(fmt.Sprintf("read payload %q: %v", arg, err))
+	}
+	w := i.c.life.w
+	r := &run{try: try, inst: i, w: w, script: &w.p.Scripts[n], stamp: stamp{
+		Key: stepKey(try.ID(), try.Step()), Script: n, Attempt: try.Number(), Cause: cause,
+	}}
+	w.begins(r)
+	defer w.over(r)
+	defer r.reportPanic()
+	try.StartTimeout()
+	r.hear()
+	hasSucceeded := false
+	defer func() { w.attemptEnds(r, hasSucceeded) }()
+	res := r.do()
+	hasSucceeded = res.Retry == nil && res.Failure == nil
+	if res.Retry == nil {
+		w.returns(r)
+	}
+	return res
+}

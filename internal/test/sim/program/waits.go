@@ -1,0 +1,137 @@
+package program
+
+import (
+	"fmt"
+	"strconv"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+)
+
+// questionName is the name of all questions of a script, and of the offers for them.
+func questionName(script, index int, a Act) string {
+	if a.Shared {
+		return sharedName
+	}
+	return fmt.Sprintf("q%d.%d", script, index)
+}
+
+// ask does the acts Ask and Await.
+func (r *run) ask(index int, a Act) *dispatch.Result {
+	name := questionName(r.stamp.Script, index, a)
+	if a.Offered {
+		r.w.offerFrom(r, name)
+	}
+	ask := r.try.Ask
+	if a.Verb == Await && len(r.parts) == 0 {
+		ask = r.try.AskForWait
+	}
+	if a.Batch.Most > 0 {
+		ask = r.askBatch(a)
+	}
+	q, err := ask(r.scope(a), name, nil, nil, a.Within)
+	if err != nil {
+		return r.broken(err)
+	}
+	if a.Verb == Ask || r.try.Run() != nil {
+		r.parts = append(r.parts, q)
+		return nil
+	}
+	if len(r.try.Held()) > 0 { // the wait would be refused
+		return nil
+	}
+	o, err := q.Wait(r.try)
+	if stop := r.inst.c.pass(r.try); stop != nil {
+		err = stop
+	}
+	if err != nil {
+		f, res := r.interrupted(err)
+		if res != nil {
+			return res
+		}
+		o = &engine.Outcome{Failure: f}
+	}
+	if err == nil {
+		r.w.seals(r)
+	}
+	r.heard(engine.Answered{Name: name, Outcome: *o})
+	return r.caught(a, o.Failure)
+}
+
+// delegate does the act Delegate.
+func (r *run) delegate(a Act) *dispatch.Result {
+	if !r.script.joins() && r.try.Run() == nil {
+		return nil
+	}
+	q, err := r.try.Delegate(r.scope(a), strconv.Itoa(a.Script), r.request(a))
+	if err != nil {
+		return r.broken(err)
+	}
+	if r.try.Run() != nil {
+		r.w.seals(r)
+		r.w.mu.Lock()
+		r.invocation.delegatedAt[q.ID().String()] = r.try.Step()
+		r.w.mu.Unlock()
+	}
+	r.parts, r.stamp.Delegates = append(r.parts, q), append(r.stamp.Delegates, told{q.ID().String(), a.Script})
+	return nil
+}
+
+// tail returns the tail call with which the script ends. A step that begins with answers has no
+// argument, so its method names the script.
+func (r *run) tail() *dispatch.Tail {
+	s := r.script
+	t := &dispatch.Tail{To: r.w.actorOf(s.Next), Method: r.w.p.methodOf(s.Next), Payload: payload(s.Next, ""), Release: s.End == Release}
+	if !s.joins() || len(r.parts) == 0 {
+		return t
+	}
+	t.Method, t.Payload = strconv.Itoa(s.Next), nil
+	if q := r.parts[0]; s.End == Any && len(r.parts) == 1 && !q.IsDelegate() {
+		t.After = q.ID()
+	} else {
+		t.Join = &dispatch.Join{All: s.End == All, Parts: r.parts}
+	}
+	return t
+}
+
+// hear takes the answers with which a step begins.
+func (r *run) hear() {
+	req := r.try.Request()
+	after := req.After
+	switch {
+	case after == nil:
+	case after.Join == nil || !after.Join.All:
+		r.heard(engine.Answered{Name: after.Name, Outcome: engine.Outcome{Value: req.Payload, Failure: after.Failure}})
+	default:
+		all, err := engine.DecodeAnswers(req.Payload)
+		if err != nil {
+			r.w.fail("%s: %w", r.text(), err)
+		}
+		for _, a := range all {
+			r.heard(a)
+		}
+	}
+}
+
+// heard notes the answer of a question or a delegate.
+func (r *run) heard(a engine.Answered) {
+	text := a.Name + ": value"
+	if f := a.Failure; f != nil {
+		text = a.Name + ": " + describe(f)
+	} else if _, err := strconv.Atoi(a.Name); err == nil {
+		r.stamp.Won = append(r.stamp.Won, string(a.Value))
+	} else if r.try.Run() != nil && len(a.Value) > 0 {
+		text += " " + string(a.Value)
+		r.receives(a)
+	}
+	r.stamp.Heard = append(r.stamp.Heard, text)
+	r.w.answerSeen(r, a)
+}
+
+// describe returns what twins must agree on about a failure.
+func describe(f *engine.Failure) string {
+	if f.InDoubt() {
+		return "error " + f.Code + " in doubt"
+	}
+	return "error " + f.Code
+}

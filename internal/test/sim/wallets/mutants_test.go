@@ -1,0 +1,31 @@
+//go:build mutants
+
+package wallets
+
+import (
+	"errors"
+	"slices"
+	"testing"
+
+	"github.com/pawl-go/pawl/internal/sys/mutant"
+)
+
+// TestMutants shows that the judge notices each fault of a method that fails.
+func TestMutants(t *testing.T) {
+	for fault, wanted := range map[mutant.Fault][]error{
+		mutant.PartlyDoneUnreported: {errPaidInSilence, errLostInSilence, errWrongOutcome},
+		mutant.ActivationImpatient:  {errParkedByOutage},
+	} {
+		t.Run(fault.String(), func(t *testing.T) {
+			mutant.Set(fault)
+			defer mutant.Set(mutant.None)
+			for seed := uint64(1); seed <= 200 && len(wanted) > 0; seed++ {
+				err := conditions{}.simulate(t, seed, map[string]int{})
+				wanted = slices.DeleteFunc(wanted, func(want error) bool { return errors.Is(err, want) })
+			}
+			for _, want := range wanted {
+				t.Errorf("no program shows that %v", want)
+			}
+		})
+	}
+}

@@ -1,0 +1,101 @@
+package dispatch
+
+import (
+	"context"
+	"encoding/json"
+	"slices"
+	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
+)
+
+// A nested call is blocked if no component hosts its type, or if it is queued behind a request that a
+// draining component will not begin. A drain does not wait for the callers of such a call. Components
+// that drain at the same time may block each other, so each asks the others for their blocked calls.
+
+const (
+	questionBlocked = "blocked" // its answer is the ids of the invocations that wait for a blocked call
+	blockedEvery    = 200 * time.Millisecond
+)
+
+// watchBlocked keeps mu.blocked up to date until ctx ends. It asks, since a component does not know
+// which others drain.
+func (c *Component) watchBlocked(ctx context.Context) {
+	for tick := time.Tick(blockedEvery); ; {
+		select {
+		case <-tick:
+		case <-ctx.Done():
+			return
+		}
+		elsewhere := c.askForBlocked(ctx)
+		members := c.session.Members()
+		c.mu.Lock()
+		c.mu.blocked = c.findBlocked(members, elsewhere)
+		c.wakeDrain()
+		c.mu.Unlock()
+	}
+}
+
+// askForBlocked returns a nested call for each invocation that waits for a blocked call of another component.
+func (c *Component) askForBlocked(ctx context.Context) (calls []*engine.Frame) {
+	for _, m := range c.session.Members().All() {
+		if len(m.Types) == 0 || m.Session == c.session.Number() {
+			continue
+		}
+		ctx, cancel := context.WithTimeout(ctx, time.Second)
+		answer, err := c.session.Ask(ctx, &engine.Question{Component: m.Name, Name: questionBlocked})
+		cancel()
+		var callers []engine.ID
+		if err != nil || json.Unmarshal(answer, &callers) != nil {
+			continue // it has left, or is of an earlier release
+		}
+		for _, id := range callers {
+			calls = append(calls, &engine.Frame{Caller: &engine.Frame{ID: id}})
+		}
+	}
+	return calls
+}
+
+// answerBlocked answers questionBlocked.
+func (c *Component) answerBlocked() ([]byte, error) {
+	c.mu.Lock()
+	var callers []engine.ID
+	for _, call := range c.mu.blocked {
+		for f := call.Caller; f != nil && !call.ID.IsZero(); f = f.Caller { // those without an id were heard from others
+			callers = append(callers, f.ID)
+		}
+	}
+	c.mu.Unlock()
+	return json.Marshal(callers)
+}
+
+// findBlocked adds the blocked calls of this component to those of others. mu is held.
+func (c *Component) findBlocked(members *engine.Members, calls []*engine.Frame) []*engine.Frame {
+	for _, p := range c.mu.waits {
+		if p.nested && p.req.Nested() && len(members.Hosting(p.req.Actor.Type)) == 0 {
+			calls = append(calls, &p.req.Frame)
+		}
+	}
+	var open []*mailbox // those that may still move
+	for a := range c.mu.actors.All {
+		if a.box != nil {
+			open = append(open, a.box)
+		}
+	}
+	for known := -1; known < len(calls); { // a blocked call keeps its caller, which blocks the calls behind it
+		known = len(calls)
+		open = slices.DeleteFunc(open, func(box *mailbox) bool {
+			root, ok := box.line.Root()
+			if !ok || box.quiet() && root.d.Request.Nested() || !box.awaits(calls, c.halted) {
+				return !ok
+			}
+			for e := range box.line.All {
+				if e != root && e.d.Request.Nested() && !e.Link().NestedIn(root.Link().ID) {
+					calls = append(calls, e.Link())
+				}
+			}
+			return true
+		})
+	}
+	return calls
+}

@@ -1,0 +1,15 @@
+// Package live lets clients follow logs and watch read-only methods, for the Go SDK, internal/server/lines and /v1.
+// internal/spec/live is its model.
+//
+// Readers pull their updates: each compares its cursor with the newest view, so nothing is queued for a reader. All readers of one
+// subject in a process therefore cost the engine as much as one reader. Only a reader that is far behind reads entries itself.
+//
+// # The files
+//
+//   - The recorded form of a log, which is a map with numbered keys and a durable field with its bounds: log.go.
+//   - The goroutine of each subject, which waits for the engine and publishes views: feed.go.
+//   - The feed of a log, its readers, and their updates and cursors: follow.go, update.go.
+//   - The feed of a method, and its readers: watch.go.
+//   - The bytes that readers and feeds may hold, and the size of an update: budget.go, held.go.
+//   - Server-sent events and their data: sse.go, json.go.
+package live
