@@ -96,13 +96,13 @@ linters:
     generated: lax
     rules:
       # Time, sleep and printing are forbidden in pure cores and in tests only.
-      - path-except: (_test\.go$|^internal/contract/(actors|chain)/|^internal/engine/keeper/internal/duty/|^internal/engine/local/internal/(flow|ledger)/|^mesh/internal/|^internal/replica/core/|^internal/spec/(program/)?[a-z_]+\.go$)
+      - path-except: (_test\.go$|^internal/contract/(actors|chain)/|^internal/engine/leader/internal/duty/|^internal/engine/local/internal/(flow|ledger)/|^mesh/internal/|^internal/replica/core/|^internal/spec/(program/)?[a-z_]+\.go$)
         linters: [forbidigo]
       # Tests of the mesh run on virtual time, or against real processes.
       - path: ^(mesh(/meshtest|/gossip)?|internal/test/meshsoak)/[a-z_]+_test\.go$
         linters: [forbidigo]
       # So do those of the engine on systems that several hosts share.
-      - path: ^(internal/engine/(tape|keeper|relay)|engine/(kafka|postgres))/[a-z_]+_test\.go$
+      - path: ^(internal/engine/(tape|leader|relay)|engine/(kafka|postgres))/[a-z_]+_test\.go$
         linters: [forbidigo]
       # These run on the virtual time of pawltest or synctest.
       - path: ^(internal/test/gosdk/(backoff|cancel|due)|internal/test/sim/(unattended|wallets)/[a-z]+|internal/bench/large/large|internal/engine/remote/baddays|internal/engine/local/internal/board/board)_test\.go$

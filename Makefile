@@ -16,7 +16,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-unkind sim-wallets sim-keepers release clean
+.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-unkind sim-wallets sim-leaders release clean
 
 USUAL := build demo shop agent test test-release lint fmt bench packages help-all
 LIST = awk -v usual=" $(USUAL) " 'BEGIN {FS = ":.*\#\# "} /^[a-z0-9-]+:.*\#\# / && (index(usual, " " $$1 " ") > 0) == $(1) {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -79,7 +79,7 @@ test-all: test-release cross ## test-release, and what takes further hours: data
 	cd deploy/test && $(GO) test -tags packages -count=1 -timeout 25m -run TestPods . -long
 	$(MAKE) spec
 	$(MAKE) race
-	$(MAKE) sim-keepers
+	$(MAKE) sim-leaders
 	$(MAKE) fuzz FUZZTIME=1m
 	$(MAKE) soak histories soak-queue KILLS=300
 	$(MAKE) soak-mesh demo shop orders otel philosophers
@@ -88,7 +88,7 @@ test-all: test-release cross ## test-release, and what takes further hours: data
 	$(MAKE) soak demo evaluation ENGINE=kafka KILLS=100
 
 mutants: ## the faults built into the runtime on purpose: the check of traces, and the simulation, catch each
-	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./internal/engine/keeper ./internal/engine/local ./internal/engine/remote ./internal/test/sim/program ./internal/test/sim/unattended ./internal/test/sim/unkind ./internal/test/sim/wallets ./internal/test/sim/careless ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
+	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./internal/engine/leader ./internal/engine/local ./internal/engine/remote ./internal/test/sim/program ./internal/test/sim/unattended ./internal/test/sim/unkind ./internal/test/sim/wallets ./internal/test/sim/careless ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
 
 plainfiles: ## the queue and the engine suite without mapped files, as on Windows
 	$(GO) test -vet=off -tags plainfiles ./queue ./queue/memfs
@@ -223,10 +223,10 @@ WALLETS ?= 3000
 sim-wallets: ## WALLETS=3000 programs of actors whose methods fail after writes and actions: each payment is whole, or has a report
 	GOGC=400 $(GO) test -vet=off ./internal/test/sim/wallets -count=1 -timeout 60m -v -programs $(WALLETS) -from $(FROM)
 
-sim-keepers: ## CLUSTERS=1000 random programs on several processes whose keepers die, hang and resign, on virtual time
-	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run TestKeepers -slowshelf -clusters $(CLUSTERS)
+sim-leaders: ## CLUSTERS=1000 random programs on several processes whose leaders die, hang and resign, on virtual time
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run TestLeaders -slowshelf -clusters $(CLUSTERS)
 	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run 'TestShards$$' -sharded $(CLUSTERS)
-	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run 'TestTurnsOfKeepers|TestDrainsOfKeepers' -shrinks 0 -clusters $(CLUSTERS)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run 'TestTurnsOfLeaders|TestDrainsOfLeaders' -shrinks 0 -clusters $(CLUSTERS)
 
 bench: build ## the durable counter, both durabilities, beside a bare probe; and beside DBOS Transact
 	bin/pawl bench call --clients 1 --durability process

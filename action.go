@@ -148,7 +148,7 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 		}
 	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
-		err = o.try.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, faultOfDecoding(err))))
+		err = o.attempt.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, faultOfDecoding(err))))
 	}
 	if a.GivenUp() {
 		err = Final(err)
@@ -181,17 +181,17 @@ type action struct {
 func (a *action) outcome(ctx context.Context, name string, f func(context.Context) (any, error)) (*engine.Outcome, error) {
 	undo, err := a.undo.call(ctx)
 	if a.atMostOnce {
-		err = cmp.Or(err, a.app.placed(a.try.CheckAtMostOnce(a.declared)))
+		err = cmp.Or(err, a.app.placed(a.attempt.CheckAtMostOnce(a.declared)))
 	}
-	if err = cmp.Or(err, a.app.placed(cmp.Or(a.try.CheckLimits(a.limits), a.try.CheckWaits(&a.backoff)))); err != nil {
+	if err = cmp.Or(err, a.app.placed(cmp.Or(a.attempt.CheckLimits(a.limits), a.attempt.CheckWaits(&a.backoff)))); err != nil {
 		return nil, err
 	}
-	ctx, scope, err := a.try.OpenAction(ctx)
+	ctx, scope, err := a.attempt.OpenAction(ctx)
 	if err != nil {
 		return nil, a.app.logged(err)
 	}
 	defer scope.Close()
-	if a.Action, err = a.try.NewAction(name, a.input, undo); err == nil {
+	if a.Action, err = a.attempt.NewAction(name, a.input, undo); err == nil {
 		a.Declared, a.Backoff, a.Language, a.AtMostOnce = a.declared, a.backoff, fate.Go, a.atMostOnce
 		err = a.Begin(ctx, a.limits...)
 	}
@@ -211,20 +211,20 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		}
 		a.Close()
 	}()
-	inner, cancel := a.TryContext(ctx)
+	inner, cancel := a.AttemptContext(ctx)
 	defer cancel(nil)
 	for {
-		if err := a.try.Returned(); err != nil && !a.Finishes() {
+		if err := a.attempt.Returned(); err != nil && !a.Finishes() {
 			return nil, err
 		}
 		inCode = true
-		v, err := a.once(&tryContext{inner, a, a.Turn(), a.NewTryToken()}, f)
+		v, err := a.once(&attemptContext{inner, a, a.Turn(), a.NewAttemptToken()}, f)
 		if inCode = false; err != nil {
 			if stop := a.Interrupted(); stop != nil {
 				return nil, stop
 			}
 		}
-		if stop := a.try.Returned(); stop != nil && !a.Finishes() {
+		if stop := a.attempt.Returned(); stop != nil && !a.Finishes() {
 			return nil, stop
 		}
 		if err == nil {
@@ -245,7 +245,7 @@ func (a *action) failed(ctx context.Context, name string, err error) (*engine.Ou
 		return a.giveUp(ctx, givenUp)
 	}
 	if fault, ok := errors.AsType[*dispatch.ActionFault](err); ok && !Temporary(err) {
-		return nil, a.try.Fault(a.Name(), fault.Err)
+		return nil, a.attempt.Fault(a.Name(), fault.Err)
 	}
 	cause := failureOf(err)
 	f := a.Decide(ending, cause)
@@ -264,7 +264,7 @@ func (a *action) failed(ctx context.Context, name string, err error) (*engine.Ou
 
 // giveUp ends an action without an answer. If the workflow has ended ctx itself, it may continue, and so records the error.
 func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error) {
-	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.try.Check(), a.try.Returned(), a.Canceled()) == nil {
+	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.attempt.Check(), a.attempt.Returned(), a.Canceled()) == nil {
 		f := a.failureOf(err)
 		if errors.Is(ctx.Err(), context.Canceled) {
 			f = errmark.Abandoned.Put(f)
@@ -281,7 +281,7 @@ func (a *action) end(ctx context.Context, v any) (*engine.Outcome, error) {
 		return nil, a.LoseResult(badPayload("encode", "result", v, err))
 	}
 	o := &engine.Outcome{Value: value}
-	return o, cmp.Or(a.End(o), a.Withhold(ctx), a.try.Check(), a.try.Returned())
+	return o, cmp.Or(a.End(o), a.Withhold(ctx), a.attempt.Check(), a.attempt.Returned())
 }
 
 // unanswered is the error of an attempt that may have happened.
@@ -317,7 +317,7 @@ func (a *action) refuseChange(state fmt.Stringer) error {
 // stepOrigin is originOf for a function that only methods may call.
 func stepOrigin(ctx context.Context, what string) (origin, error) {
 	o, err := originFor(ctx, what)
-	if dispatch.From(ctx) == nil || err == nil && o.try == nil {
+	if dispatch.From(ctx) == nil || err == nil && o.attempt == nil {
 		err = misuse(ErrNotInMethod, fmt.Errorf("%s: %w", what, errNeedsMethod))
 	}
 	return o, err

@@ -68,9 +68,9 @@ func (a *action) withoutPanics(f func(context.Context) (any, error)) func(contex
 			case *Error:
 				err = cause
 			default:
-				if err = fmt.Errorf("panic: %v", cause); a.Try()&(a.Try()-1) == 0 { // tries 1, 2, 4, 8 and so on are enough in a log
-					a.app.cfg.Logger.Error("an action has panicked", "actor", a.try.Request().Actor.String(), "action", a.Name(),
-						"invocation", a.try.ID(), "panic", cause, "stack", string(debug.Stack()))
+				if err = fmt.Errorf("panic: %v", cause); a.Try()&(a.Try()-1) == 0 { // attempts 1, 2, 4, 8 and so on are enough in a log
+					a.app.cfg.Logger.Error("an action has panicked", "actor", a.attempt.Request().Actor.String(), "action", a.Name(),
+						"invocation", a.attempt.ID(), "panic", cause, "stack", string(debug.Stack()))
 				}
 			}
 		}()

@@ -44,8 +44,8 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 	default:
 		return fmt.Errorf("%s lacks fields of %v: %s", what, t, strings.Join(gaps, ", "))
 	}
-	if member := exactjson.LostMember(value, t); member != "" {
-		return fmt.Errorf("%s has the field %q, which %v lacks", what, member, t)
+	if field := exactjson.LostField(value, t); field != "" {
+		return fmt.Errorf("%s has the field %q, which %v lacks", what, field, t)
 	}
 	return nil
 }

@@ -24,13 +24,13 @@ type actorType struct {
 	newActor func(id string) any
 	codec    Codec // encodes the state
 	rt       dispatch.Type
-	cells    []scan.Cell
-	keys     map[string]scan.KeyOwner // state keys of the cells, without maps
+	fields   []scan.Field
+	keys     map[string]scan.KeyOwner // state keys of the durable fields, without maps
 
 	retryErrors bool // whether RetryErrors was set
 
 	tails   sync.Mutex // guards the tail calls of attempts, which other goroutines than that of the method may make too
-	orphans sync.Map   // the state keys and cells whose misfits were logged already
+	orphans sync.Map   // the state keys and durable fields whose misfits were logged already
 
 	fieldReports dispatch.FieldReports
 }
@@ -55,7 +55,7 @@ func (t *actorType) instance(id string) dispatch.Instance { return &instance{t: 
 
 func (t *actorType) actor(id string) engine.Actor { return engine.Actor{Type: t.rt.Name, ID: id} }
 
-// orphan logs a recorded key that no cell has, once for each key. The key is kept.
+// orphan logs a recorded key that no durable field has, once for each key. The key is kept.
 func (t *actorType) orphan(key, id string) {
 	if _, known := t.orphans.LoadOrStore(key, true); !known {
 		t.app.cfg.Logger.Warn("stored state has a key that matches no durable field of the actor. The value is kept. "+
@@ -64,16 +64,16 @@ func (t *actorType) orphan(key, id string) {
 }
 
 // result returns the result of an attempt whose method has returned err.
-func (t *actorType) result(try *dispatch.Attempt, err error) dispatch.Result {
+func (t *actorType) result(attempt *dispatch.Attempt, err error) dispatch.Result {
 	if f := foreignTail(err); f != nil {
 		return dispatch.Result{Failure: f}
 	}
-	if !try.ReadOnly() {
-		if r := t.retryOf(try, err); r != nil {
+	if !attempt.ReadOnly() {
+		if r := t.retryOf(attempt, err); r != nil {
 			return dispatch.Result{Retry: r}
 		}
 	}
-	f := failureIn(try, err).From(errcodec.StepsOf(err)...)
+	f := failureIn(attempt, err).From(errcodec.StepsOf(err)...)
 	if isFinal(err) {
 		return dispatch.Result{Failure: errmark.Declared(f)}
 	}
@@ -82,27 +82,27 @@ func (t *actorType) result(try *dispatch.Attempt, err error) dispatch.Result {
 }
 
 // failureIn encodes the error of an attempt. Runs and undos read values that another release may have recorded: see refusedValue.
-func failureIn(try *dispatch.Attempt, err error) *engine.Failure {
-	if try.Run() != nil || try.Request().Undo != nil {
+func failureIn(attempt *dispatch.Attempt, err error) *engine.Failure {
+	if attempt.Run() != nil || attempt.Request().Undo != nil {
 		return failureWithoutValues(err)
 	}
 	return failureOf(err)
 }
 
-func badArgument(try *dispatch.Attempt, in any, err error) dispatch.Result {
-	return dispatch.Result{Failure: failureIn(try, badPayload("decode", "argument", in, err))}
+func badArgument(attempt *dispatch.Attempt, in any, err error) dispatch.Result {
+	return dispatch.Result{Failure: failureIn(attempt, badPayload("decode", "argument", in, err))}
 }
 
 // retryOf returns the retry that err asks for, or nil.
-func (t *actorType) retryOf(try *dispatch.Attempt, err error) *dispatch.Retry {
+func (t *actorType) retryOf(attempt *dispatch.Attempt, err error) *dispatch.Retry {
 	v, after := judge(err, errcodec.MaxCauses)
-	if v == undecided && (t.retryErrors || selects(try.Backoff(), err)) {
+	if v == undecided && (t.retryErrors || selects(attempt.Backoff(), err)) {
 		v, after = asked, -1
 	}
 	if v != again && v != asked {
 		return nil
 	}
-	return try.Retry(err, after, v == asked)
+	return attempt.Retry(err, after, v == asked)
 }
 
 // method is a callable method, the value of dispatch.Method.Code.
@@ -114,27 +114,27 @@ type method struct {
 }
 
 // thunk decodes the argument, runs the method and encodes its result.
-type thunk func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result
+type thunk func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result
 
 // typedMethod is a method expression.
 type typedMethod[A, In, Out any] func(A, context.Context, In) (Out, error)
 
 // thunk returns a thunk that runs the method without reflection.
 func (m typedMethod[A, In, Out]) thunk() thunk {
-	return func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
-		if err := checkUndoValue(try, i.t.app, payload, reflect.TypeFor[In]()); err != nil {
+	return func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
+		if err := checkUndoValue(attempt, i.t.app, payload, reflect.TypeFor[In]()); err != nil {
 			return i.fail(err)
 		}
-		in, err := argumentAs[In](i, try, payload)
+		in, err := argumentAs[In](i, attempt, payload)
 		if err != nil {
-			return badArgument(try, in, err)
+			return badArgument(attempt, in, err)
 		}
-		out, err := m.run(i, try, in)
-		if t := i.tailOf(try); t != nil {
+		out, err := m.run(i, attempt, in)
+		if t := i.tailOf(attempt); t != nil {
 			return t.end(err)
 		}
 		if err != nil {
-			return i.t.result(try, err)
+			return i.t.result(attempt, err)
 		}
 		return returned(i, out)
 	}
@@ -149,20 +149,20 @@ func reflectThunk(m reflect.Value, in reflect.Type) thunk {
 		err, _ := reflect.TypeAssert[error](res[1])
 		return res[0].Interface(), err
 	})
-	return func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
-		if err := checkUndoValue(try, i.t.app, payload, in); err != nil {
+	return func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
+		if err := checkUndoValue(attempt, i.t.app, payload, in); err != nil {
 			return i.fail(err)
 		}
 		arg := reflect.New(in)
-		if err := i.argument(try, payload, arg.Interface()); err != nil {
-			return badArgument(try, arg.Elem().Interface(), err)
+		if err := i.argument(attempt, payload, arg.Interface()); err != nil {
+			return badArgument(attempt, arg.Elem().Interface(), err)
 		}
-		out, err := call.run(i, try, arg.Elem())
-		if t := i.tailOf(try); t != nil {
+		out, err := call.run(i, attempt, arg.Elem())
+		if t := i.tailOf(attempt); t != nil {
 			return t.end(err)
 		}
 		if err != nil {
-			return i.t.result(try, err)
+			return i.t.result(attempt, err)
 		}
 		return returned(i, out)
 	}
@@ -185,7 +185,7 @@ func (i *instance) fail(err error) dispatch.Result {
 	return dispatch.Result{Failure: failureOf(err)}
 }
 
-// recovered returns the failure for a panic of a cell. ok is false for other panics.
+// recovered returns the failure for a panic of a durable field. ok is false for other panics.
 func recovered(v any) (dispatch.Result, bool) {
 	e, ok := v.(*Error)
 	if ok && (e.Code == ErrReadOnly || e.Code == ErrBadState) {
@@ -195,7 +195,7 @@ func recovered(v any) (dispatch.Result, bool) {
 }
 
 // badState returns the error for recorded state that cannot be decoded.
-func (i *instance) badState(s *scan.Cell, size int, err error) *Error {
+func (i *instance) badState(s *scan.Field, size int, err error) *Error {
 	return &Error{
 		Code: ErrBadState, Actor: i.t.actor(i.id).String(),
 		Err: fmt.Errorf("decode %d bytes of %v: %w", size, s, err),

@@ -27,7 +27,7 @@ func (a *App) Admin() *Admin { return &Admin{a} }
 //	for inv, err := range app.Admin().Invocations(ctx, pawl.Query{Status: pawl.StatusParked}) { ... }
 func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, error] {
 	return func(yield func(Invocation, error) bool) {
-		comp, err := a.component()
+		comp, err := a.worker()
 		var eq engine.Query
 		if err == nil {
 			eq, err = q.forEngine(comp.Session())
@@ -170,7 +170,7 @@ func (a *Admin) Erase(ctx context.Context, typ, id string) (filesBy time.Time, e
 	return filesBy, err
 }
 
-func (a *Admin) component() (*dispatch.Component, error) {
+func (a *Admin) worker() (*dispatch.Worker, error) {
 	comp := a.app.comp.Load()
 	if comp == nil {
 		return nil, &Error{Code: ErrNoApp, Err: fmt.Errorf("app %s is not started: call app.Start(ctx) first", a.app.cfg.App)}
@@ -179,7 +179,7 @@ func (a *Admin) component() (*dispatch.Component, error) {
 }
 
 func (a *Admin) operator() (engine.Operator, error) {
-	comp, err := a.component()
+	comp, err := a.worker()
 	if err != nil {
 		return nil, err
 	}

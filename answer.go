@@ -67,7 +67,7 @@ func answerOrigin(ctx context.Context, what string) (origin, error) {
 		}
 	}
 	o, err := originOf(ctx)
-	if err == nil && o.try != nil {
+	if err == nil && o.attempt != nil {
 		err = misuse(ErrBadMethod, errors.New(what+" takes effect at once, and would be sent again if this code ran again: send it inside Act or ActOn, which make it a recorded action"))
 	}
 	return o, err

@@ -121,7 +121,7 @@ type App struct {
 	drain   chan time.Duration // with room for one: an operator's request to Run
 
 	// comp is nil before Start.
-	comp atomic.Pointer[dispatch.Component]
+	comp atomic.Pointer[dispatch.Worker]
 	api  v1.Relay // for Console
 	live live.Hub // for Follow and Watch
 
@@ -215,7 +215,7 @@ func (a *App) start(ctx context.Context) error {
 		return fmt.Errorf("start app %s:\n%w", a.cfg.App, err)
 	}
 	cfg := member.Config{
-		Component: dispatch.Config{
+		Worker: dispatch.Config{
 			Name:         a.cfg.Component,
 			Version:      a.cfg.Version,
 			Types:        types,
@@ -230,13 +230,13 @@ func (a *App) start(ctx context.Context) error {
 		Drain: a.askDrain,
 	}
 	if a.probe != nil {
-		cfg.Component.Jitter, cfg.Component.Linger = a.probe.Jitter, dispatch.LingerInTests
-		cfg.Component.ShowsValues = true
+		cfg.Worker.Jitter, cfg.Worker.Linger = a.probe.Jitter, dispatch.LingerInTests
+		cfg.Worker.ShowsValues = true
 		if p, ok := a.probe.(probe.Resting); ok && p.Rests() {
-			cfg.Component.Sleepers = -1
+			cfg.Worker.Sleepers = -1
 		}
 		if p, ok := a.probe.(probe.Replaying); ok {
-			cfg.Component.OnTestReplay = p.OnTestReplay()
+			cfg.Worker.OnTestReplay = p.OnTestReplay()
 		}
 	} else { // a test sends no notice, and would repeat the warning at each restart
 		cfg.Webhook = os.Getenv(webhook.Variable)
@@ -254,7 +254,7 @@ func (a *App) start(ctx context.Context) error {
 	}
 	a.reg.closed = true
 	// Requests may arrive before Join returns, and their methods may call.
-	a.comp.Store(m.Component)
+	a.comp.Store(m.Worker)
 	if err := m.Join(ctx); err != nil {
 		a.comp.Store(nil)
 		return fmt.Errorf("start app %s: %w", a.cfg.App, err)

@@ -31,7 +31,7 @@ func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption
 }
 
 // asker is a method of an attempt that opens a wait.
-type asker func(try *dispatch.Attempt, ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error)
+type asker func(attempt *dispatch.Attempt, ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error)
 
 func ask[T any](ctx context.Context, open asker, name string, subject any, opts []AskOption) *Question[T] {
 	o, err := stepOrigin(ctx, "Ask")
@@ -53,7 +53,7 @@ func ask[T any](ctx context.Context, open asker, name string, subject any, opts 
 	if err != nil {
 		return &Question[T]{err: err}
 	}
-	q, err := open(o.try, ctx, name, about, expected, within)
+	q, err := open(o.attempt, ctx, name, about, expected, within)
 	o.run().LeaveIfResting()
 	return &Question[T]{app: o.app, q: q, err: o.app.placed(err)}
 }
@@ -110,7 +110,7 @@ func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 	if q.err != nil {
 		return answer, q.err
 	}
-	if try := dispatch.From(ctx); try != nil && try.Run() != nil {
+	if attempt := dispatch.From(ctx); attempt != nil && attempt.Run() != nil {
 		results, err := All(ctx, q)
 		if err != nil {
 			return answer, err
@@ -143,7 +143,7 @@ func OnAnswer[A, T, Out any](ctx context.Context, q *Question[T], m func(A, cont
 	if err = cmp.Or(q.err, err); err != nil {
 		return out, err
 	}
-	r, err := prepare(ctx, Ref[A](o.try.Self()), m)
+	r, err := prepare(ctx, Ref[A](o.attempt.Self()), m)
 	if err == nil {
 		err = r.tail(ctx, None{}, []TailOption{tailFunc(func(t dispatch.Tail) dispatch.Tail { t.After = q.q.ID(); return t })})
 	}
@@ -176,8 +176,8 @@ func (r *Result[T]) setAnswer(app *App, name string, o *engine.Outcome) {
 }
 
 // argument decodes the argument of an attempt into the value to which in points.
-func (i *instance) argument(try *dispatch.Attempt, payload []byte, in any) error {
-	req := try.Request()
+func (i *instance) argument(attempt *dispatch.Attempt, payload []byte, in any) error {
+	req := attempt.Request()
 	if req.After == nil {
 		return decode(i.t.app.cfg.Codec, payload, in)
 	}
@@ -193,12 +193,12 @@ func (i *instance) argument(try *dispatch.Attempt, payload []byte, in any) error
 }
 
 // argumentAs is instance.argument into a new value, which stays off the heap if it is plain.
-func argumentAs[In any](i *instance, try *dispatch.Attempt, payload []byte) (In, error) {
-	if try.Request().After == nil {
+func argumentAs[In any](i *instance, attempt *dispatch.Attempt, payload []byte) (In, error) {
+	if attempt.Request().After == nil {
 		return decodeAs[In](i.t.app.cfg.Codec, payload)
 	}
 	var in In
-	err := i.argument(try, payload, &in)
+	err := i.argument(attempt, payload, &in)
 	return in, err
 }
 
@@ -221,7 +221,7 @@ func knowAnswerOf(argument reflect.Type) {
 }
 
 // tryAnswer answers engine.InquiryAnswer.
-func tryAnswer(_ context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
+func tryAnswer(_ context.Context, _ *dispatch.Worker, body []byte) ([]byte, error) {
 	return nil, exactjson.TryAnswer(body)
 }
 
@@ -248,8 +248,8 @@ func ReceiveBatch[T any](ctx context.Context, name string, b Batch, opts ...AskO
 
 // AskBatch is [ReceiveBatch] without blocking. Use it to pass the wait to [Any], or to reply with [Question.Reply].
 func AskBatch[T any](ctx context.Context, name string, b Batch, opts ...AskOption) *Question[[]T] {
-	q := ask[T](ctx, func(try *dispatch.Attempt, ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error) {
-		return try.AskBatch(ctx, name, subject, example, within, engine.Batch(b))
+	q := ask[T](ctx, func(attempt *dispatch.Attempt, ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error) {
+		return attempt.AskBatch(ctx, name, subject, example, within, engine.Batch(b))
 	}, name, nil, opts)
 	return &Question[[]T]{app: q.app, q: q.q, err: q.err, decodeBatch: decodeBatch[T]}
 }

@@ -10,8 +10,8 @@ import (
 // InvocationID returns the id of the current invocation: the run of a workflow, or the request to an actor. The id is
 // the same for all steps and attempts, and unique across applications. Outside of workflows and methods it is "".
 func InvocationID(ctx context.Context) string {
-	if try := dispatch.From(ctx); try != nil {
-		return try.ID().String()
+	if attempt := dispatch.From(ctx); attempt != nil {
+		return attempt.ID().String()
 	}
 	return ""
 }
@@ -31,15 +31,15 @@ func StepID(ctx context.Context) string {
 	if a := actionOf(ctx); a != nil {
 		return a.Key()
 	}
-	try := inMethod(ctx, "StepID")
-	return try.ID().String() + "/" + strconv.FormatUint(uint64(try.Step()), 10)
+	attempt := inMethod(ctx, "StepID")
+	return attempt.ID().String() + "/" + strconv.FormatUint(uint64(attempt.Step()), 10)
 }
 
 // Attempt returns the number of the current attempt of the method or workflow, starting at 1. It does not count the
 // attempts of an action. Outside of workflows and methods it returns 0.
 func Attempt(ctx context.Context) int {
-	if try := dispatch.From(ctx); try != nil {
-		return try.Number()
+	if attempt := dispatch.From(ctx); attempt != nil {
+		return attempt.Number()
 	}
 	return 0
 }
@@ -70,14 +70,14 @@ func TryToken(ctx context.Context) string {
 	if _, err := runningAction(ctx, "TryToken"); err != nil {
 		panic(err)
 	}
-	return tryOf(ctx).token.String()
+	return attemptOf(ctx).token.String()
 }
 
 // CallerGone returns a channel that is closed when the caller of the current method has failed. A long method can then
 // stop early, because only a retry of the caller could use its result. Outside of methods it returns nil.
 func CallerGone(ctx context.Context) <-chan struct{} {
-	if try := dispatch.From(ctx); try != nil {
-		return try.CallerGone()
+	if attempt := dispatch.From(ctx); attempt != nil {
+		return attempt.CallerGone()
 	}
 	return nil
 }

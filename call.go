@@ -162,7 +162,7 @@ func (r *request) applyCall(ctx context.Context, opts []CallOption) (err error) 
 			}
 		}
 	}
-	if r.try != nil && !r.call.Detached && !r.call.NotBefore.IsZero() {
+	if r.attempt != nil && !r.call.Detached && !r.call.NotBefore.IsZero() {
 		return r.about(misuse(ErrBadMethod, errors.New("a nested call cannot be delayed, because its caller waits for it. "+
 			"Send a delayed one-way message with pawl.Tell, or give pawl.Go the context that pawl.Detach returns")))
 	}

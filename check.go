@@ -94,8 +94,8 @@ func (a *App) readEngine(ctx context.Context, read func(engine.Session) error) e
 func (g *registry) judge(typ string, uses []*report.Use) (misfits []string) {
 	for _, u := range uses {
 		judge := g.byName[typ].judgeMethod
-		if u.Kind == report.UseCell || u.Kind == report.UseMap {
-			judge = g.byName[typ].judgeCell
+		if u.Kind == report.UseField || u.Kind == report.UseMap {
+			judge = g.byName[typ].judgeField
 		}
 		if misfit := judge(u); misfit != "" {
 			misfits = append(misfits, misfit)
@@ -104,17 +104,17 @@ func (g *registry) judge(typ string, uses []*report.Use) (misfits []string) {
 	return misfits
 }
 
-func (t *actorType) judgeCell(u *report.Use) string {
-	i := slices.IndexFunc(t.cells, func(c scan.Cell) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
+func (t *actorType) judgeField(u *report.Use) string {
+	i := slices.IndexFunc(t.fields, func(c scan.Field) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
 	switch {
 	case i < 0:
 		return fit.Gone("durable field", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
-	case t.cells[i].Log && u.Kind == report.UseCell:
+	case t.fields[i].Log && u.Kind == report.UseField:
 		return t.judgeValues(u, func(b []byte) error { _, err := live.ParseHead(b); return err })
-	case t.cells[i].InMap != (u.Kind == report.UseMap):
+	case t.fields[i].InMap != (u.Kind == report.UseMap):
 		return fmt.Sprintf("%s.%s has changed between Value and Map, and would not find %s", t.rt.Name, u.Name, u.Where)
 	}
-	held := reflect.New(t.cells[i].Type).Interface().(durable).contents()[0]
+	held := reflect.New(t.fields[i].Type).Interface().(durable).contents()[0]
 	return t.judgeValues(u, func(b []byte) error { return decodeStrictly(t.codec, presentNames(t.codec, b, held), held) })
 }
 
@@ -138,8 +138,8 @@ func (a *App) checkArgument(b []byte, t reflect.Type) error {
 	if err := decodeStrictly(a.cfg.Codec, b, t); err != nil || a.codec == nil {
 		return err
 	}
-	if member := exactjson.LostMember(a.membersFor(b, t), t); member != "" {
-		return fmt.Errorf("unknown field %q", member)
+	if field := exactjson.LostField(a.fieldsFor(b, t), t); field != "" {
+		return fmt.Errorf("unknown field %q", field)
 	}
 	return nil
 }
@@ -201,7 +201,7 @@ func changedOnPurpose() []string {
 	return strings.FieldsFunc(os.Getenv("PAWL_CHECK_IGNORE"), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
 }
 
-// conflict logs, once for each key, that a cell has values under two of its names.
+// conflict logs, once for each key, that a durable field has values under two of its names.
 func (t *actorType) conflict(counts, hidden, id string) {
 	if _, known := t.orphans.LoadOrStore(hidden, true); !known {
 		t.app.cfg.Logger.Warn("a conflict of was: a durable field has values under its old and its new name. The newer name counts, and both are kept; "+

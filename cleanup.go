@@ -31,12 +31,12 @@ func CleanUp(ctx context.Context, f func(context.Context) error) error {
 	if err := canceledBranch(ctx, o.run()); err != nil && !o.run().CleansUpCanceledBranch() {
 		return err
 	}
-	if err := o.try.Check(); err != nil {
+	if err := o.attempt.Check(); err != nil {
 		return err
 	}
 	inner, stop := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer stop(nil)
-	defer context.AfterFunc(o.try, func() { stop(context.Cause(o.try)) })()
+	defer context.AfterFunc(o.attempt, func() { stop(context.Cause(o.attempt)) })()
 	return f(dispatch.Shield(inner))
 }
 
@@ -51,7 +51,7 @@ func DropUndos(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	run := o.try.Run()
+	run := o.attempt.Run()
 	if run == nil {
 		return misuse(ErrBadMethod, errors.New("only a workflow can drop its undos. A method drops its undos when it returns a value, "+
 			"so return here, and send the remaining work to another method with pawl.Tell"))

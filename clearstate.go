@@ -21,20 +21,20 @@ func ClearState(ctx context.Context) {
 		panic(misuse(ErrBadMethod, errWorkflowHasNoState))
 	}
 	inst.change(ctx, wholeState{})
-	for n := range inst.t.cells {
+	for n := range inst.t.fields {
 		inst.at(n).(interface{ drop() }).drop()
 	}
 }
 
-// wholeState names all cells of an actor in error messages.
+// wholeState names all durable fields of an actor in error messages.
 type wholeState struct{}
 
 func (wholeState) String() string { return "the state" }
 
-func (c *mapCell) drop() { c.changed().Clear() }
+func (c *mapField) drop() { c.changed().Clear() }
 
 // drop also removes the bounds, so that the next entry begins another log.
-func (c *logCell) drop() {
-	c.mapCell.drop()
+func (c *logField) drop() {
+	c.mapField.drop()
 	*c.changedHead() = live.Head{}
 }

@@ -81,17 +81,17 @@ func onlyLocal(h http.Handler) http.Handler {
 	})
 }
 
-// checkWrite returns an error if the cell of an actor type that a write names cannot
-// decode its value. Of a key without a cell nothing is known. The registry does not change
+// checkWrite returns an error if the durable field of an actor type that a write names cannot
+// decode its value. Of a key without a field nothing is known. The registry does not change
 // any more.
 func (g *registry) checkWrite(typ string, w *engine.Write) error {
 	t := g.byName[typ]
 	if t == nil {
 		return nil
 	}
-	for i := range t.cells {
-		c := &t.cells[i]
-		if c.Name != w.Key.Cell {
+	for i := range t.fields {
+		c := &t.fields[i]
+		if c.Name != w.Key.Field {
 			continue
 		}
 		if c.InMap != w.Key.InMap {

@@ -57,9 +57,9 @@ func Detach(ctx context.Context) context.Context {
 
 // origin describes the caller: a method, or a client outside of methods.
 type origin struct {
-	try      *dispatch.Attempt // nil outside of methods
+	attempt  *dispatch.Attempt // nil outside of methods
 	app      *App
-	comp     *dispatch.Component
+	comp     *dispatch.Worker
 	detached bool
 }
 
@@ -75,18 +75,18 @@ type caller interface {
 }
 
 func (o *origin) caller() caller {
-	if o.try != nil {
-		return o.try
+	if o.attempt != nil {
+		return o.attempt
 	}
 	return o.comp
 }
 
 // run returns the workflow's run that the caller is, or nil.
 func (o *origin) run() *dispatch.Run {
-	if o.try == nil {
+	if o.attempt == nil {
 		return nil
 	}
-	return o.try.Run()
+	return o.attempt.Run()
 }
 
 // originOf returns the origin of calls with ctx. If ctx carries an app and belongs to a method
@@ -95,12 +95,12 @@ func originOf(ctx context.Context) (origin, error) { return originFor(ctx, "") }
 
 // originFor is originOf with the name of the calling function, for the error inside an action.
 func originFor(ctx context.Context, function string) (origin, error) {
-	if try, ok := ctx.(*dispatch.Attempt); ok {
-		return methodOrigin(try)
+	if attempt, ok := ctx.(*dispatch.Attempt); ok {
+		return methodOrigin(attempt)
 	}
 	app, _ := ctx.Value(appKey{}).(*App)
-	if try := dispatch.From(ctx); try != nil {
-		o, err := methodOrigin(try)
+	if attempt := dispatch.From(ctx); attempt != nil {
+		o, err := methodOrigin(attempt)
 		if err == nil && (app == nil || app == o.app) {
 			if a := actionOf(ctx); a != nil {
 				return origin{}, a.refuseCall(function)
@@ -120,13 +120,13 @@ func originFor(ctx context.Context, function string) (origin, error) {
 	return origin{app: app, comp: comp}, nil
 }
 
-func methodOrigin(try *dispatch.Attempt) (origin, error) {
-	try.Run().LeaveIfResting()
-	app, ok := try.Component().Owner().(*App)
+func methodOrigin(attempt *dispatch.Attempt) (origin, error) {
+	attempt.Run().LeaveIfResting()
+	app, ok := attempt.Worker().Owner().(*App)
 	if !ok {
 		return origin{}, misuse(ErrNoApp, errors.New("the method is not hosted by an App"))
 	}
-	return origin{try: try, app: app, comp: try.Component()}, nil
+	return origin{attempt: attempt, app: app, comp: attempt.Worker()}, nil
 }
 
 // errNeedsMethod is the cause of an ErrNotInMethod.
@@ -136,9 +136,9 @@ var errNeedsMethod = errors.New("the context is not that of a method or a workfl
 // inMethod returns the attempt to which ctx belongs. Outside of methods it panics with the
 // caller's file and line.
 func inMethod(ctx context.Context, what string) *dispatch.Attempt {
-	try := dispatch.From(ctx)
-	if try == nil {
+	attempt := dispatch.From(ctx)
+	if attempt == nil {
 		panic(misuse(ErrNotInMethod, fmt.Errorf("%s: %w", what, errNeedsMethod)))
 	}
-	return try
+	return attempt
 }

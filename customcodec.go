@@ -80,14 +80,14 @@ func (c *customCodec) decodeAny(b []byte) ([]byte, error) {
 func withTextKeys(v any) any {
 	switch v := v.(type) {
 	case map[any]any:
-		members := make(map[string]any, len(v))
-		for key, member := range v {
-			members[fmt.Sprint(key)] = withTextKeys(member)
+		fields := make(map[string]any, len(v))
+		for key, field := range v {
+			fields[fmt.Sprint(key)] = withTextKeys(field)
 		}
-		return members
+		return fields
 	case map[string]any:
-		for key, member := range v {
-			v[key] = withTextKeys(member)
+		for key, field := range v {
+			v[key] = withTextKeys(field)
 		}
 	case []any:
 		for i, item := range v {
@@ -105,10 +105,10 @@ func (c *customCodec) asJSON(value []byte) []byte {
 	return nil
 }
 
-// membersFor returns a recorded value as JSON whose members can be compared with the fields of a type, or nil.
-func (c *customCodec) membersFor(value []byte, t reflect.Type) []byte {
+// fieldsFor returns a recorded value as JSON whose JSON fields can be compared with the fields of a type, or nil.
+func (c *customCodec) fieldsFor(value []byte, t reflect.Type) []byte {
 	recorded := c.asJSON(value)
-	if recorded != nil && exactjson.LostMember(recorded, t) == "" || c.decoder() == nil {
+	if recorded != nil && exactjson.LostField(recorded, t) == "" || c.decoder() == nil {
 		return recorded
 	}
 	recoded := orNil(func() ([]byte, error) {
@@ -118,7 +118,7 @@ func (c *customCodec) membersFor(value []byte, t reflect.Type) []byte {
 		}
 		return c.Marshal(v.Elem().Interface())
 	})
-	if kept := c.asJSON(recoded); recoded != nil && (kept == nil || exactjson.LostMember(kept, t) != "") {
+	if kept := c.asJSON(recoded); recoded != nil && (kept == nil || exactjson.LostField(kept, t) != "") {
 		c.warnOnce(t, "it does not show the fields of a type under their names in JSON, so a renamed field reads as zero", "type", t.String())
 		return nil
 	}

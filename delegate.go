@@ -58,7 +58,7 @@ func (r *request) delegate(ctx context.Context, name string) (*dispatch.Question
 	if r.hooks != nil {
 		return hooked(ctx, *r, OpSend, func(r *request, ctx context.Context) (*dispatch.Question, error) { return r.delegate(ctx, name) })
 	}
-	return r.try.Delegate(ctx, name, r.call)
+	return r.attempt.Delegate(ctx, name, r.call)
 }
 
 // OnAll is [OnAnswer] for several waits or children: it ends the method, and Pawl calls m when all of them have a
@@ -107,7 +107,7 @@ func prepareJoin[A, T, In, Out any](
 			return request{}, nil, q.err
 		}
 	}
-	r, err := prepare(ctx, Ref[A](o.try.Self()), m)
+	r, err := prepare(ctx, Ref[A](o.attempt.Self()), m)
 	return r, []TailOption{tailFunc(func(t dispatch.Tail) dispatch.Tail { t.Join, t.Payload = join, nil; return t })}, err
 }
 

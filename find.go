@@ -30,7 +30,7 @@ type FindOption struct{ cursor string }
 // [Found].Next, or "" to start with the first actor.
 func Page(next string) FindOption { return FindOption{next} }
 
-// Find iterates over the actors of type A whose indexed field equals value, or lies in a [Range]. The argument cell is
+// Find iterates over the actors of type A whose indexed field equals value, or lies in a [Range]. The argument durable field is
 // the stored name of the field. The field must be a [Value] of a string, a number, a bool or a time, with index in its
 // tag:
 //
@@ -46,8 +46,8 @@ func Page(next string) FindOption { return FindOption{next} }
 //
 // An error ends the iteration: [ErrNotFound] if the field has no index, or [ErrUnavailable] while a new index is still
 // being built.
-func Find[A any](ctx context.Context, cell string, value any, opts ...FindOption) iter.Seq2[Found[A], error] {
-	return Type[A](typeName(reflect.TypeFor[A]())).Find(ctx, cell, value, opts...)
+func Find[A any](ctx context.Context, field string, value any, opts ...FindOption) iter.Seq2[Found[A], error] {
+	return Type[A](typeName(reflect.TypeFor[A]())).Find(ctx, field, value, opts...)
 }
 
 // Count returns how many actors of type A have each value of an indexed field (see [Find]). A key of the map is the
@@ -55,12 +55,12 @@ func Find[A any](ctx context.Context, cell string, value any, opts ...FindOption
 //
 // The cost depends on the number of different values, not of actors. Up to 1,000 values come from one snapshot. The
 // errors are those of [Find].
-func Count[A any](ctx context.Context, cell string) (map[string]int, error) {
-	return Type[A](typeName(reflect.TypeFor[A]())).Count(ctx, cell)
+func Count[A any](ctx context.Context, field string) (map[string]int, error) {
+	return Type[A](typeName(reflect.TypeFor[A]())).Count(ctx, field)
 }
 
 // Find is [Find] for the actors of this type.
-func (k Type[A]) Find(ctx context.Context, cell string, value any, opts ...FindOption) iter.Seq2[Found[A], error] {
+func (k Type[A]) Find(ctx context.Context, field string, value any, opts ...FindOption) iter.Seq2[Found[A], error] {
 	return func(yield func(Found[A], error) bool) {
 		s, invalid := searchFor(value)
 		o, err := searchOrigin(ctx)
@@ -68,7 +68,7 @@ func (k Type[A]) Find(ctx context.Context, cell string, value any, opts ...FindO
 			yield(Found[A]{}, err)
 			return
 		}
-		s.Type, s.Index, s.Limit = string(k), cell, 100
+		s.Type, s.Index, s.Limit = string(k), field, 100
 		for _, opt := range opts {
 			s.Cursor = opt.cursor
 		}
@@ -81,12 +81,12 @@ func (k Type[A]) Find(ctx context.Context, cell string, value any, opts ...FindO
 }
 
 // Count is [Count] for the actors of this type.
-func (k Type[A]) Count(ctx context.Context, cell string) (map[string]int, error) {
+func (k Type[A]) Count(ctx context.Context, field string) (map[string]int, error) {
 	o, err := searchOrigin(ctx)
 	if err != nil {
 		return nil, err
 	}
-	counts, s := map[string]int{}, engine.Search{Type: string(k), Index: cell, Count: true}
+	counts, s := map[string]int{}, engine.Search{Type: string(k), Index: field, Count: true}
 	for h, err := range s.All(ctx, o.comp.Session().Operator()) {
 		if err != nil {
 			return nil, err
@@ -131,8 +131,8 @@ func searchFor(value any) (s engine.Search, err error) {
 	return s, err
 }
 
-// addIndex declares the index of a cell.
-func (r *registration) addIndex(s *scan.Cell, contents reflect.Type) {
+// addIndex declares the index of a durable field.
+func (r *registration) addIndex(s *scan.Field, contents reflect.Type) {
 	switch {
 	case s.InMap || !isScalar(contents):
 		r.mistake("field %s: an index needs a pawl.Value of a string, a number, a bool or a time", s.Path)
@@ -141,7 +141,7 @@ func (r *registration) addIndex(s *scan.Cell, contents reflect.Type) {
 	case len(r.t.rt.Indexes) == engine.IndexLimit:
 		r.mistake("field %s: a type has at most %d indexes", s.Path, engine.IndexLimit)
 	default:
-		r.t.rt.Indexes = append(r.t.rt.Indexes, engine.Index{Name: s.Name, Cells: append([]string{s.Name}, s.Was...)})
+		r.t.rt.Indexes = append(r.t.rt.Indexes, engine.Index{Name: s.Name, Fields: append([]string{s.Name}, s.Was...)})
 	}
 }
 

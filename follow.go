@@ -62,7 +62,7 @@ func (u Update[T]) MarshalJSON() ([]byte, error) {
 func (u Update[T]) untyped() (out live.Update, err error) {
 	out = live.Update{
 		Kind: string(u.Form), Cursor: u.Cursor, Position: u.Position,
-		Action: u.Action, Try: u.Try, Text: u.Text, Cut: u.Cut, Reason: engine.Reset(u.Reason),
+		Action: u.Action, Attempt: u.Try, Text: u.Text, Cut: u.Cut, Reason: engine.Reset(u.Reason),
 	}
 	if u.Form == UpdateEntry {
 		out.Value, err = exactjson.ShowUnescaped(u.Value)
@@ -146,7 +146,7 @@ func follow[T, A any](ctx context.Context, of Ref[A], log, after string, place b
 func typedUpdate[T any](c Codec, from *live.Update) (Update[T], error) {
 	u := Update[T]{
 		Form: UpdateForm(from.Kind), Cursor: from.Cursor, Position: from.Position,
-		Action: from.Action, Try: from.Try, Text: from.Text, Cut: from.Cut, Reason: string(from.Reason),
+		Action: from.Action, Try: from.Attempt, Text: from.Text, Cut: from.Cut, Reason: string(from.Reason),
 	}
 	if u.Form == UpdateEntry {
 		if err := decode(c, presentNames(c, from.Value, reflect.TypeFor[T]()), &u.Value); err != nil {
@@ -162,7 +162,7 @@ func (a *App) codecOfLog(typ, log string) (Codec, error) {
 	switch {
 	case t == nil:
 		return a.cfg.Codec, nil
-	case !slices.ContainsFunc(t.cells, func(c scan.Cell) bool { return c.Log && c.Name == log }):
+	case !slices.ContainsFunc(t.fields, func(c scan.Field) bool { return c.Log && c.Name == log }):
 		return nil, misuse(ErrBadMethod, fmt.Errorf("%s has no pawl.Log with the state key %q", typ, log))
 	}
 	return t.codec, nil
@@ -210,7 +210,7 @@ func Watch[A, In, Out any](ctx context.Context, of Ref[A], m func(A, context.Con
 // readerOrigin is originOf for a function that methods must not call.
 func readerOrigin(ctx context.Context, what string) (origin, error) {
 	o, err := originOf(ctx)
-	if err == nil && o.try != nil {
+	if err == nil && o.attempt != nil {
 		err = misuse(ErrBadMethod, fmt.Errorf("%s is for clients, and would hold the actor of a method: subscribe to a Topic instead", what))
 	}
 	return o, err

@@ -64,8 +64,8 @@ func (a *App) Around(h Hook) {
 	a.hooks = append(a.hooks, h)
 }
 
-func opOf(form OpForm, try *dispatch.Attempt) Op {
-	return Op{form, Ref[any](try.Self()), try.Method(), try.ID().String(), int(try.Step()), try.Number()}
+func opOf(form OpForm, attempt *dispatch.Attempt) Op {
+	return Op{form, Ref[any](attempt.Self()), attempt.Method(), attempt.ID().String(), int(attempt.Step()), attempt.Number()}
 }
 
 // around runs f inside hooks.
@@ -102,10 +102,10 @@ func hooked[T any](ctx context.Context, r request, form OpForm, f func(*request,
 }
 
 // run runs a method inside the app's hooks.
-func (m typedMethod[A, In, Out]) run(i *instance, try *dispatch.Attempt, in In) (Out, error) {
+func (m typedMethod[A, In, Out]) run(i *instance, attempt *dispatch.Attempt, in In) (Out, error) {
 	if i.t.app.hooks == nil {
-		return m(i.actor.(A), try, in) // adopt has checked the type
+		return m(i.actor.(A), attempt, in) // adopt has checked the type
 	}
 	arg := in // a large argument moves to the heap here, and not before
-	return around(try, i.t.app.hooks, opOf(OpMethod, try), func(ctx context.Context) (Out, error) { return m(i.actor.(A), ctx, arg) })
+	return around(attempt, i.t.app.hooks, opOf(OpMethod, attempt), func(ctx context.Context) (Out, error) { return m(i.actor.(A), ctx, arg) })
 }

@@ -27,7 +27,7 @@ type instance struct {
 type progress struct {
 	dirty            []durable // changed since the last Recorded or Discard
 	recs             [][]byte  // encoded values of dirty, from the last Writes
-	decoded          []durable // cells whose decoded values the application may have references to
+	decoded          []durable // durable fields whose decoded values the application may have references to
 	loose            *looseState
 	err              error  // why a write could not be encoded, which fails the method
 	depth            int32  // nesting of Invoke
@@ -51,26 +51,26 @@ var (
 	_ dispatch.WriteTracker = (*instance)(nil)
 )
 
-// Load creates the actor and sets its cells to the recorded state. It decodes all values, so
+// Load creates the actor and sets its durable fields to the recorded state. It decodes all values, so
 // that Get cannot fail.
-func (i *instance) Load(cells []engine.Cell) (err error) {
+func (i *instance) Load(fields []engine.Field) (err error) {
 	i.begin()
 	if i.actor, err = i.make(); err != nil {
 		return err
 	}
-	bound := make([]durable, len(i.t.cells))
+	bound := make([]durable, len(i.t.fields))
 	for n := range bound {
 		bound[n] = i.at(n)
-		if err := bound[n].bind(i, &i.t.cells[n]); err != nil {
+		if err := bound[n].bind(i, &i.t.fields[n]); err != nil {
 			return err
 		}
 	}
-	return i.spread(cells, bound)
+	return i.spread(fields, bound)
 }
 
-// at returns the n-th cell of the actor.
+// at returns the n-th durable field of the actor.
 func (i *instance) at(n int) durable {
-	return cellIn(&i.t.cells[n], reflect.ValueOf(i.actor).UnsafePointer())
+	return fieldIn(&i.t.fields[n], reflect.ValueOf(i.actor).UnsafePointer())
 }
 
 // make calls the application's constructor.
@@ -92,36 +92,36 @@ func (i *instance) usedActor() error {
 	return fmt.Errorf("make actor %v: newActor returned an actor that it had returned before", i.t.actor(i.id))
 }
 
-// spread loads the recorded values into their cells. If a value was recorded under several
-// names of a cell, the newest name wins.
-func (i *instance) spread(cells []engine.Cell, bound []durable) error {
-	best := make([]int, len(bound)) // 1 + index into cells
-	for n, c := range cells {
-		owner, ok := i.t.keys[c.Cell]
+// spread loads the recorded values into their durable fields. If a value was recorded under several
+// names of a field, the newest name wins.
+func (i *instance) spread(fields []engine.Field, bound []durable) error {
+	best := make([]int, len(bound)) // 1 + index into durable fields
+	for n, c := range fields {
+		owner, ok := i.t.keys[c.Field]
 		if !ok || c.InMap {
-			i.t.orphan(c.Cell, i.id)
+			i.t.orphan(c.Field, i.id)
 			continue
 		}
-		if b := best[owner.Cell]; b != 0 {
+		if b := best[owner.Field]; b != 0 {
 			loser := n
-			if i.t.keys[cells[b-1].Cell].Rank > owner.Rank {
-				best[owner.Cell], loser = n+1, b-1
+			if i.t.keys[fields[b-1].Field].Rank > owner.Rank {
+				best[owner.Field], loser = n+1, b-1
 			}
-			i.t.conflict(cells[best[owner.Cell]-1].Cell, cells[loser].Cell, i.id)
+			i.t.conflict(fields[best[owner.Field]-1].Field, fields[loser].Field, i.id)
 			continue
 		}
-		best[owner.Cell] = n + 1
+		best[owner.Field] = n + 1
 	}
 	for n, b := range best {
 		if b == 0 {
 			continue
 		}
-		c := cells[b-1]
+		c := fields[b-1]
 		flat, ok := bound[n].(interface{ load([]byte, string) error })
 		if !ok {
 			continue
 		}
-		if err := flat.load(c.Value, c.Cell); err != nil {
+		if err := flat.load(c.Value, c.Field); err != nil {
 			return err
 		}
 	}
@@ -129,18 +129,18 @@ func (i *instance) spread(cells []engine.Cell, bound []durable) error {
 }
 
 // Activate calls the actor's method Activate, if it has one.
-func (i *instance) Activate(try *dispatch.Attempt) error {
+func (i *instance) Activate(attempt *dispatch.Attempt) error {
 	hook, ok := i.actor.(interface{ Activate(context.Context) error })
 	if !ok {
 		return nil
 	}
 	i.failedToActivate = true // also after a panic
-	err := hook.Activate(try)
-	if t := i.tailOf(try); t != nil {
+	err := hook.Activate(attempt)
+	if t := i.tailOf(attempt); t != nil {
 		return &dispatch.FailureError{Failure: t.misused("made by Activate, which has no step to end").Failure}
 	}
 	if err != nil {
-		return &dispatch.ResultError{Result: i.t.result(try, err)}
+		return &dispatch.ResultError{Result: i.t.result(attempt, err)}
 	}
 	i.failedToActivate = false
 	return nil
@@ -172,7 +172,7 @@ func (i *instance) Deactivate() {
 
 // Invoke runs a method. If a nested call comes back to the actor, the inner method decodes
 // values of its own, so that it does not change those of the outer method.
-func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []byte) (res dispatch.Result) {
+func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) (res dispatch.Result) {
 	i.begin()
 	if i.depth++; i.depth > 1 {
 		i.reportTouched()
@@ -181,16 +181,16 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []b
 	ended := false
 	defer i.leave(&res, &ended)
 	host := m.Code.(*method) // made by addMethod
-	if i.t.app.probe != nil && !try.Rehearsed() {
-		defer i.observe(try)()
+	if i.t.app.probe != nil && !attempt.Rehearsed() {
+		defer i.observe(attempt)()
 	}
-	try.StartTimeout()
-	res = (*host.thunk.Load())(i, try, args.AsValue(payload))
+	attempt.StartTimeout()
+	res = (*host.thunk.Load())(i, attempt, args.AsValue(payload))
 	ended = true
 	return res
 }
 
-// leave ends Invoke. It turns a panic of a cell into a failure, and passes on other panics. The
+// leave ends Invoke. It turns a panic of a durable field into a failure, and passes on other panics. The
 // dispatcher handles the end of the goroutine (runtime.Goexit).
 func (i *instance) leave(res *dispatch.Result, ended *bool) {
 	if i.depth--; i.depth > 0 {
@@ -301,34 +301,34 @@ func (i *instance) refuse(err error) {
 // enter returns the attempt to which ctx belongs. It panics with the caller's file and line
 // unless that is a running method of this actor.
 func (i *instance) enter(ctx context.Context, what fmt.Stringer) *dispatch.Attempt {
-	try := dispatch.From(ctx)
-	if try == nil {
+	attempt := dispatch.From(ctx)
+	if attempt == nil {
 		panic(misuse(ErrNotInMethod, fmt.Errorf("use %v: %w", what, errNeedsMethod)))
 	}
-	if own, ok := try.Instance().(*instance); !ok || own != i {
+	if own, ok := attempt.Instance().(*instance); !ok || own != i {
 		panic(misuse(ErrNotInMethod, fmt.Errorf("use %v of %v: the context is that of %v. "+
 			"An actor can use only its own durable fields, so use pawl.Call to reach the other actor",
-			what, i.t.actor(i.id), try.Self())))
+			what, i.t.actor(i.id), attempt.Self())))
 	}
-	if err := try.Check(); err != nil {
+	if err := attempt.Check(); err != nil {
 		panic(misuse(ErrEnded, fmt.Errorf("use %v: %w", what, err)))
 	}
-	return try
+	return attempt
 }
 
 // change is enter for writes.
 func (i *instance) change(ctx context.Context, what fmt.Stringer) {
-	if try := i.enter(ctx, what); try.ReadOnly() {
-		panic(readOnly(try, what))
+	if attempt := i.enter(ctx, what); attempt.ReadOnly() {
+		panic(readOnly(attempt, what))
 	}
 	if a := actionOf(ctx); a != nil {
 		panic(a.refuseChange(what))
 	}
 }
 
-func readOnly(try *dispatch.Attempt, what fmt.Stringer) *Error {
+func readOnly(attempt *dispatch.Attempt, what fmt.Stringer) *Error {
 	e := misuse(ErrReadOnly, fmt.Errorf("a read-only method cannot change %v: remove the write, or remove pawl.ReadOnly from the registration", what))
-	e.Actor, e.Method = try.Self().String(), try.Method()
+	e.Actor, e.Method = attempt.Self().String(), attempt.Method()
 	return e
 }
 

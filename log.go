@@ -19,7 +19,7 @@ import (
 // stored name in the tag.
 type Log[T any] struct {
 	_ noCopy
-	logCell
+	logField
 	_ [0]func() T
 }
 
@@ -29,9 +29,9 @@ type LogEntry[T any] struct {
 	Value    T
 }
 
-// logCell is the part of a Log that does not depend on its type: a map, and a flat cell with its bounds.
-type logCell struct {
-	mapCell
+// logField is the part of a Log that does not depend on its type: a map, and a flat durable field with its bounds.
+type logField struct {
+	mapField
 	head, recordedHead live.Head
 	headDirty          bool
 }
@@ -88,13 +88,13 @@ func (c *Log[T]) From(ctx context.Context, position int64) iter.Seq2[LogEntry[T]
 		if from >= end {
 			return
 		}
-		for cell, err := range r.all(ctx, live.Key(from)) {
-			e := LogEntry[T]{Position: live.Position(cell.Entry)}
+		for field, err := range r.all(ctx, live.Key(from)) {
+			e := LogEntry[T]{Position: live.Position(field.Entry)}
 			if err == nil && (e.Position >= end || e.Position == 0) {
 				return
 			}
 			if err == nil {
-				e.Value, err = decodeEntry[T](&c.mapCell, cell.Entry, cell.Value)
+				e.Value, err = decodeEntry[T](&c.mapField, field.Entry, field.Value)
 			}
 			if !yield(e, err) || err != nil {
 				return
@@ -110,19 +110,19 @@ func (c *Log[T]) From(ctx context.Context, position int64) iter.Seq2[LogEntry[T]
 // The text is never recorded. Clients show it until the attempt fails or the step ends, and then get an [UpdateReset].
 // Beyond 1 MiB for one log, further text is dropped and [Update].Cut is true.
 func (c *Log[T]) Preview(ctx context.Context, text string) {
-	if c.self != &c.mapCell {
+	if c.self != &c.mapField {
 		panic(misuse(ErrNotInMethod, errCopied))
 	}
 	a := actionOf(ctx)
-	if a == nil || a.try.Instance() != c.inst {
+	if a == nil || a.attempt.Instance() != c.inst {
 		panic(misuse(ErrNotInMethod, fmt.Errorf("preview %v: %w", c.spec, errNeedsAction)))
 	}
-	a.Preview(tryOf(ctx).turn, c.spec.Name, text)
+	a.Preview(attemptOf(ctx).turn, c.spec.Name, text)
 }
 
 var errNeedsAction = errors.New("the context is not that of an action of its actor: call Preview inside Act")
 
-func (c *logCell) load(rec []byte, _ string) (err error) {
+func (c *logField) load(rec []byte, _ string) (err error) {
 	if c.head, err = live.ParseHead(rec); err != nil {
 		return c.inst.badState(c.spec, len(rec), err)
 	}
@@ -130,28 +130,28 @@ func (c *logCell) load(rec []byte, _ string) (err error) {
 	return nil
 }
 
-func (c *logCell) isLog() {}
+func (c *logField) isLog() {}
 
 // presence corrects the recorded keys by the changes of the log.
-func (c *logCell) presence(has map[string]bool) {
+func (c *logField) presence(has map[string]bool) {
 	if c.headDirty {
 		has[c.spec.Name] = c.head.ID != ""
 	}
 }
 
 // changedHead returns the bounds to write to. They are dirty from then on.
-func (c *logCell) changedHead() *live.Head {
+func (c *logField) changedHead() *live.Head {
 	if !c.headDirty {
 		c.headDirty = true
-		c.inst.dirty = append(c.inst.dirty, pendingHead{pendingMap{&c.mapCell}, c})
+		c.inst.dirty = append(c.inst.dirty, pendingHead{pendingMap{&c.mapField}, c})
 	}
 	return &c.head
 }
 
-// pendingHead is the changed bounds of a log in the list of changed cells.
+// pendingHead is the changed bounds of a log in the list of changed durable fields.
 type pendingHead struct {
 	pendingMap
-	log *logCell
+	log *logField
 }
 
 func (p pendingHead) encoded(dst []write) ([]write, []byte, error) {

@@ -18,7 +18,7 @@ const pageSize, firstPageSize = 128, 16
 // iteration sees changes of later entries.
 type entries struct {
 	inst    *instance
-	try     *dispatch.Attempt
+	attempt *dispatch.Attempt
 	names   []string // current name and former ones
 	overlay func() *overlay.Map
 	passed  int // hidden entries that the current step has skipped
@@ -30,7 +30,7 @@ func (e *entries) get(ctx context.Context, key string) ([]byte, bool, error) {
 		return value, exists, nil
 	}
 	for _, name := range e.names {
-		value, ok, err := e.try.Lookup(ctx, engine.Key{Cell: name, Entry: key, InMap: true})
+		value, ok, err := e.attempt.Lookup(ctx, engine.Key{Field: name, Entry: key, InMap: true})
 		if ok || err != nil {
 			return value, ok, err
 		}
@@ -40,36 +40,36 @@ func (e *entries) get(ctx context.Context, key string) ([]byte, bool, error) {
 
 // all iterates over the entries, sorted by key, and begins with the first key that is not less
 // than from.
-func (e *entries) all(ctx context.Context, from string) iter.Seq2[engine.Cell, error] {
-	return func(yield func(engine.Cell, error) bool) {
+func (e *entries) all(ctx context.Context, from string) iter.Seq2[engine.Field, error] {
+	return func(yield func(engine.Field, error) bool) {
 		pages := make([]page, len(e.names))
 		for {
-			if err := e.try.Check(); err != nil {
-				yield(engine.Cell{}, err)
+			if err := e.attempt.Check(); err != nil {
+				yield(engine.Field{}, err)
 				return
 			}
-			cell, ok, err := e.next(ctx, pages, from)
+			field, ok, err := e.next(ctx, pages, from)
 			if err != nil {
-				yield(engine.Cell{}, err)
+				yield(engine.Field{}, err)
 				return
 			}
-			if !ok || !yield(cell, nil) {
+			if !ok || !yield(field, nil) {
 				return
 			}
-			from = cell.Entry + "\x00"
+			from = field.Entry + "\x00"
 		}
 	}
 }
 
 // next returns the first entry whose key is not less than from.
-func (e *entries) next(ctx context.Context, pages []page, from string) (engine.Cell, bool, error) {
+func (e *entries) next(ctx context.Context, pages []page, from string) (engine.Field, bool, error) {
 	first, ok, err := e.recorded(ctx, pages, from)
 	if err != nil {
 		return first, false, err
 	}
 	for key, value := range e.overlay().Puts(from) {
 		if !ok || key < first.Entry {
-			first, ok = engine.Cell{Key: engine.Key{Entry: key}, Value: value}, true
+			first, ok = engine.Field{Key: engine.Key{Entry: key}, Value: value}, true
 		}
 		break
 	}
@@ -79,7 +79,7 @@ func (e *entries) next(ctx context.Context, pages []page, from string) (engine.C
 // recorded returns the first recorded entry whose key is not less than from and that no pending
 // change hides. If it has skipped a page of hidden entries, it marks the range as empty for the
 // next iteration.
-func (e *entries) recorded(ctx context.Context, pages []page, from string) (first engine.Cell, ok bool, err error) {
+func (e *entries) recorded(ctx context.Context, pages []page, from string) (first engine.Field, ok bool, err error) {
 	o := e.overlay()
 	begin, more := o.Below(from)
 	if !more {
@@ -87,12 +87,12 @@ func (e *entries) recorded(ctx context.Context, pages []page, from string) (firs
 	}
 	e.passed = 0
 	for n, name := range e.names {
-		cell, found, err := pages[n].next(ctx, e, name, begin)
+		field, found, err := pages[n].next(ctx, e, name, begin)
 		if err != nil {
 			return first, false, err
 		}
-		if found && (!ok || cell.Entry < first.Entry) {
-			first, ok = cell, true
+		if found && (!ok || field.Entry < first.Entry) {
+			first, ok = field, true
 		}
 	}
 	if e.passed >= pageSize {
@@ -107,7 +107,7 @@ func (e *entries) recorded(ctx context.Context, pages []page, from string) (firs
 
 // page holds some of the recorded entries under one name.
 type page struct {
-	cells   []engine.Cell
+	fields  []engine.Field
 	last    bool // whether these are the last entries
 	read    bool
 	version uint32
@@ -115,35 +115,35 @@ type page struct {
 
 // next returns the first recorded entry whose key is not less than from and that no pending
 // change hides.
-func (p *page) next(ctx context.Context, e *entries, name, from string) (engine.Cell, bool, error) {
+func (p *page) next(ctx context.Context, e *entries, name, from string) (engine.Field, bool, error) {
 	if p.version != e.inst.version {
 		*p = page{version: e.inst.version} // state was recorded or discarded since
 	}
 	o, more := e.overlay(), true
 	for more {
-		for len(p.cells) > 0 && p.cells[0].Entry < from {
-			p.cells = p.cells[1:]
+		for len(p.fields) > 0 && p.fields[0].Entry < from {
+			p.fields = p.fields[1:]
 		}
 		switch {
-		case len(p.cells) == 0 && p.read && p.last:
-			return engine.Cell{}, false, nil
-		case len(p.cells) == 0:
+		case len(p.fields) == 0 && p.read && p.last:
+			return engine.Field{}, false, nil
+		case len(p.fields) == 0:
 			size := firstPageSize
 			if p.read {
 				size = pageSize
 			}
-			cells, err := e.try.Scan(ctx, name, from, size)
+			fields, err := e.attempt.Scan(ctx, name, from, size)
 			if err != nil {
-				return engine.Cell{}, false, err
+				return engine.Field{}, false, err
 			}
-			p.cells, p.read, p.last = cells, true, len(cells) < size
+			p.fields, p.read, p.last = fields, true, len(fields) < size
 			continue
 		}
-		if _, _, hides := o.Get(p.cells[0].Entry); !hides {
-			return p.cells[0], true, nil
+		if _, _, hides := o.Get(p.fields[0].Entry); !hides {
+			return p.fields[0], true, nil
 		}
 		e.passed++
-		from, more = o.Below(p.cells[0].Entry + "\x00")
+		from, more = o.Below(p.fields[0].Entry + "\x00")
 	}
-	return engine.Cell{}, false, nil
+	return engine.Field{}, false, nil
 }

@@ -133,15 +133,15 @@ type callee struct {
 	app      *App
 	typ      string
 	method   *dispatch.Method // nil if this worker does not host the type or lacks the method
-	members  *engine.Members  // the workers that were examined, for a type hosted elsewhere
+	fields   *engine.Members  // the workers that were examined, for a type hosted elsewhere
 	readOnly bool
 }
 
 // callee returns how to call a method of a type. It uses the worker's own types, which never
-// change, or the types of the living members. If a method becomes read-only, it runs as an
+// change, or the types of the living fields. If a method becomes read-only, it runs as an
 // ordinary one until this worker learns of the change. If a method is no longer read-only,
 // request.wait calls it again.
-func (a *App) callee(ref *methodRef, typ string, comp *dispatch.Component) *callee {
+func (a *App) callee(ref *methodRef, typ string, comp *dispatch.Worker) *callee {
 	before := ref.callee.Load()
 	if before != nil && (before.app != a || before.typ != typ) {
 		before = nil
@@ -156,17 +156,17 @@ func (a *App) callee(ref *methodRef, typ string, comp *dispatch.Component) *call
 	return h
 }
 
-func (a *App) findCallee(typ, method string, comp *dispatch.Component, before *callee) *callee {
+func (a *App) findCallee(typ, method string, comp *dispatch.Worker, before *callee) *callee {
 	if t := comp.Hosts(typ); t != nil && t.Methods[method] != nil {
 		m := t.Methods[method]
 		return &callee{app: a, typ: typ, method: m, readOnly: m.ReadOnly}
 	}
-	members := comp.Session().Members()
-	if before != nil && before.members == members {
+	fields := comp.Session().Members()
+	if before != nil && before.fields == fields {
 		return before
 	}
 	known := before != nil && before.readOnly
-	return &callee{app: a, typ: typ, members: members, readOnly: readOnlyAt(members.Hosting(typ), method, known)}
+	return &callee{app: a, typ: typ, fields: fields, readOnly: readOnlyAt(fields.Hosting(typ), method, known)}
 }
 
 // readOnlyAt reports whether a method is read-only on one of the hosts of its type. Without any

@@ -29,7 +29,7 @@ func init() {
 		return typeName(recv)
 	}
 	probe.FailureOf, probe.AppName, probe.Origin = failureOf, appName, dataOrigin
-	probe.Component = func(app any) *dispatch.Component {
+	probe.Worker = func(app any) *dispatch.Worker {
 		o, _ := originOf(app.(*App).Context(context.Background())) // it fails only before the start
 		return o.comp
 	}
@@ -44,8 +44,8 @@ func init() {
 
 func appName(ctx context.Context) string {
 	app, _ := ctx.Value(appKey{}).(*App)
-	if try := dispatch.From(ctx); app == nil && try != nil {
-		app, _ = try.Component().Owner().(*App)
+	if attempt := dispatch.From(ctx); app == nil && attempt != nil {
+		app, _ = attempt.Worker().Owner().(*App)
 	}
 	if app == nil {
 		return ""
@@ -71,26 +71,26 @@ func probeOf(eng engine.Engine) probe.Probe {
 
 // observe reports to the probe that a method begins, and returns a function that reports its
 // end.
-func (i *instance) observe(try *dispatch.Attempt) (ended func()) {
+func (i *instance) observe(attempt *dispatch.Attempt) (ended func()) {
 	outer := i.running
-	i.running = try
-	i.t.app.probe.Begins(try, i.actor)
+	i.running = attempt
+	i.t.app.probe.Begins(attempt, i.actor)
 	return func() {
 		i.reportTouched()
-		i.t.app.probe.Ended(try, i.actor)
+		i.t.app.probe.Ended(attempt, i.actor)
 		i.running = outer
 	}
 }
 
 // probed reports to the probe that an attempt begins, and returns the code of the attempt.
 func (a *action) probed(code func(context.Context) (any, error)) func(context.Context) (any, error) {
-	a.app.probe.Acts(a.try, a.Name())
+	a.app.probe.Acts(a.attempt, a.Name())
 	losing, ok := a.app.probe.(probe.Losing)
 	if !ok {
 		return code
 	}
 	return func(ctx context.Context) (any, error) {
-		return losing.Tries(a.try, a.Action, func() (any, error) { return code(ctx) })
+		return losing.Attempts(a.attempt, a.Action, func() (any, error) { return code(ctx) })
 	}
 }
 
@@ -100,15 +100,15 @@ func (i *instance) reportTouched() {
 	if i.running == nil {
 		return
 	}
-	for n := range i.t.cells {
+	for n := range i.t.fields {
 		if i.at(n).touched() {
-			i.t.app.probe.Touched(i.running, i.t.cells[n].Path)
+			i.t.app.probe.Touched(i.running, i.t.fields[n].Path)
 		}
 	}
 }
 
 // Made implements probe.Tail.
 func (t *tailCall) Made() (to engine.Actor, method string, argument func(any) error) {
-	app, _ := t.try.Component().Owner().(*App)
+	app, _ := t.attempt.Worker().Owner().(*App)
 	return t.call.To, t.call.Method, func(v any) error { return decode(app.cfg.Codec, t.call.Payload, v) }
 }

@@ -57,10 +57,10 @@ func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
 // undo's own progress. If the value does not decode as T, or would lose a field, Pawl parks the undo.
 func UndoneProgress[T any](ctx context.Context) (progress T, _ error) {
 	a, err := runningAction(ctx, "UndoneProgress")
-	if err != nil || a.try.Request().Undo == nil {
+	if err != nil || a.attempt.Request().Undo == nil {
 		return progress, err
 	}
-	return decodeProgress[T](a, "the progress of the undone action", a.try.Request().Undo.Progress)
+	return decodeProgress[T](a, "the progress of the undone action", a.attempt.Request().Undo.Progress)
 }
 
 func decodeProgress[T any](a *action, what string, saved []byte) (progress T, err error) {
@@ -68,11 +68,11 @@ func decodeProgress[T any](a *action, what string, saved []byte) (progress T, er
 		return progress, nil
 	}
 	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil {
-		err = losesMember(a.app, saved, reflect.TypeFor[T]())
+		err = losesField(a.app, saved, reflect.TypeFor[T]())
 	}
 	if err != nil {
 		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not decode as the type that the code expects: %w", what, faultOfDecoding(err)))
-		return progress, &dispatch.ActionFault{Err: a.try.Fault(a.Name(), misfit)}
+		return progress, &dispatch.ActionFault{Err: a.attempt.Fault(a.Name(), misfit)}
 	}
 	return progress, nil
 }
@@ -86,7 +86,7 @@ func saveProgress(ctx context.Context, what string, progress any, commit bool) e
 	if err != nil {
 		return badPayload("encode", "progress", progress, err)
 	}
-	turn := tryOf(ctx).turn
+	turn := attemptOf(ctx).turn
 	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
 		stall.Reset(a.backoff.ProgressTimeout)
 	}

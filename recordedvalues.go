@@ -17,62 +17,62 @@ import (
 // A release may change a type whose values are on record. If a recorded value then lost a field, the code would continue with a zero in
 // its place. This file stops the invocation instead: for inputs, events, results, saved progress and the values of undos.
 
-// losesMember returns an error if a type lacks a field of a recorded value that is not empty.
-func losesMember(app *App, value []byte, t reflect.Type) error {
-	if member := exactjson.LostMember(app.membersFor(value, t), t); member != "" {
-		return fmt.Errorf("the recorded value has the field %q, which %v lacks", member, t)
+// losesField returns an error if a type lacks a field of a recorded value that is not empty.
+func losesField(app *App, value []byte, t reflect.Type) error {
+	if field := exactjson.LostField(app.fieldsFor(value, t), t); field != "" {
+		return fmt.Errorf("the recorded value has the field %q, which %v lacks", field, t)
 	}
 	return nil
 }
 
-// membersFor returns a recorded value as JSON, or nil if it has no fields to compare with the fields of a type.
-func (a *App) membersFor(value []byte, t reflect.Type) []byte {
+// fieldsFor returns a recorded value as JSON, or nil if it has no fields to compare with the fields of a type.
+func (a *App) fieldsFor(value []byte, t reflect.Type) []byte {
 	switch {
-	case !hasMembers(t):
+	case !hasFields(t):
 		return nil
 	case a.codec != nil:
-		return a.codec.membersFor(value, t)
+		return a.codec.fieldsFor(value, t)
 	}
 	return exactjson.FromGo126(value, t)
 }
 
-func hasMembers(t reflect.Type) bool { return t != reflect.TypeFor[None]() && scan.HasMembers(t) }
+func hasFields(t reflect.Type) bool { return t != reflect.TypeFor[None]() && scan.HasJSONFields(t) }
 
 // noteDecoded tells a run which fields of some values their type T lacks. The values are the answers to a wait, or the run's input if
 // q is nil. If the replay is nondeterministic, noteDecoded does not return.
 func noteDecoded[T any](run *dispatch.Run, app *App, q *dispatch.Question, values ...[]byte) {
 	t := reflect.TypeFor[T]()
-	if !hasMembers(t) || app.codec != nil && app.codec.decoder() == nil {
+	if !hasFields(t) || app.codec != nil && app.codec.decoder() == nil {
 		return
 	}
 	var found exactjson.Mismatch
 	for _, value := range values {
-		found.Add(app.membersFor(args.AsValue(value), t), t)
+		found.Add(app.fieldsFor(args.AsValue(value), t), t)
 	}
 	run.Decoded(q, found.Lost, found.Partial)
 	run.LeaveIfResting()
 }
 
 // checkUndoValue returns ErrBadState if the code of an undo would lose a field of its input or of its step's result.
-func checkUndoValue(try *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
-	if r := try.Request(); r.Undo == nil || r.After != nil || r.Step > 1 || try.Run() != nil {
+func checkUndoValue(attempt *dispatch.Attempt, app *App, value []byte, t reflect.Type) error {
+	if r := attempt.Request(); r.Undo == nil || r.After != nil || r.Step > 1 || attempt.Run() != nil {
 		return nil
 	}
-	if err := losesMember(app, args.AsValue(value), t); err != nil {
+	if err := losesField(app, args.AsValue(value), t); err != nil {
 		return misuse(ErrBadState, fmt.Errorf("the undo has not run: %w. Deploy a release whose type has that field", err))
 	}
 	return nil
 }
 
 // parkIfInputLossy parks a run that a newer release has started, if In would lose a field of its input.
-func parkIfInputLossy[In any](try *dispatch.Attempt, app *App) {
-	run, t := try.Run(), reflect.TypeFor[In]()
+func parkIfInputLossy[In any](attempt *dispatch.Attempt, app *App) {
+	run, t := attempt.Run(), reflect.TypeFor[In]()
 	if !run.FromNewer() {
 		return
 	}
-	if member := exactjson.LostMember(app.membersFor(args.AsValue(try.Request().Payload), t), t); member != "" {
+	if field := exactjson.LostField(app.fieldsFor(args.AsValue(attempt.Request().Payload), t), t); field != "" {
 		run.Park(fmt.Errorf("the newer release %s started the run with the field %q, which %v lacks: deploy that release, or resume "+
-			"the run with --accept recorded to continue without the field", try.Request().Release, member, t))
+			"the run with --accept recorded to continue without the field", attempt.Request().Release, field, t))
 		run.LeaveIfResting()
 	}
 }
@@ -81,15 +81,15 @@ func parkIfInputLossy[In any](try *dispatch.Attempt, app *App) {
 // that a release has removed a field, since the compiler has found all uses of that field.
 func parkIfLossy[T any](run *dispatch.Run, app *App, of string, value []byte, onlyRenamed bool) error {
 	t := reflect.TypeFor[T]()
-	if run == nil || !scan.HasMembers(t) || app.codec == nil && decodeStrictly(app.cfg.Codec, value, t) == nil {
+	if run == nil || !scan.HasJSONFields(t) || app.codec == nil && decodeStrictly(app.cfg.Codec, value, t) == nil {
 		return nil
 	}
-	member := exactjson.LostMemberExcept(app.membersFor(value, t), t, onlyRenamed, func(name string) bool { return run.Passes("member " + name) })
-	if member == "" {
+	field := exactjson.LostFieldExcept(app.fieldsFor(value, t), t, onlyRenamed, func(name string) bool { return run.Passes("member " + name) })
+	if field == "" {
 		return nil
 	}
 	err := fmt.Errorf("the recorded result of %s has the field %q, which %v lacks. If you renamed the field, give it the tag `json:%q` and resume the run. "+
-		"To continue without the field, resume with --accept recorded", of, member, t, member)
+		"To continue without the field, resume with --accept recorded", of, field, t, field)
 	run.Park(err)
 	run.LeaveIfResting()
 	return misuse(ErrBadState, err)

@@ -46,7 +46,7 @@ func (r *registration) mistakeAt(place, format string, args ...any) {
 	r.errs = append(r.errs, at(place, fmt.Errorf("%s: %w", r.t.goName(), fmt.Errorf(format, args...))))
 }
 
-// warnOfIgnoredName logs a former name inside the value of a cell that cannot work.
+// warnOfIgnoredName logs a former name inside the value of a durable field that cannot work.
 func (r *registration) warnOfIgnoredName(field, reason string) {
 	r.t.app.cfg.Logger.Warn("a tag was= inside a value is ignored", "at", r.where, "field", field, "reason", reason)
 }
@@ -101,8 +101,8 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 	r.checkPayloads(r.t.app.cfg.Codec)
 	if !r.t.isWorkflow() {
 		_, isJSON := r.t.codec.(exactjson.Codec)
-		cells := scan.Cells{TypeOf: cellTypeOf, IsJSON: isJSON, Index: r.addIndex, Mistake: r.mistake, Ignored: r.warnOfIgnoredName}
-		r.t.cells, r.t.keys = cells.Scan(r.t.goType.Elem(), r.t.goName())
+		fields := scan.Fields{TypeOf: fieldTypeOf, IsJSON: isJSON, Index: r.addIndex, Mistake: r.mistake, Ignored: r.warnOfIgnoredName}
+		r.t.fields, r.t.keys = fields.Scan(r.t.goType.Elem(), r.t.goName())
 	}
 	g.list = append(g.list, r.t)
 	g.errs = append(g.errs, r.errs...)

@@ -14,8 +14,8 @@ import (
 
 // runOf returns the run whose function has ctx. It is nil in an action, and outside of workflows.
 func runOf(ctx context.Context) *dispatch.Run {
-	if try := dispatch.From(ctx); try != nil && try.Run() != nil && actionOf(ctx) == nil {
-		return try.Run()
+	if attempt := dispatch.From(ctx); attempt != nil && attempt.Run() != nil && actionOf(ctx) == nil {
+		return attempt.Run()
 	}
 	return nil
 }

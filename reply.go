@@ -54,7 +54,7 @@ func Request[Reply, In, Out any](ctx context.Context, to Ref[Workflow[In, Out]],
 		return reply, err
 	}
 	send := o.comp.SendRequest
-	if o.try != nil {
+	if o.attempt != nil {
 		send = actionOf(ctx).SendRequest
 	}
 	wait, err := send(ctx, offer)
@@ -83,14 +83,14 @@ func requestAsStep[Reply any](ctx context.Context, o origin, to engine.Actor, na
 		}
 	}
 	offer, err := newOffer(&o, to, name, value, others)
-	if err = cmp.Or(err, refuseDeadline(ctx, o.try), undo.fits(reflect.TypeOf(value), reflect.TypeFor[Reply]())); err != nil {
+	if err = cmp.Or(err, refuseDeadline(ctx, o.attempt), undo.fits(reflect.TypeOf(value), reflect.TypeFor[Reply]())); err != nil {
 		return reply, o.app.placed(err)
 	}
 	call, err := undo.call(ctx)
 	if err != nil {
 		return reply, err
 	}
-	ctx, scope, err := o.try.OpenAction(ctx)
+	ctx, scope, err := o.attempt.OpenAction(ctx)
 	if err != nil {
 		return reply, o.app.logged(err)
 	}
@@ -118,7 +118,7 @@ func RefuseRequests(ctx context.Context, name string) error {
 	if err != nil {
 		return err
 	}
-	err = o.try.RefuseRequests(name)
+	err = o.attempt.RefuseRequests(name)
 	o.run().LeaveIfResting()
 	return o.app.placed(err)
 }

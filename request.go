@@ -71,7 +71,7 @@ func (r *request) checkOptions() error {
 	switch c := &r.call; {
 	case c.NewRun && !c.Tracked:
 		return r.about(misuse(ErrBadMethod, errors.New("NewRun is an option of Workflow.Start only: remove it from this call")))
-	case c.Once != "" && r.try == nil:
+	case c.Once != "" && r.attempt == nil:
 		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make. "+
 			"Outside of a method, give the call an idempotency key with pawl.Key, so that a retry does not run it twice")))
 	case c.Undo != nil && (c.Once == "" && r.run() == nil || c.Detached || r.readOnly):

@@ -97,7 +97,7 @@ func (w Workflow[In, Out]) Steps(ctx context.Context, id string) ([]Step, error)
 func originOfView(ctx context.Context) (origin, error) {
 	app, _ := ctx.Value(appKey{}).(*App)
 	if a := actionOf(ctx); a != nil && (app == nil || app == a.app) {
-		return origin{app: a.app, comp: dispatch.From(ctx).Component()}, nil
+		return origin{app: a.app, comp: dispatch.From(ctx).Worker()}, nil
 	}
 	return originOfUnrecorded(ctx, "the list of runs and their steps can change between replays, so a workflow cannot read them directly: read them in an action")
 }

@@ -74,8 +74,8 @@ func Months(n int, zone string) Periodic { return Periodic{byMonths: true, month
 // or of a [Delay]. It stays the same however late the invocation runs, and over its tail calls. For
 // other invocations, and outside of methods, it is the zero time.
 func Due(ctx context.Context) time.Time {
-	if try := dispatch.From(ctx); try != nil {
-		return try.Request().NotBefore.Round(0)
+	if attempt := dispatch.From(ctx); attempt != nil {
+		return attempt.Request().NotBefore.Round(0)
 	}
 	return time.Time{}
 }
@@ -207,8 +207,8 @@ func Schedules[A any](ctx context.Context, of Ref[A]) ([]Reminder, error) {
 		return nil, err
 	}
 	var rs []engine.Reminder
-	if o.try != nil {
-		rs, err = o.try.Reminders(ctx, of.actor())
+	if o.attempt != nil {
+		rs, err = o.attempt.Reminders(ctx, of.actor())
 	} else {
 		rs, err = o.comp.Session().Reminders(ctx, of.actor())
 	}

@@ -33,7 +33,7 @@ func (a *Admin) Schedules(ctx context.Context, typ string, limit int) (list []Re
 // reminder that exists throughout comes exactly once, even if it fires or changes meanwhile. An error ends the iteration.
 func (a *Admin) AllSchedules(ctx context.Context, typ string) iter.Seq2[Reminder, error] {
 	return func(yield func(Reminder, error) bool) {
-		comp, err := a.componentForSchedules(ctx)
+		comp, err := a.workerForSchedules(ctx)
 		for cursor, more := "", true; more && err == nil; more = cursor != "" {
 			var page []engine.Reminder
 			page, cursor, err = comp.PageOfReminders(ctx, typ, cursor, dispatch.RemindersPerPage)
@@ -72,7 +72,7 @@ func (a *Admin) UnpauseSchedule(ctx context.Context, typ, id, name string) error
 // Calls with the same key fire only once, for as long as Pawl keeps that run. With the key "", every call fires. So
 // pass a key in code that can be retried, such as [StepID] in an action.
 func (a *Admin) TriggerSchedule(ctx context.Context, typ, id, name, key string) (run string, _ error) {
-	comp, err := a.componentForSchedules(ctx)
+	comp, err := a.workerForSchedules(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -91,7 +91,7 @@ func (a *Admin) TriggerSchedule(ctx context.Context, typ, id, name, key string) 
 // The error is [ErrBadPayload] if the range has a firing in the future or over 1,000 firings, or if the reminder fires
 // only once or calls an actor.
 func (a *Admin) BackfillSchedule(ctx context.Context, typ, id, name string, from, until time.Time) (started, found []string, _ error) {
-	comp, err := a.componentForSchedules(ctx)
+	comp, err := a.workerForSchedules(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -99,12 +99,12 @@ func (a *Admin) BackfillSchedule(ctx context.Context, typ, id, name string, from
 	return done.Started, done.Found, err
 }
 
-// componentForSchedules is Admin.component for a call that the code of a workflow must not make.
-func (a *Admin) componentForSchedules(ctx context.Context) (*dispatch.Component, error) {
+// workerForSchedules is Admin.worker for a call that the code of a workflow must not make.
+func (a *Admin) workerForSchedules(ctx context.Context) (*dispatch.Worker, error) {
 	if err := refuseSchedulesInRun(ctx); err != nil {
 		return nil, err
 	}
-	return a.component()
+	return a.worker()
 }
 
 // refuseSchedulesInRun returns an error in the code of a workflow, since each replay would repeat a call that has no record.

@@ -73,17 +73,17 @@ func askWhetherBegan(ctx context.Context, app *App, start *dispatch.Start) (bool
 // stays the same in a redo and after a tail call, so in a loop add the iteration to it. UniqueID panics outside of
 // workflows.
 func UniqueID(ctx context.Context) string {
-	try := inMethod(ctx, "UniqueID")
-	if try.Run() == nil {
+	attempt := inMethod(ctx, "UniqueID")
+	if attempt.Run() == nil {
 		panic(misuse(ErrBadMethod, errors.New("UniqueID is for workflows: in a method, count the starts in the actor's state")))
 	}
-	return try.Request().UniqueID()
+	return attempt.Request().UniqueID()
 }
 
 // start is tell for the start of a run.
 func (r *request) start(ctx context.Context) (dispatch.Started, error) {
 	switch {
-	case r.try != nil:
+	case r.attempt != nil:
 		return dispatch.Started{}, r.tell(ctx)
 	case r.hooks != nil:
 		return hooked(ctx, *r, OpSend, (*request).start)

@@ -43,11 +43,11 @@ func TailCall[A, In, Out any](
 func TailSelf[A, In, Out any](
 	ctx context.Context, m func(A, context.Context, In) (Out, error), in In, opts ...TailOption,
 ) (out Out, err error) {
-	try := dispatch.From(ctx)
-	if try == nil {
+	attempt := dispatch.From(ctx)
+	if attempt == nil {
 		return out, misuse(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call"))
 	}
-	self := try.Self()
+	self := attempt.Self()
 	r, err := prepare(ctx, Ref[A]{Type: self.Type, ID: self.ID}, m)
 	if err == nil {
 		err = r.tail(ctx, in, opts)
@@ -58,10 +58,10 @@ func TailSelf[A, In, Out any](
 // tailCall is the error that TailCall returns. It is also stored with its attempt, to detect a
 // method that does not return it.
 type tailCall struct {
-	try  *dispatch.Attempt
-	call dispatch.Tail
-	pc   uintptr   // program counter of the caller of TailCall
-	also *tailCall // an earlier tail call of the same attempt
+	attempt *dispatch.Attempt
+	call    dispatch.Tail
+	pc      uintptr   // program counter of the caller of TailCall
+	also    *tailCall // an earlier tail call of the same attempt
 }
 
 // Error returns a message for code that examines the error instead of returning it.
@@ -74,13 +74,13 @@ func (t *tailCall) Is(target error) bool { return target == error(ErrTailCall) }
 
 // tail makes the tail call and returns its error value.
 func (r *request) tail(ctx context.Context, in any, opts []TailOption) error {
-	if r.try == nil {
+	if r.attempt == nil {
 		return r.about(misuse(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call")))
 	}
-	if err := r.try.Check(); err != nil {
+	if err := r.attempt.Check(); err != nil {
 		return err
 	}
-	if r.try.ReadOnly() {
+	if r.attempt.ReadOnly() {
 		return r.about(misuse(ErrReadOnly, errors.New("a read-only method cannot make a tail call")))
 	}
 	if err := r.inFlow(); err != nil {
@@ -89,8 +89,8 @@ func (r *request) tail(ctx context.Context, in any, opts []TailOption) error {
 	if err := r.encode(in); err != nil {
 		return err
 	}
-	t := &tailCall{try: r.try, call: dispatch.Tail{To: r.call.To, Method: r.call.Method, Payload: r.call.Payload}}
-	if ctx != context.Context(r.try) {
+	t := &tailCall{attempt: r.attempt, call: dispatch.Tail{To: r.call.To, Method: r.call.Method, Payload: r.call.Payload}}
+	if ctx != context.Context(r.attempt) {
 		t.call.Labels = new(dispatch.LabelsOf(ctx))
 	}
 	for _, o := range opts {
@@ -99,7 +99,7 @@ func (r *request) tail(ctx context.Context, in any, opts []TailOption) error {
 	var pcs [1]uintptr
 	runtime.Callers(3, pcs[:]) // skips TailCall and this method
 	t.pc = pcs[0]
-	if i, ok := r.try.Instance().(*instance); ok {
+	if i, ok := r.attempt.Instance().(*instance); ok {
 		i.noteTail(t)
 	}
 	return t
@@ -109,18 +109,18 @@ func (r *request) tail(ctx context.Context, in any, opts []TailOption) error {
 func (i *instance) noteTail(t *tailCall) {
 	i.t.tails.Lock()
 	defer i.t.tails.Unlock()
-	t.also, _ = t.try.Local().(*tailCall)
-	t.try.SetLocal(t)
+	t.also, _ = t.attempt.Local().(*tailCall)
+	t.attempt.SetLocal(t)
 }
 
 // tailOf returns the last tail call of an attempt, or nil.
-func (i *instance) tailOf(try *dispatch.Attempt) *tailCall {
-	if try.Local() == nil {
+func (i *instance) tailOf(attempt *dispatch.Attempt) *tailCall {
+	if attempt.Local() == nil {
 		return nil
 	}
 	i.t.tails.Lock()
 	defer i.t.tails.Unlock()
-	t, _ := try.Local().(*tailCall)
+	t, _ := attempt.Local().(*tailCall)
 	return t
 }
 
@@ -142,7 +142,7 @@ func (t *tailCall) end(err error) dispatch.Result {
 func (t *tailCall) misused(how string) dispatch.Result {
 	f := engine.Fail(ErrTailMisuse, fmt.Sprintf("%s: the tail call to %v.%s was %s",
 		pcPlace(t.pc), t.call.To, t.call.Method, how))
-	f.Invocation, f.Actor, f.Method = t.try.ID().String(), t.try.Self().String(), t.try.Method()
+	f.Invocation, f.Actor, f.Method = t.attempt.ID().String(), t.attempt.Self().String(), t.attempt.Method()
 	return dispatch.Result{Failure: f}
 }
 
@@ -154,7 +154,7 @@ func foreignTail(err error) *engine.Failure {
 		return nil
 	}
 	return engine.Fail(ErrTailMisuse, fmt.Sprintf("%s: the tail call to %v.%s was made by another attempt or invocation (%v)",
-		pcPlace(t.pc), t.call.To, t.call.Method, t.try.ID()))
+		pcPlace(t.pc), t.call.To, t.call.Method, t.attempt.ID()))
 }
 
 // findTail returns the tail call in err or the errors that it wraps, or nil.

@@ -59,8 +59,8 @@ func Subscribe[A, E, Out any](
 		Actor: r.call.To, Name: string(t), Topic: string(t), Method: r.call.Method,
 		ContentType: r.app.cfg.Codec.ContentType(),
 	}
-	if r.try != nil {
-		return r.about(topics.SubscribeIn(r.try, s))
+	if r.attempt != nil {
+		return r.about(topics.SubscribeIn(r.attempt, s))
 	}
 	_, err = topics.Of(r.comp).Subscribe(ctx, s)
 	return r.about(err)
@@ -73,8 +73,8 @@ func Unsubscribe[A, E any](ctx context.Context, t Topic[E], to Ref[A]) error {
 	if err := cmp.Or(err, checkTopic(string(t))); err != nil {
 		return err
 	}
-	if o.try != nil {
-		return topics.UnsubscribeIn(o.try, topics.Subscription{Actor: to.actor(), Name: string(t), Topic: string(t)})
+	if o.attempt != nil {
+		return topics.UnsubscribeIn(o.attempt, topics.Subscription{Actor: to.actor(), Name: string(t), Topic: string(t)})
 	}
 	_, err = topics.Of(o.comp).Unsubscribe(ctx, to.actor(), string(t))
 	return err
@@ -91,8 +91,8 @@ func Subscriptions[A any](ctx context.Context, of Ref[A]) ([]Subscription, error
 		return nil, err
 	}
 	var list []topics.Subscription
-	if o.try != nil {
-		list, err = topics.ListIn(o.try, of.actor())
+	if o.attempt != nil {
+		list, err = topics.ListIn(o.attempt, of.actor())
 	} else {
 		list, err = topics.Of(o.comp).List(ctx, of.actor())
 	}

@@ -90,8 +90,8 @@ func (u *UndoOption) call(ctx context.Context) (*dispatch.Call, error) {
 // UndoneID tells an undo which step it is undoing. It returns the [StepID] (idempotency key) of the undone action, or
 // the [InvocationID] of the undone call or child. Outside of undos it returns "".
 func UndoneID(ctx context.Context) string {
-	if try := dispatch.From(ctx); try != nil && try.Request().Undo != nil && try.Request().Undo.When != engine.UndoDeferred {
-		return try.Request().Undo.Of.String()
+	if attempt := dispatch.From(ctx); attempt != nil && attempt.Request().Undo != nil && attempt.Request().Undo.When != engine.UndoDeferred {
+		return attempt.Request().Undo.Of.String()
 	}
 	return ""
 }

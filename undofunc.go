@@ -57,8 +57,8 @@ func RegisterUndo[In, Out any](app *App, name UndoFunc[In, Out], code func(ctx c
 		return Act(ctx, string(name), withOwnInput(try, undoneStep[In, Out]{in, result}, nil), opts...)
 	}
 	decodes := run.thunk()
-	var invoke thunk = func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
-		return decodes(i, try, unlessNone[In](payload))
+	var invoke thunk = func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
+		return decodes(i, attempt, unlessNone[In](payload))
 	}
 	host := &method{name: engine.UndoMethod, in: reflect.TypeFor[In](), out: reflect.TypeFor[None]()}
 	host.thunk.Store(&invoke)
@@ -78,7 +78,7 @@ func (g *registry) addUndoFunc(app *App, name string, host *method, result refle
 	g.complete(r, nil)
 }
 
-// undoneStep is the input of the tries of an undo function.
+// undoneStep is the input of the attempts of an undo function.
 type undoneStep[In, Out any] struct {
 	Input  In
 	Result *Out

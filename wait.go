@@ -37,7 +37,7 @@ func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 	if err != nil {
 		return &Question[None]{err: err}
 	}
-	run, err := o.try.RunFor(fmt.Sprintf("sleep (%q)", name), "move the rest into another method, and send it a delayed message with pawl.Tell and pawl.After")
+	run, err := o.attempt.RunFor(fmt.Sprintf("sleep (%q)", name), "move the rest into another method, and send it a delayed message with pawl.Tell and pawl.After")
 	if err != nil {
 		return &Question[None]{err: o.app.placed(err)}
 	}
@@ -156,11 +156,11 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 	if err != nil {
 		return nil, 0, err
 	}
-	run, err := o.try.RunFor("wait for all or any in its code", "continue in another method when the answers are there")
+	run, err := o.attempt.RunFor("wait for all or any in its code", "continue in another method when the answers are there")
 	if err != nil {
 		return nil, 0, o.app.placed(err)
 	}
-	if err := refuseDeadline(ctx, o.try); err != nil {
+	if err := refuseDeadline(ctx, o.attempt); err != nil {
 		return nil, 0, err
 	}
 	answers, first, err = run.Await(ctx, j)
@@ -169,8 +169,8 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 }
 
 // refuseDeadline returns an error if ctx has another deadline than its attempt.
-func refuseDeadline(ctx context.Context, try *dispatch.Attempt) error {
-	own, _ := try.Deadline()
+func refuseDeadline(ctx context.Context, attempt *dispatch.Attempt) error {
+	own, _ := attempt.Deadline()
 	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
 		return misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, because each replay would restart the timeout: "+
 			"to limit the wait, use Within, or Any with a Timer"))

@@ -104,8 +104,8 @@ func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...
 	}
 	f := w.Attach(ctx, id)
 	if f.later != nil {
-		f.later.started, f.later.undecided = started, r.call.NewRun && r.try != nil
-		f.later.isHeld = r.try != nil && r.run() == nil
+		f.later.started, f.later.undecided = started, r.call.NewRun && r.attempt != nil
+		f.later.isHeld = r.attempt != nil && r.run() == nil
 		if f.later.start = r.run().LastStart(f.later.id); f.later.start != nil {
 			f.later.ask = func() (bool, error) { return askWhetherBegan(ctx, f.app, f.later.start) }
 		}
@@ -152,7 +152,7 @@ func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 		return nil, misuse(ErrBadMethod, errors.New("a method or a workflow cannot wait for a start with NewRun: use Delegate, with a unique id for the child"))
 	}
 	if a.isHeld {
-		if err := a.try.SendHeldStart(a.id); err != nil {
+		if err := a.attempt.SendHeldStart(a.id); err != nil {
 			return nil, err
 		}
 	}
@@ -214,14 +214,14 @@ var errExited = errors.New("the workflow has ended its goroutine (runtime.Goexit
 
 // runApart runs the function of a workflow on a goroutine of its own, which a suspension ends. That is no error for hooks.
 func runApart[In, Out any](ctx context.Context, app *App, f func(context.Context, In) (Out, error), in In) (out Out, err error) {
-	try := dispatch.From(ctx)
+	attempt := dispatch.From(ctx)
 	err = errExited
-	try.Run().Main(func() {
-		parkIfInputLossy[In](try, app)
-		noteDecoded[In](try.Run(), app, nil, try.Request().Payload)
+	attempt.Run().Main(func() {
+		parkIfInputLossy[In](attempt, app)
+		noteDecoded[In](attempt.Run(), app, nil, attempt.Request().Payload)
 		out, err = f(ctx, in)
 	})
-	if try.Resting() {
+	if attempt.Resting() {
 		err = nil
 	}
 	return out, err

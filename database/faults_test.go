@@ -234,7 +234,7 @@ var faults = []testCase{
 	}},
 	{"a key names its application", func(s site) {
 		s.writes(Job{SQL: insert("x", "true")})
-		about, err := s.app.Components(s.Context())
+		about, err := s.app.Workers(s.Context())
 		s.must(err)
 		s.expect("SELECT DISTINCT owner FROM pawl_transactions WHERE owner <> ''", about.Owner)
 	}},

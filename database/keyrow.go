@@ -52,7 +52,7 @@ type keyRow struct {
 func claim(ctx context.Context, c *control, key string) (*keyRow, error) {
 	attempt := dispatch.From(ctx)
 	request := attempt.Request()
-	session := attempt.Component().Session()
+	session := attempt.Worker().Session()
 	r := &keyRow{tx: c, key: dispatch.KeyPrefix(session) + key}
 	err := c.queryRow(ctx, claimKey, r.key, request.ID.String(), dispatch.KeyRoot(request).String(), dispatch.KeyOwner(session)).
 		Scan(&r.state, &r.result, &r.xid, &r.settings.role, &r.settings.searchPath)

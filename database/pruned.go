@@ -41,7 +41,7 @@ func (r *keyRow) checkNotPruned(ctx context.Context) error {
 	var noted bool
 	err := r.tx.queryRow(ctx, notesPruned).Scan(&noted)
 	if err == nil && noted && !pruned {
-		err = r.tx.queryRow(ctx, prunedSince, dispatch.KeyOwner(attempt.Component().Session()), since).Scan(&pruned)
+		err = r.tx.queryRow(ctx, prunedSince, dispatch.KeyOwner(attempt.Worker().Session()), since).Scan(&pruned)
 	}
 	if err != nil || !pruned {
 		return ownError("look for pruned keys", err)

@@ -167,7 +167,7 @@ func (s site) serveWith(pawl string) *rig.Process {
 	return p
 }
 
-// host starts the program as a component of the server.
+// host starts the program as a worker of the server.
 func (s site) host() *rig.Process {
 	if s.language == "go" {
 		return s.start("ENGINE=pawl:" + s.data)

@@ -43,7 +43,7 @@ func TransactOn[Tx, In, T any](ctx context.Context, db *DB[Tx], name string, f f
 	}, in, opts...)
 }
 
-// commitOnce makes one try of the action of a transaction.
+// commitOnce makes one attempt of the action of a transaction.
 func commitOnce[Tx, T any](ctx context.Context, db *DB[Tx], name string, f func(context.Context, Tx) (T, error)) (out T, err error) {
 	err = db.try(ctx, pawl.StepID(ctx), dispatch.ClosingOf(ctx), func(tx Tx, key *keyRow) (err error) {
 		if key.state != stateNew {

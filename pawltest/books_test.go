@@ -121,9 +121,9 @@ func (b *till) twoCards(ctx context.Context, opts ...pawl.ActOption) {
 }
 
 var (
-	refund   = pawl.Undo(payer("a"), (*Payer).Refund, 0)
-	timesOut = []error{context.DeadlineExceeded}
-	oneTry   = pawl.Backoff{Attempts: 1}
+	refund     = pawl.Undo(payer("a"), (*Payer).Refund, 0)
+	timesOut   = []error{context.DeadlineExceeded}
+	oneAttempt = pawl.Backoff{Attempts: 1}
 )
 
 // The second card has paid, so no later attempt tries the first again.
@@ -209,7 +209,7 @@ func TestKeysOutlastRepetitionsAtAnyDepth(t *testing.T) {
 			}
 		}
 		b.code["3"] = func(ctx context.Context) (string, error) {
-			return b.charge(ctx, "card", []error{context.DeadlineExceeded, errDeclined}, oneTry)
+			return b.charge(ctx, "card", []error{context.DeadlineExceeded, errDeclined}, oneAttempt)
 		}
 		if _, err := pawl.Call(w.Context(), payer("0"), (*Payer).Do, "0"); err != nil || b.standing(w) != "card" {
 			w.Errorf("%v; these stand: %q", err, b.standing(w))
@@ -221,7 +221,7 @@ func TestDoubtOutlastsTheWaitForAnAttempt(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		b, _ := newTill(w)
 		b.code["buy"] = func(ctx context.Context) (string, error) {
-			_, err := b.charge(ctx, "card", timesOut, oneTry)
+			_, err := b.charge(ctx, "card", timesOut, oneAttempt)
 			if err != nil {
 				return "", pawl.RetryAfter(errors.New("later"), time.Hour)
 			}

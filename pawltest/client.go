@@ -58,7 +58,7 @@ func (c *client) close() {
 }
 
 // Join implements engine.Engine. It is called once, by the app.
-func (c *client) Join(_ context.Context, _ engine.Component, h engine.Handler) (engine.Session, error) {
+func (c *client) Join(_ context.Context, _ engine.Worker, h engine.Handler) (engine.Session, error) {
 	c.handler = h
 	s, err := c.enter()
 	if err != nil {
@@ -70,7 +70,7 @@ func (c *client) Join(_ context.Context, _ engine.Component, h engine.Handler) (
 
 // enter joins the engine of the current life.
 func (c *client) enter() (engine.Session, error) {
-	return c.w.eng.Join(background, engine.Component{Name: "client"}, clientHearer{c.handler, c.w})
+	return c.w.eng.Join(background, engine.Worker{Name: "client"}, clientHearer{c.handler, c.w})
 }
 
 // join joins the engine of the next life, while nothing runs, and attaches to all
@@ -259,7 +259,7 @@ func (c *client) Wait(ctx context.Context, p engine.Position) error { return c.n
 func (c *client) Last() engine.Position { return c.now().Last() }
 
 // Load implements engine.Session.
-func (c *client) Load(ctx context.Context, a engine.Actor) ([]engine.Cell, error) {
+func (c *client) Load(ctx context.Context, a engine.Actor) ([]engine.Field, error) {
 	return c.now().Load(ctx, a)
 }
 
@@ -269,8 +269,8 @@ func (c *client) Lookup(ctx context.Context, a engine.Actor, k engine.Key) ([]by
 }
 
 // Scan implements engine.Session.
-func (c *client) Scan(ctx context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
-	return c.now().Scan(ctx, a, cell, from, limit)
+func (c *client) Scan(ctx context.Context, a engine.Actor, field, from string, limit int) ([]engine.Field, error) {
+	return c.now().Scan(ctx, a, field, from, limit)
 }
 
 // Reminders implements engine.Session.

@@ -55,9 +55,9 @@ func (w *World) Component(open func(ctx context.Context, engine string) (*pawl.A
 	w.Helper()
 	c := &Component{w: w, start: open}
 	w.mu.Lock()
-	c.rank = len(w.mu.components)
+	c.rank = len(w.mu.workers)
 	c.name = "worker " + strconv.Itoa(c.rank+1)
-	w.mu.components = append(w.mu.components, c)
+	w.mu.workers = append(w.mu.workers, c)
 	w.mu.Unlock()
 	if err := c.launch(); err != nil {
 		w.Fatalf("start %s: %v", c.name, err)
@@ -120,7 +120,7 @@ func (c *Component) alive() bool { return c.on != nil && c.on.alive() }
 // Kill crashes the worker, so its running methods are lost. It stays down until [Component.Restart].
 func (c *Component) Kill() {
 	c.w.ask(false, func() {
-		c.w.killComponent(c, nil)
+		c.w.killWorker(c, nil)
 		c.stopped = true
 	})
 }
@@ -129,7 +129,7 @@ func (c *Component) Kill() {
 func (c *Component) Restart() {
 	c.w.Helper()
 	c.w.ask(false, func() {
-		c.w.killComponent(c, nil)
+		c.w.killWorker(c, nil)
 		c.restarts++
 	})
 	if err := c.launch(); err != nil {
@@ -183,7 +183,7 @@ func (c *Component) App() *pawl.App {
 func (c *Component) title() string {
 	c.w.mu.Lock()
 	defer c.w.mu.Unlock()
-	if len(c.w.mu.components) == 1 {
+	if len(c.w.mu.workers) == 1 {
 		return "the process"
 	}
 	return c.name
@@ -201,7 +201,7 @@ func (w *World) Crash() {
 func (w *World) crash(at *place) {
 	w.mu.Lock()
 	var again []*Component
-	for _, c := range w.mu.components {
+	for _, c := range w.mu.workers {
 		if c.on != nil && !c.stopped {
 			again = append(again, c)
 		}
@@ -224,8 +224,8 @@ func (w *World) crash(at *place) {
 	w.restart(again...)
 }
 
-// killComponent kills one worker alone, while nothing runs.
-func (w *World) killComponent(c *Component, at *place) {
+// killWorker kills one worker alone, while nothing runs.
+func (w *World) killWorker(c *Component, at *place) {
 	on := c.on
 	if !c.alive() {
 		return
@@ -296,10 +296,10 @@ type door struct{ c *Component }
 var _ probe.Source = (*door)(nil)
 
 // Join implements engine.Engine.
-func (d *door) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (d *door) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	s := &session{c: d.c, handler: h}
 	s.life, s.die = context.WithCancel(background)
-	joined, err := sim.Watch(d.c.w.eng, s.at).Join(ctx, engine.Component{Name: d.c.name, Types: c.Types, Version: c.Version}, hearer{h, s})
+	joined, err := sim.Watch(d.c.w.eng, s.at).Join(ctx, engine.Worker{Name: d.c.name, Types: c.Types, Version: c.Version}, hearer{h, s})
 	if err != nil {
 		return nil, err
 	}

@@ -56,17 +56,17 @@ func Context[A any](t testing.TB, id string, actor A) context.Context {
 	if err := r.deliver(id); err != nil {
 		t.Fatalf("Context: %v", err)
 	}
-	try, ok := <-r.begun
+	attempt, ok := <-r.begun
 	if !ok {
 		t.FailNow() // Park has reported the reason
 	}
-	return try
+	return attempt
 }
 
 // rigOf returns the rig of a context made by Context.
 func rigOf(ctx context.Context) *rig {
-	if try := dispatch.From(ctx); try != nil {
-		if r, ok := try.Component().Session().(*rig); ok {
+	if attempt := dispatch.From(ctx); attempt != nil {
+		if r, ok := attempt.Worker().Session().(*rig); ok {
 			return r
 		}
 	}
@@ -197,11 +197,11 @@ func encode(v any) ([]byte, error) {
 
 // Begins implements probe.Probe. The test runs in place of the method that was
 // delivered, whose goroutine waits until the test has ended.
-func (r *rig) Begins(try *dispatch.Attempt, _ any) {
-	if try.ReadOnly() {
+func (r *rig) Begins(attempt *dispatch.Attempt, _ any) {
+	if attempt.ReadOnly() {
 		return
 	}
-	r.begun <- try
+	r.begun <- attempt
 	<-r.over
 	runtime.Goexit()
 }

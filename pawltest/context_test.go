@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// Visit is an actor that uses cells, calls, tells and tail calls.
+// Visit is an actor that uses durable fields, calls, tells and tail calls.
 type Visit struct {
 	count pawl.Value[int]
 	names pawl.Map[string, int]

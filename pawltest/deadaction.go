@@ -10,8 +10,8 @@ import (
 var _ probe.Mortal = observer{}
 
 // UntilDeath implements probe.Mortal.
-func (observer) UntilDeath(ctx context.Context, try *dispatch.Attempt) (context.Context, context.CancelFunc) {
-	_, s := runOf(try)
+func (observer) UntilDeath(ctx context.Context, attempt *dispatch.Attempt) (context.Context, context.CancelFunc) {
+	_, s := runOf(attempt)
 	if s == nil {
 		return ctx, func() {}
 	}

@@ -7,16 +7,16 @@ import (
 
 // build stands for one code. A scenario can bring other code with another worker, or with Component.Restart.
 type build struct {
-	component *Component
-	restarts  int
+	worker   *Component
+	restarts int
 }
 
 // noteBuild records the code with which an attempt begins. mu is held.
-func (w *World) noteBuild(try *dispatch.Attempt, c *Component) {
-	if try.Run() == nil {
+func (w *World) noteBuild(attempt *dispatch.Attempt, c *Component) {
+	if attempt.Run() == nil {
 		return
 	}
-	id, present := try.Request().ID, build{c, c.restarts}
+	id, present := attempt.Request().ID, build{c, c.restarts}
 	if before, begun := w.mu.onlyBuild[id]; begun && before != present {
 		present = build{}
 	}

@@ -65,7 +65,7 @@ func (w *World) door(part string) (engine.Engine, error) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	for _, c := range w.mu.components {
+	for _, c := range w.mu.workers {
 		if strconv.Itoa(c.rank) == part {
 			return &door{c}, nil
 		}

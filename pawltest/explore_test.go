@@ -8,10 +8,10 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// shop starts a component with every actor of this file's mistakes.
+// shop starts a worker with every actor of this file's mistakes.
 func shop(w *pawltest.World, service *charges, store map[string]int) *pawltest.Component {
 	return w.Host(func(app *pawl.App) {
-		pawl.Register[Cell](app)
+		pawl.Register[Field](app)
 		pawl.RegisterFunc(app, func(string) *Counter { return &Counter{store: store} })
 		pawl.Register[Account](app)
 		pawl.Register[Transfer](app)

@@ -21,7 +21,7 @@ type plain struct {
 // pawlPath is the import path of package pawl.
 var pawlPath = reflect.TypeFor[pawl.None]().PkgPath()
 
-// fieldsOf reads the plain fields of an actor, which are all except its cells.
+// fieldsOf reads the plain fields of an actor, which are all except its durable fields.
 func fieldsOf(actor any) fields {
 	f := fields{}
 	v := reflect.ValueOf(actor).Elem()
@@ -37,7 +37,7 @@ func (f fields) read(v reflect.Value, path string) {
 
 func (f fields) add(v reflect.Value, path string) {
 	switch t := v.Type(); {
-	case isCell(t), t.PkgPath() == "sync", t.PkgPath() == "sync/atomic":
+	case isField(t), t.PkgPath() == "sync", t.PkgPath() == "sync/atomic":
 	case t.Kind() == reflect.Struct:
 		f.read(v, path)
 	case t.Kind() == reflect.Map:
@@ -52,8 +52,8 @@ func raw(v reflect.Value) string {
 	return string(unsafe.Slice((*byte)(v.Addr().UnsafePointer()), v.Type().Size()))
 }
 
-// isCell reports whether a type is pawl.Value, pawl.Map or pawl.Log.
-func isCell(t reflect.Type) bool {
+// isField reports whether a type is pawl.Value, pawl.Map or pawl.Log.
+func isField(t reflect.Type) bool {
 	name := t.Name()
 	return t.PkgPath() == pawlPath && (strings.HasPrefix(name, "Value[") || strings.HasPrefix(name, "Map[") || strings.HasPrefix(name, "Log["))
 }

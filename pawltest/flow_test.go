@@ -74,9 +74,9 @@ func TestTwoCharges(t *testing.T) {
 func TestErrorsOfActions(t *testing.T) {
 	_, noFile := os.Open("no such file")
 	for name, c := range map[string]struct {
-		err   error
-		tries int
-		notes string
+		err      error
+		attempts int
+		notes    string
 	}{
 		"refusal":  {errNoFunds, 1, ""},
 		"file":     {noFile, 3, ""},
@@ -93,7 +93,7 @@ func TestErrorsOfActions(t *testing.T) {
 					return "", c.err
 				}, undone, pawl.Backoff{Attempts: 3})
 			}).Wait(w.Context())
-			if err == nil || len(keys) != c.tries || len(slices.Compact(keys)) != 1 || notes(w) != c.notes {
+			if err == nil || len(keys) != c.attempts || len(slices.Compact(keys)) != 1 || notes(w) != c.notes {
 				w.Errorf("%s: %v after the tries %q, notes %q", name, err, keys, notes(w))
 			}
 		})
@@ -218,7 +218,7 @@ func (l *Lender) Lend(ctx context.Context, _ pawl.None) (int, error) {
 
 func (l *Lender) Decided(_ context.Context, r pawl.Result[int]) (int, error) { return r.Get() }
 
-// After the error of a callee, its caller finds everything undone, whichever component dies.
+// After the error of a callee, its caller finds everything undone, whichever worker dies.
 func TestUndosComeFirst(t *testing.T) {
 	lender := pawl.Actor[*Lender]("l")
 	pawltest.Explore(t, func(w *pawltest.World) {

@@ -42,15 +42,15 @@ func newMemory() memory {
 }
 
 // begins records the plain fields of an actor when a method begins.
-func (m *memory) begins(try *dispatch.Attempt, by *attempt, actor any, f fields) {
-	if try.Run() == nil {
+func (m *memory) begins(actionAttempt *dispatch.Attempt, by *attempt, actor any, f fields) {
+	if actionAttempt.Run() == nil {
 		m.reuses, m.served[by.Actor.String()] = m.reuses || m.served[by.Actor.String()], true
 	}
 	u := &use{by: by, actor: actor, before: f}
 	for above := by.Caller; above != nil; above = above.Caller {
 		u.isCallBack = u.isCallBack || above.Actor == by.Actor
 	}
-	m.uses, m.running[try] = append(m.uses, u), u
+	m.uses, m.running[actionAttempt] = append(m.uses, u), u
 	for name, p := range f {
 		if p.at == nil {
 			continue
@@ -63,10 +63,10 @@ func (m *memory) begins(try *dispatch.Attempt, by *attempt, actor any, f fields)
 }
 
 // ended records the fields that a method has changed.
-func (m *memory) ended(try *dispatch.Attempt, after fields) {
-	if u := m.running[try]; u != nil {
+func (m *memory) ended(attempt *dispatch.Attempt, after fields) {
+	if u := m.running[attempt]; u != nil {
 		u.changed, u.before = after.changed(u.before), nil
-		delete(m.running, try)
+		delete(m.running, attempt)
 	}
 }
 

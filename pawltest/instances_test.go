@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// Quota caches its cell in a plain field.
+// Quota caches its durable field in a plain field.
 type Quota struct {
 	used   pawl.Value[int]
 	cached int
@@ -74,7 +74,7 @@ func using(method func(*Quota, context.Context, int) (int, error), second, want 
 	}
 }
 
-func TestAPlainFieldGoesWithTheDiscardedWriteOfItsCell(t *testing.T) {
+func TestAPlainFieldGoesWithTheDiscardedWriteOfItsField(t *testing.T) {
 	summary, failed := pawltest.Summary(t, using((*Quota).Use, 5000, 11))
 	if failed || !strings.Contains(summary, "with instances kept in memory") {
 		t.Error(summary)

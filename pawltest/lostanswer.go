@@ -22,9 +22,9 @@ const beforeAnswer Step = "answer"
 
 var errLost = fmt.Errorf("the attempt timed out, because pawltest dropped its response: %w", context.DeadlineExceeded)
 
-// Tries implements probe.Losing.
-func (o observer) Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error) {
-	run, s := runOf(try)
+// Attempts implements probe.Losing.
+func (o observer) Attempts(attempt *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error) {
+	run, s := runOf(attempt)
 	if code = s.mortal(code); s == nil || o.w.cfg.lostAnswers == 0 {
 		return code()
 	}

@@ -18,7 +18,7 @@ import (
 
 var errConflict = &pawl.AppError{Code: "conflict", Message: "409"}
 
-// The first try charges and times out, and every later one is refused.
+// The first attempt charges and times out, and every later one is refused.
 func TestRefusalAfterATimeOut(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		var keys []string

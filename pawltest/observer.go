@@ -13,9 +13,9 @@ import (
 type observer struct{ w *World }
 
 // Begins implements probe.Probe.
-func (o observer) Begins(try *dispatch.Attempt, actor any) {
-	run, s := runOf(try)
-	if s == nil || try.ReadOnly() {
+func (o observer) Begins(attempt *dispatch.Attempt, actor any) {
+	run, s := runOf(attempt)
+	if s == nil || attempt.ReadOnly() {
 		return
 	}
 	_, replayed := o.w.dueReplays.LoadAndDelete(run.ID)
@@ -23,30 +23,30 @@ func (o observer) Begins(try *dispatch.Attempt, actor any) {
 	now := fieldsOf(actor)
 	o.w.mu.Lock()
 	defer o.w.mu.Unlock()
-	o.w.noteBuild(try, s.c)
-	o.w.mu.memory.begins(try, run, actor, now)
+	o.w.noteBuild(attempt, s.c)
+	o.w.mu.memory.begins(attempt, run, actor, now)
 }
 
 // Ended implements probe.Probe.
-func (o observer) Ended(try *dispatch.Attempt, actor any) {
+func (o observer) Ended(attempt *dispatch.Attempt, actor any) {
 	now := fieldsOf(actor)
 	o.w.mu.Lock()
 	defer o.w.mu.Unlock()
-	o.w.mu.memory.ended(try, now)
+	o.w.mu.memory.ended(attempt, now)
 }
 
 // Acts implements probe.Probe.
-func (o observer) Acts(try *dispatch.Attempt, name string) {
-	if run, s := runOf(try); s != nil {
+func (o observer) Acts(attempt *dispatch.Attempt, name string) {
+	if run, s := runOf(attempt); s != nil {
 		o.w.hold(s, place{step: BeforeAction, what: name, run: run})
 	}
 }
 
 // Touched implements probe.Probe.
-func (o observer) Touched(try *dispatch.Attempt, cell string) {
+func (o observer) Touched(attempt *dispatch.Attempt, field string) {
 	o.w.said.keep(fmt.Sprintf(
 		"%s.%s changed the value of the durable field %s in place, without Set. Pawl does not record that change, so it is lost. "+
-			"Change it in Edit, or Set a copy.", try.Self().Type, try.Method(), cell), true)
+			"Change it in Edit, or Set a copy.", attempt.Self().Type, attempt.Method(), field), true)
 }
 
 // Jitter implements probe.Probe. It is constant, since the seed alone decides the
@@ -57,20 +57,20 @@ func (o observer) Jitter(n time.Duration) time.Duration { return n / 2 }
 func (o observer) Rests() bool { return o.w.cfg.rests }
 
 // runOf returns an attempt, and the session on which it runs.
-func runOf(try *dispatch.Attempt) (*attempt, *session) {
-	s, _ := try.Component().Session().(*session)
-	return &attempt{try.Request(), try.Recorded().N}, s
+func runOf(actionAttempt *dispatch.Attempt) (*attempt, *session) {
+	s, _ := actionAttempt.Worker().Session().(*session)
+	return &attempt{actionAttempt.Request(), actionAttempt.Recorded().N}, s
 }
 
 // MayFail marks an extra point at which [Explore] crashes the process. Call it in a fake service between two side
 // effects, to test a crash between them. It does nothing unless ctx belongs to a workflow, a method or an action in a
 // [World].
 func MayFail(ctx context.Context, what string) {
-	try := dispatch.From(ctx)
-	if try == nil || try.ReadOnly() {
+	attempt := dispatch.From(ctx)
+	if attempt == nil || attempt.ReadOnly() {
 		return
 	}
-	if run, s := runOf(try); s != nil {
+	if run, s := runOf(attempt); s != nil {
 		s.c.w.hold(s, place{step: AtMark, what: what, run: run})
 		s.c.w.note(event{kind: marked, by: run, text: what})
 	}

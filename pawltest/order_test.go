@@ -88,8 +88,8 @@ func TestAScheduleIsOneOrder(t *testing.T) {
 	}
 }
 
-// Components fail alone too, and all orders of two failures keep the counts.
-func TestExploreComponents(t *testing.T) {
+// Workers fail alone too, and all orders of two failures keep the counts.
+func TestExploreWorkers(t *testing.T) {
 	alone := 0
 	for _, s := range pawltest.SchedulesOf(t, "1", crowd) {
 		if strings.Contains(s, "@~") {

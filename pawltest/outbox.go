@@ -34,7 +34,7 @@ func (w *World) relay() bool {
 	}
 	rows, err := feed.Take(background)
 	for i := 0; i < len(rows) && err == nil; i++ {
-		err = rows[i].Send(w.client.ctx, probe.Component(w.client.app))
+		err = rows[i].Send(w.client.ctx, probe.Worker(w.client.app))
 	}
 	if err != nil {
 		w.outbox.Store(nil)

@@ -10,7 +10,7 @@ import (
 )
 
 // quietFor is the maximum real time for a long virtual time without events: if a
-// component, its engine or their disk polled, it would take longer.
+// worker, its engine or their disk polled, it would take longer.
 const quietFor = time.Second
 
 // A week of virtual time without events takes less than quietFor, although actors are

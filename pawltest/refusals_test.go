@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// billMonths charges two months, with two tries each. January is declined once and February twice, all with one error.
+// billMonths charges two months, with two attempts each. January is declined once and February twice, all with one error.
 // The actions are numbered, as a workflow numbers a name that it uses again.
 func (b *till) billMonths(ctx context.Context) (err error) {
 	actions := 0

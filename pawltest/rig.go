@@ -73,7 +73,7 @@ func (r *rig) answer(req *engine.Request) *engine.Outcome {
 }
 
 // Join implements engine.Engine.
-func (r *rig) Join(_ context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (r *rig) Join(_ context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	r.types, r.handler, r.left = c.Types, h, make(chan struct{})
 	return r, nil
 }
@@ -188,7 +188,7 @@ func (r *rig) ended(id engine.ID, o *engine.Outcome) *engine.Outcome {
 }
 
 // Load implements engine.Session. No state is recorded: all writes stay with the one method.
-func (r *rig) Load(context.Context, engine.Actor) ([]engine.Cell, error) { return nil, nil }
+func (r *rig) Load(context.Context, engine.Actor) ([]engine.Field, error) { return nil, nil }
 
 // Lookup implements engine.Session.
 func (r *rig) Lookup(context.Context, engine.Actor, engine.Key) ([]byte, bool, error) {
@@ -196,7 +196,7 @@ func (r *rig) Lookup(context.Context, engine.Actor, engine.Key) ([]byte, bool, e
 }
 
 // Scan implements engine.Session.
-func (r *rig) Scan(context.Context, engine.Actor, string, string, int) ([]engine.Cell, error) {
+func (r *rig) Scan(context.Context, engine.Actor, string, string, int) ([]engine.Field, error) {
 	return nil, nil
 }
 

@@ -262,7 +262,7 @@ func (w *World) goOn(r *ready) {
 	case f.fault == cancel: // the goroutine stays at its place
 		w.cancel(p)
 	case f.fault == deathAlone:
-		w.killComponent(r.on.c, p)
+		w.killWorker(r.on.c, p)
 		w.restart(r.on.c)
 	case fails:
 		w.crash(p)
@@ -306,7 +306,7 @@ func (w *World) held(on *session, p place) bool {
 	w.mu.Lock()
 	dead := !on.alive() || w.mu.ending
 	if !dead {
-		r.alone = len(w.mu.components) > 1
+		r.alone = len(w.mu.workers) > 1
 		w.mu.ready = append(w.mu.ready, r)
 	}
 	w.mu.Unlock()

@@ -342,9 +342,9 @@ func writes(ws []engine.Write) string {
 		if i > 0 {
 			b.WriteByte(',')
 		}
-		key := w.Cell
+		key := w.Field
 		if w.InMap {
-			key = fmt.Sprintf("%s[%s]", w.Cell, cut(w.Entry))
+			key = fmt.Sprintf("%s[%s]", w.Field, cut(w.Entry))
 		}
 		switch w.Op {
 		case engine.Put:
@@ -352,7 +352,7 @@ func writes(ws []engine.Write) string {
 		case engine.Delete:
 			fmt.Fprintf(&b, " no %s", key)
 		case engine.Clear:
-			fmt.Fprintf(&b, " an empty %s", w.Cell)
+			fmt.Fprintf(&b, " an empty %s", w.Field)
 		}
 	}
 	return b.String()

@@ -67,23 +67,23 @@ type World struct {
 
 	mu struct {
 		sync.Mutex
-		ready      []*ready
-		asks       []*ask
-		answers    []*answer
-		futures    map[engine.ID]bool // the calls that Cancels is for
-		ordinals   map[string]int
-		visited    []visit // places at which a failure could be tried
-		behind     int     // index in visited of the first place after the last failure of the plan
-		next       int     // index in plan.failures of the next one
-		once       []nextFailure
-		choice     bool // there were several possible moves at some time
-		hasRuns    bool // a run of a workflow has started
-		moves      int  // number of moves since the scenario last continued
-		components []*Component
-		events     []event
-		onlyBuild  map[engine.ID]build // of each run; zero if the run has had several
-		memory     memory
-		ending     bool
+		ready     []*ready
+		asks      []*ask
+		answers   []*answer
+		futures   map[engine.ID]bool // the calls that Cancels is for
+		ordinals  map[string]int
+		visited   []visit // places at which a failure could be tried
+		behind    int     // index in visited of the first place after the last failure of the plan
+		next      int     // index in plan.failures of the next one
+		once      []nextFailure
+		choice    bool // there were several possible moves at some time
+		hasRuns   bool // a run of a workflow has started
+		moves     int  // number of moves since the scenario last continued
+		workers   []*Component
+		events    []event
+		onlyBuild map[engine.ID]build // of each run; zero if the run has had several
+		memory    memory
+		ending    bool
 	}
 }
 
@@ -205,11 +205,11 @@ func (w *World) run(scenario func(*World)) {
 func (w *World) close() {
 	w.mu.Lock()
 	w.mu.ending = true
-	components := slices.Clone(w.mu.components)
+	workers := slices.Clone(w.mu.workers)
 	w.mu.Unlock()
 	w.disk = w.disk.Kill() // later writes are not part of the run
 	var closers sync.WaitGroup
-	for _, c := range components {
+	for _, c := range workers {
 		for _, l := range c.lives {
 			closers.Go(func() { l.close() })
 		}
@@ -288,13 +288,13 @@ func (w *World) pendingNames() string {
 // maps.
 func State[A any](w *World, of pawl.Ref[A]) map[string]json.RawMessage {
 	w.Helper()
-	cells, err := w.client.now().Load(w.client.ctx, engine.Actor{Type: of.Type, ID: of.ID})
+	fields, err := w.client.now().Load(w.client.ctx, engine.Actor{Type: of.Type, ID: of.ID})
 	if err != nil {
 		w.Fatalf("State of %v: %v", of, err)
 	}
 	state := map[string]json.RawMessage{}
-	for _, c := range cells {
-		state[c.Cell] = slices.Clone(c.Value)
+	for _, c := range fields {
+		state[c.Field] = slices.Clone(c.Value)
 	}
 	return state
 }

@@ -144,8 +144,8 @@ func TestFailNext(t *testing.T) {
 	})
 }
 
-// One of two components is killed, and its invocations continue on the other.
-func TestComponents(t *testing.T) {
+// One of two workers is killed, and its invocations continue on the other.
+func TestWorkers(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		one := w.Host(clocks)
 		if _, err := pawl.Call(w.Context(), clock, (*Clock).Tick, pawl.None{}); err != nil {
@@ -244,7 +244,7 @@ func (c *Clock) Forever(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return pawl.TailSelf(ctx, (*Clock).Forever, pawl.None{})
 }
 
-// Stuck waits until its component ends.
+// Stuck waits until its worker ends.
 func (c *Clock) Stuck(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	<-ctx.Done()
 	return pawl.None{}, context.Cause(ctx)
@@ -256,7 +256,7 @@ func (c *Clock) Block(context.Context, pawl.None) (pawl.None, error) { select {}
 // Panic panics.
 func (c *Clock) Panic(context.Context, pawl.None) (pawl.None, error) { panic("oh no") }
 
-// A component that does not start fails the run with the reason.
+// A worker that does not start fails the run with the reason.
 func TestMistakesOfTheScenario(t *testing.T) {
 	for name, c := range map[string]struct {
 		scenario func(*pawltest.World)

@@ -17,7 +17,7 @@ func (c *commands) actorsCommand() *cobra.Command {
 	ls.Flags().IntVar(&most, "limit", 100, "maximum number of rows; 0: all")
 	ls.Flags().StringVar(&prefix, "prefix", "", "only actors whose ids start with this text")
 	ls.Flags().StringVar(&state, "state", "", "only actors in this state: busy, parked or paused")
-	where := ls.Flags().String("where", "", "find by an indexed durable field: CELL=VALUE, or the range CELL=FROM..BELOW; a value is JSON, or else a string")
+	where := ls.Flags().String("where", "", "find by an indexed durable field: FIELD=VALUE, or the range FIELD=FROM..BELOW; a value is JSON, or else a string")
 	ls.RunE = func(cmd *cobra.Command, args []string) error {
 		return c.With(cmd, func(cl *client.Client) error {
 			if err := cli.KnownType(cmd.Context(), cl, args[0]); err != nil {

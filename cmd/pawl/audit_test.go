@@ -51,7 +51,7 @@ func (o operated) hasActs(want ...string) {
 	})
 }
 
-// The trail outlasts its keeper on each shared engine, and moves with a backup from one log into shards, and on into more.
+// The trail outlasts its leader on each shared engine, and moves with a backup from one log into shards, and on into more.
 func TestTrailOnSharedEngines(t *testing.T) {
 	t.Parallel()
 	postgres := rig.Postgres(t, "", "max_connections=300").URL()
@@ -97,13 +97,13 @@ func TestTrailOnThreeHosts(t *testing.T) {
 	t.Parallel()
 	h := newTrio(t, "")
 	h.start(0, 1, 2)
-	o, keeper := operated{t, h.url()}, h.keeper(2)
+	o, leader := operated{t, h.url()}, h.leader(2)
 	o.do("limits pause bank --anyway")
-	h.hosts[keeper].Kill()
-	h.hosts[keeper].Wait()
-	h.keeper(1)
-	h.replace(keeper)
-	h.start(keeper)
+	h.hosts[leader].Kill()
+	h.hosts[leader].Wait()
+	h.leader(1)
+	h.replace(leader)
+	h.start(leader)
 	o.hasActs("set-limit", "replace-host")
 }
 

@@ -41,7 +41,7 @@ func (c *commands) backupCommand() *cobra.Command {
 			return err
 		}
 		return c.With(cmd, func(cl *client.Client) error {
-			all, err := cl.Components(cmd.Context())
+			all, err := cl.Workers(cmd.Context())
 			if err != nil {
 				return err
 			}

@@ -168,7 +168,7 @@ func (s *chaosCLI) display(bar *cli.Bar, total int) func(chaos.Event) {
 		}
 		n++
 		fmt.Fprintf(s.Errs, "%s  outage %5d ms = detection %4d + agreement %4d + recovery %4d", head, f.Outage(), f.Detection, f.Agreement, f.Recovery)
-		if f.Keeper {
+		if f.Leader {
 			fmt.Fprint(s.Errs, "  keeper")
 		}
 		fmt.Fprintln(s.Errs)

@@ -132,7 +132,7 @@ func (h *oneHost) clone(t *testing.T) site {
 	return &oneHost{server{t: t}, directory{t, copyTree(t, h.path)}}
 }
 
-// threeHosts has the files of its first host, which is made the keeper. Clones have the addresses of the original, so they take turns.
+// threeHosts has the files of its first host, which is made the leader. Clones have the addresses of the original, so they take turns.
 type threeHosts struct {
 	*trio
 	directory
@@ -157,10 +157,10 @@ func (h *threeHosts) serve(parameters string) (url, output string) {
 			return errors.New(why)
 		}
 		ps, _ := command(h.trio.t, "ps", "-o", "json", "--engine", h.url())
-		if keeperIn(ps) == h.addrs[0] {
+		if leaderIn(ps) == h.addrs[0] {
 			return nil
 		}
-		if keeperIn(ps) != "" && !strings.Contains(ps, `"filling"`) {
+		if leaderIn(ps) != "" && !strings.Contains(ps, `"filling"`) {
 			command(h.trio.t, "queue", "replication", "takeover", "journal", "--socket", filepath.Join(h.path, "host.sock"))
 		}
 		return errors.New("the first host is not the keeper: " + ps)

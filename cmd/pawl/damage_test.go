@@ -105,7 +105,7 @@ func TestDamage(t *testing.T) {
 					}
 					c := damageCase{kind: kind, harm: h, file: file, content: h.do(files[file], place), hasCopies: name == "hosts"}
 					t.Run(kind.name+" "+h.name, func(t *testing.T) { c.run(t, original.clone(t), office.clone()) })
-					// A shelf whose file shrinks may have fallen back as a whole, so its keeper ends, and the next opening is as above.
+					// A shelf whose file shrinks may have fallen back as a whole, so its leader ends, and the next opening is as above.
 					if c.isLive = true; strings.HasSuffix(kind.name, "of a kept run") && (h.keepsSize || name != "shelf") {
 						t.Run(kind.name+" "+h.name+" while it serves", func(t *testing.T) { c.run(t, original.clone(t), office.clone()) })
 					}
@@ -234,11 +234,11 @@ func (c damageCase) checkBackup(t *testing.T, url string, office *scanOffice, fa
 	}
 }
 
-// keeperIn returns the address of the keeper in the output of pawl ps, or "".
-func keeperIn(output string) string {
-	var ps v1.Components
-	_ = json.Unmarshal([]byte(output), &ps) // an error has no keepers
-	for _, k := range ps.Keepers {
+// leaderIn returns the address of the leader in the output of pawl ps, or "".
+func leaderIn(output string) string {
+	var ps v1.Workers
+	_ = json.Unmarshal([]byte(output), &ps) // an error has no leaders
+	for _, k := range ps.Leaders {
 		if k.Role == "keeper" {
 			return k.Address
 		}

@@ -75,7 +75,7 @@ func TestHostsStartWithoutTheirDisks(t *testing.T) {
 	t.Parallel()
 	h := newTrio(t, "")
 	h.start(0, 1, 2)
-	h.keeper(2)
+	h.leader(2)
 	worker := startShelf(t, h.url())
 	take(t, h.url(), 3)
 	for i, p := range h.hosts {
@@ -83,7 +83,7 @@ func TestHostsStartWithoutTheirDisks(t *testing.T) {
 		unmount(t, h.data(i))
 	}
 	h.start(0, 1, 2)
-	h.keeper(2)
+	h.leader(2)
 	refuses(t, worker, h.url())
 
 	for i := range h.hosts { // the first real directory meets two of the empty application
@@ -93,7 +93,7 @@ func TestHostsStartWithoutTheirDisks(t *testing.T) {
 			comesToPrint(t, "no history in common", "doctor", "--engine", h.url(), "--data", h.data(0))
 		}
 	}
-	h.keeper(2)
+	h.leader(2)
 	prints(t, v1.ExitDone, "4", "call", "Stock/a", "Take", "--engine", h.url())
 }
 
@@ -125,7 +125,7 @@ func TestDatabaseStartsWithoutItsDisk(t *testing.T) {
 func behind(t *testing.T) *trio {
 	h := newTrio(t, "")
 	h.start(0, 1, 2)
-	h.keeper(2)
+	h.leader(2)
 	worker := startShelf(t, h.url())
 	take(t, h.url(), 2)
 	h.hosts[2].Kill()
@@ -152,7 +152,7 @@ func TestEmptyDirectoryBarsNothing(t *testing.T) {
 	prints(t, v1.ExitUsage, "records more than "+h.addrs[2], "hosts", "replace", "--data", h.data(1))
 	prints(t, v1.ExitUsage, "records more than "+h.addrs[2], "queue", "replication", "repair", "--always", filepath.Join(h.data(1), "journal"))
 	h.start(1)
-	h.keeper(1)
+	h.leader(1)
 	prints(t, v1.ExitDone, "7", "state", "get", "Stock/a", "out", "--engine", h.url())
 }
 
@@ -165,15 +165,15 @@ func TestForceDuringAnElection(t *testing.T) {
 	h.start(0, 1, 2)
 	h.hosts[2].Line("this host is elected, and takes over")
 	prints(t, v1.ExitDone, "now the source", "queue", "replication", "takeover", "journal", "--force", "--socket", filepath.Join(h.data(2), "host.sock"))
-	h.keeper(2)
+	h.leader(2)
 }
 
-// The second host comes back from a snapshot, and elects a keeper with the third one, which is behind.
+// The second host comes back from a snapshot, and elects a leader with the third one, which is behind.
 func TestDoctorOnTheHostWithTheMissingRecords(t *testing.T) {
 	t.Parallel()
 	h := newTrio(t, "")
 	h.start(0, 1, 2)
-	h.keeper(2)
+	h.leader(2)
 	h.hosts[2].Kill()
 	h.hosts[1].Kill()
 	succeeds(t, os.CopyFS(h.data(1)+".disk/journal", os.DirFS(h.data(1)+"/journal")))
@@ -186,7 +186,7 @@ func TestDoctorOnTheHostWithTheMissingRecords(t *testing.T) {
 	h.hosts[1].Kill()
 	mount(t, h.data(1))
 	h.start(1, 2)
-	h.keeper(1)
+	h.leader(1)
 	h.start(0)
 	eventually(t, func() error {
 		if stopped, _ := filepath.Glob(h.dir + "/[12]/loss"); len(stopped) < 2 {

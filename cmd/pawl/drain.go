@@ -15,15 +15,15 @@ import (
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 )
 
-// drainSlack is the time that a component may need after its grace period to leave and
+// drainSlack is the time that a worker may need after its grace period to leave and
 // exit.
 const drainSlack = 30 * time.Second
 
 func (c *commands) drainCommand() *cobra.Command {
 	var grace time.Duration
 	cmd := &cobra.Command{
-		Use: "drain [COMPONENT]", Short: "Shut down a worker after its running methods finish", Args: cli.Args(0, 1),
-		ValidArgsFunction: c.completeComponent,
+		Use: "drain [WORKER]", Short: "Shut down a worker after its running methods finish", Args: cli.Args(0, 1),
+		ValidArgsFunction: c.completeWorker,
 	}
 	cmd.Flags().DurationVar(&grace, "grace", 0, "time for running methods to finish; default: the worker's setting")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -36,7 +36,7 @@ func (c *commands) drainCommand() *cobra.Command {
 				name = args[0]
 			} else {
 				var err error
-				if name, err = onlyComponent(cmd.Context(), cl); err != nil {
+				if name, err = onlyWorker(cmd.Context(), cl); err != nil {
 					return err
 				}
 			}
@@ -63,9 +63,9 @@ func (c *commands) drainCommand() *cobra.Command {
 	return cmd
 }
 
-// onlyComponent names the component that hosts actors, if there is one such.
-func onlyComponent(ctx context.Context, cl *client.Client) (string, error) {
-	all, err := cl.Components(ctx)
+// onlyWorker names the worker that hosts actors, if there is one such.
+func onlyWorker(ctx context.Context, cl *client.Client) (string, error) {
+	all, err := cl.Workers(ctx)
 	if err != nil {
 		return "", err
 	}
@@ -84,17 +84,17 @@ func onlyComponent(ctx context.Context, cl *client.Client) (string, error) {
 	return "", cli.Usagef("there are %d workers; name the one to drain: %s", len(names), strings.Join(names, ", "))
 }
 
-// awaitLeave returns when the component is a member no more. Where it was the
+// awaitLeave returns when the worker is a member no more. Where it was the
 // only one of its engine, nobody answers then.
 func (c *commands) awaitLeave(ctx context.Context, cl *client.Client, name string, grace time.Duration) error {
 	if grace == 0 {
-		grace = time.Minute // longer than any component's own, unless it was set
+		grace = time.Minute // longer than any worker's own, unless it was set
 	}
 	ctx, cancel := context.WithTimeout(ctx, grace+drainSlack)
 	defer cancel()
 	told := time.Now()
 	for {
-		all, err := cl.Components(ctx)
+		all, err := cl.Workers(ctx)
 		switch {
 		case ctx.Err() != nil:
 			return &cli.Failure{
@@ -134,14 +134,14 @@ func gone(err error) bool {
 	return errors.Is(err, engine.ErrOutcomeUnknown) || errors.Is(err, engine.ErrUnavailable) || errors.Is(err, engine.ErrFenced)
 }
 
-// completeComponent completes the names of components.
-func (c *commands) completeComponent(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
+// completeWorker completes the names of workers.
+func (c *commands) completeWorker(cmd *cobra.Command, args []string, _ string) ([]string, cobra.ShellCompDirective) {
 	cl, err := c.Connect(cmd.Context())
 	if err != nil || len(args) > 0 {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}
 	defer cl.Close()
-	all, err := cl.Components(cmd.Context())
+	all, err := cl.Workers(cmd.Context())
 	if err != nil {
 		return nil, cobra.ShellCompDirectiveNoFileComp
 	}

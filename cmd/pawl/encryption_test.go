@@ -159,7 +159,7 @@ func TestEncryptionGuide(t *testing.T) {
 		t.Errorf("a key for plain data: exit %d:\n%s", exit, out)
 	}
 	prints(t, v1.ExitDone, "restored", "restore", dir+"/plain", "--to", encrypted)
-	server := goldenKeeper(t, encrypted+"&")
+	server := goldenLeader(t, encrypted+"&")
 	web := "http://" + server.Line("/ui/ tcp=")
 	app, ctx = m.open(t, encrypted)
 	m.work(ctx, t, 1)

@@ -16,7 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
-// Two workers that call each other get SIGTERM at the same moment. One of them is the keeper. Their drains
+// Two workers that call each other get SIGTERM at the same moment. One of them is the leader. Their drains
 // have no time limit, so the test fails if one waits for a call that cannot begin.
 func TestWorkersEndTogether(t *testing.T) {
 	t.Parallel()

@@ -137,12 +137,12 @@ func TestThreeHostsSkipAStartThatPanics(t *testing.T) {
 	h := newTrio(t, "")
 	h.program = "buggypawl"
 	h.start(0, 1, 2)
-	keeper := h.keeper(2)
+	leader := h.leader(2)
 	app := greeter(t, h.url(), nil, "earlier")
 	ctx, stop := context.WithTimeout(app.Context(t.Context()), rig.Patience)
 	defer stop()
 	record := recordIn(t, greeting.Start(ctx, "cursed-start", "").Err(), "a new request for greeting/cursed-start")
-	if h.hosts[keeper].Wait() == 0 {
+	if h.hosts[leader].Wait() == 0 {
 		t.Error("the keeper has ended without an error")
 	}
 	for _, host := range h.hosts {
@@ -152,6 +152,6 @@ func TestThreeHostsSkipAStartThatPanics(t *testing.T) {
 		h.args = []string{"--engine", "local:" + h.data(i) + "?skip_records=" + record}
 		h.start(i)
 	}
-	h.hosts[h.keeper(2)].Kill()
+	h.hosts[h.leader(2)].Kill()
 	greeter(t, h.url(), []string{"earlier"}, "later")
 }

@@ -27,8 +27,8 @@ func TestErasureReachesTheFilesOfAllHosts(t *testing.T) {
 	for i := range 3 {
 		start(i)
 	}
-	keeper := h.keeper(2)
-	away, killed := (keeper+1)%3, (keeper+2)%3
+	leader := h.leader(2)
+	away, killed := (leader+1)%3, (leader+2)%3
 	app, ctx := office.open(t, h.url())
 	put := func(id string, sheet []byte) {
 		_, err := pawl.Call(ctx, pawl.Actor[*Drawer](id), (*Drawer).Put, sheet)
@@ -49,7 +49,7 @@ func TestErasureReachesTheFilesOfAllHosts(t *testing.T) {
 	onEachHost := func(value []byte, holds func(kinds []string) bool) error {
 		for host := range 3 {
 			if kinds, err := where(host, value); err != nil || !holds(kinds) {
-				return errors.Join(err, fmt.Errorf("host %d has the value in files of the kinds %q; the keeper is %d, and %d was away", host, kinds, keeper, away))
+				return errors.Join(err, fmt.Errorf("host %d has the value in files of the kinds %q; the keeper is %d, and %d was away", host, kinds, leader, away))
 			}
 		}
 		return nil
@@ -71,7 +71,7 @@ func TestErasureReachesTheFilesOfAllHosts(t *testing.T) {
 		}
 	}
 	start(away)
-	h.keeper(2)
+	h.leader(2)
 	h.hosts[killed].Kill()
 	start(killed)
 	isGone := func(kinds []string) bool { return kinds == nil }

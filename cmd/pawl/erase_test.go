@@ -52,9 +52,9 @@ func filesWith(dir, text string) (found []string, err error) {
 	return found, err
 }
 
-// erasureOutlastsItsKeeper erases an actor, and looks for its text before and after another process has
-// become the keeper. replaceKeeper is called while the application is closed.
-func erasureOutlastsItsKeeper(t *testing.T, url string, replaceKeeper func()) {
+// erasureOutlastsItsLeader erases an actor, and looks for its text before and after another process has
+// become the leader. replaceLeader is called while the application is closed.
+func erasureOutlastsItsLeader(t *testing.T, url string, replaceLeader func()) {
 	open := func() *pawl.App {
 		app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
 		succeeds(t, err)
@@ -87,7 +87,7 @@ func erasureOutlastsItsKeeper(t *testing.T, url string, replaceKeeper func()) {
 	look("after the erasure", map[string]bool{erased: false, kept: true})
 
 	app.Close()
-	replaceKeeper()
+	replaceLeader()
 	app = open()
 	look("with the next keeper", map[string]bool{erased: false, kept: true})
 	if err := note("ann", erased); !errors.Is(err, pawl.ErrNotFound) {
@@ -99,9 +99,9 @@ func TestErasureOnThreeHosts(t *testing.T) {
 	t.Parallel()
 	h := newTrio(t, "")
 	h.start(0, 1, 2)
-	h.keeper(2)
-	erasureOutlastsItsKeeper(t, h.url(), func() {
-		h.hosts[h.keeper(2)].Kill()
-		h.keeper(1)
+	h.leader(2)
+	erasureOutlastsItsLeader(t, h.url(), func() {
+		h.hosts[h.leader(2)].Kill()
+		h.leader(1)
 	})
 }

@@ -51,7 +51,7 @@ func (e *Estate) Repair(ctx context.Context, _ pawl.None) (int, error) {
 	return e.Add(ctx, 300)
 }
 
-// hostEstates returns a component, and a function that repeats a command line until it prints a text.
+// hostEstates returns a worker, and a function that repeats a command line until it prints a text.
 func hostEstates(t *testing.T, engineURL string, heir bool) (*pawl.App, func(text, line string)) {
 	app, err := pawl.Open(t.Context(), engineURL, pawl.Config{App: "orders", Component: "estates", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)

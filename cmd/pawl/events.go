@@ -144,7 +144,7 @@ func (c *commands) event(e *v1.Event) error {
 		}
 		return nil
 	}
-	actor, at := e.Component, ""
+	actor, at := e.Worker, ""
 	if e.Path != "" {
 		actor = e.Type + "/" + e.Actor
 	}

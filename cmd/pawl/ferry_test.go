@@ -26,8 +26,8 @@ const passengers = 40
 // ferries has the status in which each run is left, by the end of its id.
 var ferries = map[string]pawl.Status{
 	"parked":   "parked",   // its action is in doubt after an undeclared error
-	"retrying": "retrying", // its action is in doubt, and the heir's try is refused
-	"doubting": "waiting",  // it has caught a refusal that followed an unanswered try
+	"retrying": "retrying", // its action is in doubt, and the heir's attempt is refused
+	"doubting": "waiting",  // it has caught a refusal that followed an unanswered attempt
 	"parent":   "waiting",  // its child is like the run "parked"
 	"catching": "waiting",  // it has caught the error of a parked callee
 	"passing":  "failed",   // it has passed that error on, or else given up with noBerth, and its fare is repaid
@@ -55,8 +55,8 @@ func (p *Pier) Keys(ctx context.Context, keys map[string][]string) (map[string][
 	return p.keys.Get(ctx), nil
 }
 
-// pay runs an action with an undo. The function answer returns the error of each try of this process.
-func (h *harbor) pay(ctx context.Context, run, debt string, answer func(try int) error, opts ...pawl.ActOption) error {
+// pay runs an action with an undo. The function answer returns the error of each attempt of this process.
+func (h *harbor) pay(ctx context.Context, run, debt string, answer func(attempt int) error, opts ...pawl.ActOption) error {
 	_, err := pawl.ActOn(ctx, debt, func(ctx context.Context, action string) (pawl.None, error) {
 		return pawl.None{}, answer(h.note(ctx, action))
 	}, run+" "+debt, append(opts, repay.Undo())...)
@@ -73,10 +73,10 @@ func (h *harbor) payInOutage(ctx context.Context, run string) error {
 	}, pawl.Backoff{Attempts: 1})
 }
 
-// payAndLoseAnswer ends the first try of the recording release with the error lost, and refuses every other try.
+// payAndLoseAnswer ends the first attempt of the recording release with the error lost, and refuses every other attempt.
 func (h *harbor) payAndLoseAnswer(ctx context.Context, run string, lost error) error {
-	return h.pay(ctx, run, "toll", func(try int) error {
-		if try == 1 && !h.heir {
+	return h.pay(ctx, run, "toll", func(attempt int) error {
+		if attempt == 1 && !h.heir {
 			return lost
 		}
 		return pawl.Final(errors.New("declined"))
@@ -204,7 +204,7 @@ func (f *fleet) finishFerries(prefix string) {
 	succeeds(f.t, f.Admin().Skip(f.ctx, f.awaitOf("Pier", prefix+"passing", "parked", nil).ID))
 }
 
-// compareTolls checks that the heir has made exactly these tries and undos, each with the key that the recording release gave its action.
+// compareTolls checks that the heir has made exactly these attempts and undos, each with the key that the recording release gave its action.
 func (f *fleet) compareTolls(prefix string) {
 	then, err := pawl.Call(f.ctx, pawl.Actor[*Pier](prefix+"keys"), (*Pier).Keys, nil)
 	succeeds(f.t, err)

@@ -111,7 +111,7 @@ func (p *updatePrinter) print(u *v1.Update) (err error) {
 		return p.JSON(u, "")
 	}
 	if u.Kind == live.Preview && !u.Cut {
-		if head := fmt.Sprintf("%s, attempt %d: ", cli.Visible(u.Action), u.Try); head != p.open {
+		if head := fmt.Sprintf("%s, attempt %d: ", cli.Visible(u.Action), u.Attempt); head != p.open {
 			p.endLine()
 			p.open = head
 			fmt.Fprint(p.Out, p.Paint(cli.Dim, head))

@@ -109,7 +109,7 @@ func goldenHosts(t *testing.T, dir string) *trio {
 	h := newTrio(t, "", goldenFlags...)
 	h.dir = dir + "/hosts"
 	h.start(0, 1, 2)
-	h.keeper(2)
+	h.leader(2)
 	return h
 }
 

@@ -58,13 +58,13 @@ func bequeathShards(t *testing.T, url, backup string, logged func(text []byte) b
 		bequeathTankers(t, url+"keeper=no", tenant)
 		bequeathLiners(t, url+"keeper=no", tenant)
 	}
-	server := goldenKeeper(t, url)
+	server := goldenLeader(t, url)
 	leave(goldenTenants[0])
 	leave(goldenTenants[1])
 	server.Apply(system.Terminate)
 	server.Wait()
-	server = startGoldenKeeper(t, url+"checkpoint_every=1h&keeper.2=no&")
-	receiver := goldenKeeper(t, url+"checkpoint_every=1h&keeper.0=no&keeper.1=no&")
+	server = startGoldenLeader(t, url+"checkpoint_every=1h&keeper.2=no&")
+	receiver := goldenLeader(t, url+"checkpoint_every=1h&keeper.0=no&keeper.1=no&")
 	leave(goldenTenants[2])
 
 	f := hostVoyages(t, url+"keeper=no", false)
@@ -84,7 +84,7 @@ func bequeathShards(t *testing.T, url, backup string, logged func(text []byte) b
 }
 
 func inheritShards(t *testing.T, url, signals string) {
-	defer goldenKeeper(t, url).Kill()
+	defer goldenLeader(t, url).Kill()
 	inheritEstates(t, url+"keeper=no", goldenTenants...)
 	inheritCharters(t, url+"keeper=no", goldenTenants...)
 	if hasFerries(t) {

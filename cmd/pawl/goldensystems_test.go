@@ -25,7 +25,7 @@ import (
 // TestGoldenSystems continues the work that each release has left in testdata/goldensystems. Each
 // engine has one estate in a checkpoint, and one behind it.
 //
-//	postgres.sql   the tables of a killed keeper, as pg_dump prints them
+//	postgres.sql   the tables of a killed leader, as pg_dump prints them
 //	kafka.json     the records of the topics of another one
 //	redis.json     its keys, as DUMP returns them
 //	key            from format 47 on: the key of a further schema and topic, and of the copy in backup
@@ -35,10 +35,10 @@ func TestGoldenSystems(t *testing.T) {
 		pg, k := rig.Postgres(t, ""), newGoldenKafka(t)
 		writeKeys(t, dir+"/key", newKey())
 		for _, url := range goldenURLs(dir, pg.URL()+"?", k.url()) {
-			server := goldenKeeper(t, url)
+			server := goldenLeader(t, url)
 			bequeath(t, url+"keeper=no", "saved")
 			terminate(server)
-			server = goldenKeeper(t, url+"checkpoint_every=1h&")
+			server = goldenLeader(t, url+"checkpoint_every=1h&")
 			bequeath(t, url+"keeper=no", "logged")
 			if strings.Contains(url, "schema=encrypted") {
 				prints(t, v1.ExitDone, "orders", at(url, "backup", dir+"/backup")...)
@@ -52,7 +52,7 @@ func TestGoldenSystems(t *testing.T) {
 		loadPostgres(t, pg.URL(), dir)
 		k.load(dir)
 		for _, url := range goldenURLs(dir, pg.URL()+"?", k.url()) {
-			goldenKeeper(t, url)
+			goldenLeader(t, url)
 			inherit(t, url+"keeper=no", "saved", "logged")
 			if strings.Contains(url, "schema=encrypted") {
 				prints(t, v1.ExitDone, "orders", "backup", dir+"/backup", "--verify", "--encryption-key-file", dir+"/key")
@@ -70,15 +70,15 @@ func goldenURLs(dir, postgres, kafka string) []string {
 	return []string{postgres, kafka, postgres + "schema" + key, kafka + "topic" + key}
 }
 
-// goldenKeeper starts pawl serve on a URL that ends with ? or &. It stops if anything is missing.
-func goldenKeeper(t *testing.T, url string) *rig.Process {
-	p := startGoldenKeeper(t, url)
+// goldenLeader starts pawl serve on a URL that ends with ? or &. It stops if anything is missing.
+func goldenLeader(t *testing.T, url string) *rig.Process {
+	p := startGoldenLeader(t, url)
 	p.Line("/ui/ tcp=")
 	return p
 }
 
-// startGoldenKeeper is goldenKeeper without the wait until the process is ready.
-func startGoldenKeeper(t *testing.T, url string) *rig.Process {
+// startGoldenLeader is goldenLeader without the wait until the process is ready.
+func startGoldenLeader(t *testing.T, url string) *rig.Process {
 	return rig.Start(t, "keeper", nil, "pawl", append([]string{"serve", "--app", "orders", "--engine", url + "lost=stop", "--listen", "127.0.0.1:0"}, goldenFlags...)...)
 }
 

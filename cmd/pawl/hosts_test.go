@@ -59,10 +59,10 @@ func (h *trio) start(which ...int) {
 	}
 }
 
-// keeper waits until pawl ps shows a keeper and so many candidates, and returns the keeper.
-func (h *trio) keeper(candidates int) int {
+// leader waits until pawl ps shows a leader and so many candidates, and returns the leader.
+func (h *trio) leader(candidates int) int {
 	h.t.Helper()
-	return slices.Index(h.addrs, awaitKeeper(h.t, candidates, "--engine", h.url()).Address)
+	return slices.Index(h.addrs, awaitLeader(h.t, candidates, "--engine", h.url()).Address)
 }
 
 // command runs the command line in this process, and returns all that it has printed.
@@ -110,26 +110,26 @@ func comesToPrint(t *testing.T, text string, args ...string) (out string) {
 	return out
 }
 
-func awaitKeeper(t *testing.T, candidates int, flags ...string) (keeper v1.Keeper) {
+func awaitLeader(t *testing.T, candidates int, flags ...string) (leader v1.Leader) {
 	t.Helper()
 	eventually(t, func() error {
 		out, _ := command(t, append([]string{"ps", "-o", "json"}, flags...)...)
-		var ps v1.Components
-		_ = json.Unmarshal([]byte(out), &ps) // an error has no keepers
-		keepers, near := 0, 0
-		for _, k := range ps.Keepers {
+		var ps v1.Workers
+		_ = json.Unmarshal([]byte(out), &ps) // an error has no leaders
+		leaders, near := 0, 0
+		for _, k := range ps.Leaders {
 			if k.Role == "keeper" {
-				keeper, keepers = k, keepers+1
+				leader, leaders = k, leaders+1
 			} else if k.Lag != nil && *k.Lag < 100 {
 				near++
 			}
 		}
-		if keepers != 1 || near != candidates {
+		if leaders != 1 || near != candidates {
 			return fmt.Errorf("want a keeper and %d candidates: %s", candidates, out)
 		}
 		return nil
 	})
-	return keeper
+	return leader
 }
 
 // takers call stocks, and check that no call fails and each counts once.
@@ -185,7 +185,7 @@ func (c *takers) after(event string) {
 	c.t.Logf("%s: answers after %v", event, time.Since(began).Round(time.Millisecond)) //nolint:forbidigo // only for the log
 }
 
-// TestThreeHosts kills, stops and ends the keeper under load.
+// TestThreeHosts kills, stops and ends the leader under load.
 func TestThreeHosts(t *testing.T) {
 	if testing.Short() {
 		t.Skip("waits for several elections")
@@ -195,28 +195,28 @@ func TestThreeHosts(t *testing.T) {
 	}
 	t.Parallel()
 	trace := filepath.Join(t.TempDir(), "trace")
-	h := newTrio(t, "", "--trace", trace, "--heartbeat-timeout", "10m") // components must not need it to leave a keeper that hangs
+	h := newTrio(t, "", "--trace", trace, "--heartbeat-timeout", "10m") // workers must not need it to leave a leader that hangs
 	h.start(0, 1, 2)
-	k := h.keeper(2)
+	k := h.leader(2)
 	load := startTakers(t, h.url())
 	defer load.end()
 	load.after("the start")
 
 	h.hosts[k].Kill()
 	load.after("the keeper is killed")
-	h.keeper(1)
+	h.leader(1)
 	prints(t, v1.ExitDone, "down       "+h.addrs[k], "ps", "--engine", h.url())
 	h.start(k)
 
-	woken := h.keeper(2)
+	woken := h.leader(2)
 	h.hosts[woken].Apply(system.Pause)
 	load.after("the keeper is stopped")
 	prints(t, v1.ExitDone, "1", "call", "Stock/cli", "Take", "--engine", h.url())
 	h.hosts[woken].Apply(system.Resume)
-	k = h.keeper(2)
+	k = h.leader(2)
 	load.after("the old keeper is woken")
 	for i, addr := range h.addrs {
-		awaitKeeper(t, 2, "--engine", h.data(i))
+		awaitLeader(t, 2, "--engine", h.data(i))
 		prints(t, v1.ExitDone, strconv.Itoa(i+2), "call", "Stock/cli", "Take", "--engine", "http://"+addr)
 	}
 
@@ -227,10 +227,10 @@ func TestThreeHosts(t *testing.T) {
 	h.hosts[k].Line("the queue is handed over")
 	load.after("the keeper has left")
 
-	alone := h.keeper(1)
+	alone := h.leader(1)
 	standby := 3 - k - alone
 	h.hosts[standby].Kill()
-	eventually(t, func() error { // for a moment the keeper does not know that it is alone
+	eventually(t, func() error { // for a moment the leader does not know that it is alone
 		if out, exit := command(t, "ps", "--engine", h.url()); exit == v1.ExitDone {
 			return fmt.Errorf("one host of three answers: %s", out)
 		}
@@ -272,7 +272,7 @@ func TestThreeHostsWithSecrets(t *testing.T) {
 	h := newTrio(t, secure+"&token_file="+in("token"),
 		"--token-file", in("token"), "--tls-cert", in("node.pem"), "--tls-key", in("node.key"), "--client-ca", in("ca.pem"))
 	h.start(0, 1, 2)
-	standby := h.data((h.keeper(2) + 1) % 3)
+	standby := h.data((h.leader(2) + 1) % 3)
 	spawnPawl(t, "shelf", h.url())
 	prints(t, v1.ExitDone, "1", "call", "Stock/a", "Take", "--engine", h.url())
 	for _, c := range []struct{ query, app, want string }{
@@ -286,7 +286,7 @@ func TestThreeHostsWithSecrets(t *testing.T) {
 		}
 	}
 
-	refilled := (h.keeper(2) + 1) % 3 // the keeper's state comes with the same secrets
+	refilled := (h.leader(2) + 1) % 3 // the leader's state comes with the same secrets
 	h.hosts[refilled].Kill()
 	if err := os.WriteFile(filepath.Join(h.data(refilled), "state-needed"), nil, 0o600); err != nil {
 		t.Fatal(err)
@@ -294,14 +294,14 @@ func TestThreeHostsWithSecrets(t *testing.T) {
 	h.start(refilled)
 	h.hosts[refilled].Line("received the state of the leader")
 
-	awaitKeeper(t, 2, "--engine", standby)
+	awaitLeader(t, 2, "--engine", standby)
 	prints(t, v1.ExitDone, "orders", "backup", in("copies"), "--engine", standby)
 	next := newTrio(t, "")
 	prints(t, v1.ExitDone, "restored", "restore", in("copies"), "--to", "local:"+next.data(0))
 	next.start(0, 1, 2)
 	spawnPawl(t, "shelf", next.url())
 	prints(t, v1.ExitDone, "2", "call", "Stock/a", "Take", "--engine", next.url())
-	next.hosts[next.keeper(2)].Kill()
+	next.hosts[next.leader(2)].Kill()
 	prints(t, v1.ExitDone, "3", "call", "Stock/a", "Take", "--engine", next.url())
 }
 
@@ -328,6 +328,6 @@ func TestHostsTakeParametersOfTheirEngine(t *testing.T) {
 		h.args = []string{"--engine", "local:" + h.data(i) + "?forget_ids=90d&shards=1&offers_bytes=1"}
 		h.start(i)
 	}
-	h.keeper(2)
+	h.leader(2)
 	comesToPrint(t, "offers_bytes", "offer", "Stock/top", "news", `"more than a byte"`, "--engine", h.url())
 }

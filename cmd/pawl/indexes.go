@@ -14,13 +14,13 @@ func (c *commands) indexesCommand() *cobra.Command {
 	cmd := &cobra.Command{Use: "indexes", Short: "List the indexed fields by which you can find actors", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/indexes", nil, func(l *cli.List, all *report.Indexes) {
-			l.Head, l.Empty = []string{"TYPE", "CELL", "ACTORS", "STATUS"}, "no durable field has an index"
+			l.Head, l.Empty = []string{"TYPE", "FIELD", "ACTORS", "STATUS"}, "no durable field has an index"
 			for _, x := range all.Items {
 				status := "ready"
 				if x.Building {
 					status = "building"
 				}
-				l.Add(x, x.Type+"."+x.Cell, "", x.Type, x.Cell, strconv.Itoa(x.Actors), status)
+				l.Add(x, x.Type+"."+x.Field, "", x.Type, x.Field, strconv.Itoa(x.Actors), status)
 			}
 		})
 	}
@@ -29,7 +29,7 @@ func (c *commands) indexesCommand() *cobra.Command {
 
 func (c *commands) actorsCount() *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "count TYPE CELL[=VALUE]", Short: "Count actors by the values of an indexed field", Args: cli.Args(2, 2), ValidArgsFunction: c.CompleteType,
+		Use: "count TYPE FIELD[=VALUE]", Short: "Count actors by the values of an indexed field", Args: cli.Args(2, 2), ValidArgsFunction: c.CompleteType,
 	}
 	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

@@ -157,7 +157,7 @@ func (c *commands) invocationsLs() *cobra.Command {
 }
 
 func addInvocation(l *cli.List, in *v1.Invocation) {
-	l.Head = []string{"ID", "STATUS", "ACTOR", "METHOD", "TRIES", "AGE", "WHY, OR ITS VALUE"}
+	l.Head = []string{"ID", "STATUS", "ACTOR", "METHOD", "ATTEMPTS", "AGE", "WHY, OR ITS VALUE"}
 	why := in.Why
 	if why == "" {
 		why = cli.Brief(in.Value, 40)

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// TestJoinsPauseNobody: calls continue while components join and leave; none waits for
+// TestJoinsPauseNobody: calls continue while workers join and leave; none waits for
 // a time-out. It logs how long calls take without and with that.
 func TestJoinsPauseNobody(t *testing.T) {
 	const calls, joins, heartbeat = 300, 10, time.Minute

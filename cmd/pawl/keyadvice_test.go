@@ -28,7 +28,7 @@ func TestTheAdviceForARetiredKeyUndoesNoRotation(t *testing.T) {
 	m.work(ctx, t, 0)
 	succeeds(t, app.Close())
 
-	web := "http://" + goldenKeeper(t, url+"&").Line("/ui/ tcp=")
+	web := "http://" + goldenLeader(t, url+"&").Line("/ui/ tcp=")
 	_, ctx = m.open(t, url)
 	m.work(ctx, t, 0)
 	prints(t, v1.ExitDone, "orders", at(url, "backup", dir)...)

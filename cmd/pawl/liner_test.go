@@ -67,7 +67,7 @@ func (c linerCode) sail(ctx context.Context, run string) (result string, err err
 			}
 			return "", errNoPassage
 		}, run+" toll")
-		if errors.Is(err, errNoPassage) { // after a try in doubt the refusal would not count
+		if errors.Is(err, errNoPassage) { // after an attempt in doubt the refusal would not count
 			result, err = "refused", nil
 		}
 	case "lender":
@@ -110,7 +110,7 @@ func (f *tankers) pin(group, notice string) []pawl.LogEntry[string] {
 	return kept
 }
 
-// bequeathLiners leaves large results, an unconfirmed action, a try that was not done, a child that waits to borrow a place,
+// bequeathLiners leaves large results, an unconfirmed action, an attempt that was not done, a child that waits to borrow a place,
 // a schedule with a deadline, a log, and an act in the audit trail.
 func bequeathLiners(t *testing.T, engineURL, tenant string) {
 	f, group := hostLiners(t, engineURL, false), tenant+":liners"
@@ -160,6 +160,6 @@ func inheritLiners(t *testing.T, engineURL string, tenants ...string) {
 		if got, want := f.pin(group, "calm"), []pawl.LogEntry[string]{{Position: 3, Value: "storm"}, {Position: 4, Value: "calm"}}; !slices.Equal(got, want) {
 			t.Errorf("the log of %s has %v, want %v", group, got, want)
 		}
-		f.prints("key=owner", "audit", "Noticeboard/"+group) // however old the act is: a keeper removes none in its first ten minutes
+		f.prints("key=owner", "audit", "Noticeboard/"+group) // however old the act is: a leader removes none in its first ten minutes
 	}
 }

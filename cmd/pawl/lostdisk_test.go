@@ -40,7 +40,7 @@ func (h *trio) age(pick func([]string) string) {
 			Hosts: h.addrs, Self: i, Options: engine.Options{App: "orders", Logger: log}, Server: remote.ServerConfig{App: "orders", Logger: log},
 			Engine: &url.URL{Scheme: "local", Opaque: url.PathEscape(h.data(i)), RawQuery: "checkpoint=2MiB&retain_bytes=0"},
 		})
-		go serve.Splitter{Host: host.ReceiveHost, Component: func(c net.Conn) { host.ReceiveComponent(ctx, c) }}.Accept(l)
+		go serve.Splitter{Host: host.ReceiveHost, Worker: func(c net.Conn) { host.ReceiveWorker(ctx, c) }}.Accept(l)
 		running.Go(func() {
 			if err := host.Run(ctx); err != nil {
 				t.Error(err)
@@ -70,7 +70,7 @@ func (h *trio) age(pick func([]string) string) {
 }
 
 // TestHostLosesItsDisk follows the guide: a new host copies a complete journal by itself. If the
-// beginning is deleted, it gets the keeper's state while callers are answered, or the directory of a standby.
+// beginning is deleted, it gets the leader's state while callers are answered, or the directory of a standby.
 func TestHostLosesItsDisk(t *testing.T) {
 	t.Parallel()
 	h := newTrio(t, "")
@@ -89,11 +89,11 @@ func TestHostLosesItsDisk(t *testing.T) {
 			return nil
 		})
 		h.hosts[i].Line("this process keeps the engine")
-		h.keeper(2)
+		h.leader(2)
 		prints(t, v1.ExitDone, "7", "state", "get", "Stock/a", "out", "--engine", h.url())
 	}
 	h.start(0, 1, 2)
-	h.keeper(2)
+	h.leader(2)
 	shelf := spawnPawl(t, "shelf", h.url())
 	for range 7 {
 		prints(t, v1.ExitDone, "", "call", "Stock/a", "Take", "--engine", h.url())
@@ -101,7 +101,7 @@ func TestHostLosesItsDisk(t *testing.T) {
 	quit(t, shelf)
 	replace(0) // the first host must not begin a new journal
 	h.start(0)
-	h.keeper(2)
+	h.leader(2)
 	keeps(0)
 
 	for _, p := range h.hosts {
@@ -110,19 +110,19 @@ func TestHostLosesItsDisk(t *testing.T) {
 	}
 	h.age(slices.Min)
 	h.start(0, 1, 2)
-	k := h.keeper(2)
+	k := h.leader(2)
 	lost := (k + 1) % 3
 	replace(lost)
 	load := startTakers(t, h.url())
 	defer load.end()
 	h.start(lost)
 	h.hosts[lost].Line("received the state of the leader")
-	h.keeper(2)
+	h.leader(2)
 	keeps(lost)
 	load.after("the new host is the keeper")
 	load.end()
 
-	k = h.keeper(2)
+	k = h.leader(2)
 	lost, standby := (k+1)%3, (k+2)%3
 	replace(lost)
 	h.hosts[standby].Apply(system.Terminate)
@@ -132,6 +132,6 @@ func TestHostLosesItsDisk(t *testing.T) {
 	}
 	os.Remove(filepath.Join(h.data(lost), "journal", "replica.promises"))
 	h.start(lost, standby)
-	h.keeper(2)
+	h.leader(2)
 	keeps(lost)
 }

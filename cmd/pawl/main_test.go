@@ -66,7 +66,7 @@ func ready(ts *testscript.TestScript, _ bool, _ []string) {
 	ts.Fatalf("nobody answers at %s", path)
 }
 
-// hosted waits until a component that has joined hosts a type: hosted Account.
+// hosted waits until a worker that has joined hosts a type: hosted Account.
 func hosted(ts *testscript.TestScript, _ bool, args []string) {
 	for range 600 {
 		if ts.Exec("pawl", "ps", "-o", "json") == nil && strings.Contains(ts.ReadFile("stdout"), strconv.Quote(args[0])) {

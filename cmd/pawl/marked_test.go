@@ -87,7 +87,7 @@ func (m markers) custody(ctx context.Context, _ string) (string, error) {
 	return m["run result"], errors.Join(err, large, late)
 }
 
-// open starts the application, as the keeper if there is none.
+// open starts the application, as the leader if there is none.
 func (m markers) open(t *testing.T, url string) (*pawl.App, context.Context) {
 	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "orders", Logger: slog.New(slog.DiscardHandler)})
 	succeeds(t, err)

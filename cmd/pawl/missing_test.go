@@ -12,7 +12,7 @@ import (
 )
 
 // TestMissingTimeout: how long a request waits for a type that nobody hosts is the
-// server's to say, not the component's.
+// server's to say, not the worker's.
 func TestMissingTimeout(t *testing.T) {
 	s := newServed(t, "--missing-timeout", "200ms")
 	app, err := pawl.Open(t.Context(), "pawl:"+s.dir, pawl.Config{

@@ -12,7 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -34,7 +34,7 @@ func TestMoveBetweenEngines(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		pawl.Register[keepertest.Counter](app)
+		pawl.Register[leadertest.Counter](app)
 		if err := app.Start(t.Context()); err != nil {
 			t.Fatal(err)
 		}

@@ -65,7 +65,7 @@ func purchaseCode(ctx context.Context, mode string) (string, error) {
 	return pawl.ActOn(ctx, mode, askProvider, "charges")
 }
 
-// outage is an application whose actions are parked after one failed try.
+// outage is an application whose actions are parked after one failed attempt.
 type outage struct{ *subscriptions }
 
 func openOutage(t *testing.T, url string) outage {
@@ -232,7 +232,7 @@ func TestARefusalNeedsOnlyItsUndos(t *testing.T) {
 	s.says("purchase/ann", "runs ls --status failed")
 }
 
-// TestOnlyAnActionInDoubtMayHaveHappened has the policy of the tutorials' mail. The first try of one run gets no answer.
+// TestOnlyAnActionInDoubtMayHaveHappened has the policy of the tutorials' mail. The first attempt of one run gets no answer.
 func TestOnlyAnActionInDoubtMayHaveHappened(t *testing.T) {
 	t.Setenv("PAWL_APP", "orders")
 	url := freshEngine(t)

@@ -23,12 +23,12 @@ func (c *commands) psCommand() *cobra.Command {
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return c.With(cmd, func(cl *client.Client) error {
 			return c.Watched(cmd.Context(), func() (*cli.List, error) {
-				comps, err := cl.Components(cmd.Context())
+				comps, err := cl.Workers(cmd.Context())
 				if err != nil {
 					return nil, err
 				}
-				comps.Items = slices.DeleteFunc(comps.Items, func(m v1.Component) bool { return m.Name == c.Guest })
-				l := &cli.List{Head: []string{"COMPONENT", "SESSION", "UP", "LIVE", "TYPES", "VERSION"}, All: comps, Empty: "no worker has joined"}
+				comps.Items = slices.DeleteFunc(comps.Items, func(m v1.Worker) bool { return m.Name == c.Guest })
+				l := &cli.List{Head: []string{"WORKER", "SESSION", "UP", "LIVE", "TYPES", "VERSION"}, All: comps, Empty: "no worker has joined"}
 				for _, m := range comps.Items {
 					l.Add(m, m.Name, "", m.Name, strconv.FormatUint(m.Session, 10), cli.Ago(m.Joined), strconv.Itoa(m.Live),
 						strings.Join(m.Types, ", "), m.Version)
@@ -36,7 +36,7 @@ func (c *commands) psCommand() *cobra.Command {
 				e := comps.Engine
 				l.Note = fmt.Sprintf("%d in the flow, %d scheduled, %d parked, %d reminders, %d paused; journal %s, durability %s",
 					e.InFlow, e.Scheduled, e.Parked, e.Reminders, e.Paused, cli.BytesText(e.JournalBytes), e.Durability)
-				l.Note += keepersText(&comps)
+				l.Note += leadersText(&comps)
 				if relayed := cli.RelayedText(comps.Items); relayed != "" {
 					l.Note += "\n" + relayed
 				}
@@ -47,8 +47,8 @@ func (c *commands) psCommand() *cobra.Command {
 	return c.Watchable(cmd)
 }
 
-// keepersText has a line for the keeper and for each candidate, below the line of their shard if there are several.
-func keepersText(comps *v1.Components) string {
+// leadersText has a line for the leader and for each candidate, below the line of their shard if there are several.
+func leadersText(comps *v1.Workers) string {
 	var b strings.Builder
 	indent := ""
 	for shard := range max(len(comps.Shards), 1) {
@@ -60,8 +60,8 @@ func keepersText(comps *v1.Components) string {
 			}
 			indent = "  "
 		}
-		for _, k := range v1.OfShard(comps.Keepers, shard) {
-			b.WriteString("\n" + indent + cli.KeeperText(k))
+		for _, k := range v1.OfShard(comps.Leaders, shard) {
+			b.WriteString("\n" + indent + cli.LeaderText(k))
 		}
 	}
 	return b.String()

@@ -23,7 +23,7 @@ func TestReady(t *testing.T) {
 	shelf := spawnPawl(t, "shelf", h.url())
 	prints(t, v1.ExitDone, "", "ready", at, "--replicas", "Stock=1")
 
-	k := h.keeper(2)
+	k := h.leader(2)
 	h.hosts[k].Kill()
 	finds(t, h.addrs[k]+" is down", "ready", at, "--wait", "0")
 	finds(t, h.addrs[k]+" is down", "doctor", at)

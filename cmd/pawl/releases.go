@@ -32,12 +32,12 @@ func (c *commands) releasesCommand() *cobra.Command {
 }
 
 func drawReleases(l *cli.List, all *report.Releases) {
-	l.Head, l.Empty = []string{"RELEASE", "STATE", "COMPONENTS", "OPEN RUNS"}, "no worker has a version: set PAWL_APP_VERSION"
+	l.Head, l.Empty = []string{"RELEASE", "STATE", "WORKERS", "OPEN RUNS"}, "no worker has a version: set PAWL_APP_VERSION"
 	needs := &cli.List{Head: []string{"NEEDED", "BY RUNS", "PARKED", "WORKFLOW", "DIFFERS AT", "ON", "EXAMPLE"}}
 	var sentences []string
 	for _, r := range all.Items {
 		name := cmp.Or(r.Version, "(none)")
-		l.Add(r, r.Version, "", name, stateOfRelease(r), strconv.Itoa(r.Components), strconv.Itoa(r.Runs))
+		l.Add(r, r.Version, "", name, stateOfRelease(r), strconv.Itoa(r.Workers), strconv.Itoa(r.Runs))
 		noteRetirement(l, r)
 		for _, n := range r.NeededBy {
 			needs.Add(n, "", "", name, strconv.Itoa(n.Runs), strconv.Itoa(n.Parked), n.Workflow, n.Step, cmp.Or(n.DiffersOn, "(none)"), n.Workflow+"/"+n.Example)
@@ -57,7 +57,7 @@ func stateOfRelease(r report.Release) string {
 		return "barred"
 	case r.Current:
 		return "current"
-	case r.Components == 0:
+	case r.Workers == 0:
 		return "down"
 	case r.Retiring:
 		return "retiring"
@@ -70,9 +70,9 @@ const currentIsDown = "%s is current, and none of its workers is up: start one, 
 // noteRetirement says how far the change to the current release has come.
 func noteRetirement(l *cli.List, r report.Release) {
 	switch {
-	case r.Current && !r.Barred && r.Components == 0:
+	case r.Current && !r.Barred && r.Workers == 0:
 		l.Say(currentIsDown, r.Version)
-	case !r.Retiring || r.Components == 0:
+	case !r.Retiring || r.Workers == 0:
 	case r.CanGo:
 		l.Say("%s can go: no open run needs it", r.Version)
 	case r.Runs > 0:
@@ -93,8 +93,8 @@ func (c *commands) useReleaseCommand() *cobra.Command {
 			if err := cl.UseRelease(cmd.Context(), args[0]); err != nil {
 				return err
 			}
-			up, err := cl.Components(cmd.Context()) // after an error only the warning is missing
-			if err == nil && !slices.ContainsFunc(up.Items, func(x v1.Component) bool { return x.Version == args[0] && len(x.Types) > 0 }) {
+			up, err := cl.Workers(cmd.Context()) // after an error only the warning is missing
+			if err == nil && !slices.ContainsFunc(up.Items, func(x v1.Worker) bool { return x.Version == args[0] && len(x.Types) > 0 }) {
 				fmt.Fprintf(c.Errs, currentIsDown+"\n", cli.Visible(args[0]))
 			}
 			return c.Did("using", args[0])

@@ -32,20 +32,20 @@ const mostLog = 20_000
 // TestDataRemovedWhileClosing: a server ends although somebody removes its directory at
 // that moment, and does not fill its log meanwhile.
 func TestDataRemovedWhileClosing(t *testing.T) {
-	for try := range 12 {
+	for attempt := range 12 {
 		s, log := serveLogged(t)
 		if err := system.Terminate(s.PID()); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(time.Duration(try) * 3 * time.Millisecond) //nolint:forbidigo // each try meets another moment
-		_ = os.RemoveAll(s.dir)                               // the server may be making a file in it
+		time.Sleep(time.Duration(attempt) * 3 * time.Millisecond) //nolint:forbidigo // each attempt meets another moment
+		_ = os.RemoveAll(s.dir)                                   // the server may be making a file in it
 		late := time.AfterFunc(time.Minute, func() { _ = s.Signal(os.Kill) })
 		_ = s.Wait() // it may say that its data are gone
 		if !late.Stop() {
-			t.Errorf("try %d: it had not ended after a minute", try)
+			t.Errorf("try %d: it had not ended after a minute", attempt)
 		}
 		if log.Len() > mostLog {
-			t.Errorf("try %d: it has logged %d bytes: %s...", try, log.Len(), log.Bytes()[:mostLog])
+			t.Errorf("try %d: it has logged %d bytes: %s...", attempt, log.Len(), log.Bytes()[:mostLog])
 		}
 	}
 }

@@ -60,8 +60,8 @@ func (c *commands) problemsCommand() *cobra.Command {
 }
 
 func listProblems(l *cli.List, all *report.Problems) {
-	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "TRIES", "NEXT", "ERROR"}, "nothing is failing or parked"
-	add := func(p *report.Problem, status engine.Status, tries, next string) {
+	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "ATTEMPTS", "NEXT", "ERROR"}, "nothing is failing or parked"
+	add := func(p *report.Problem, status engine.Status, attempts, next string) {
 		text := p.Error
 		switch { // the rest of these texts is below the table
 		case isReportOf(p, engine.CodeUnknownField), isReportOf(p, engine.CodeMachineClock):
@@ -69,7 +69,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 		case isReportOf(p, engine.CodePartlyDone):
 			text, _, _ = strings.Cut(text, engine.DetailsOfPartlyDone)
 		}
-		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodsOf(p), cli.Ago(p.Since), tries, next, wording.Plain(text))
+		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodsOf(p), cli.Ago(p.Since), attempts, next, wording.Plain(text))
 	}
 	if all.Dying || all.OnDisk+all.Overdue+all.HeldStarts > 0 {
 		l.Empty = ""
@@ -94,7 +94,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 		if wait := time.Until(p.Next); wait > 0 {
 			next = "in " + cli.Short(wait)
 		}
-		add(p, engine.StatusRetrying, fmt.Sprint(p.Tries), next)
+		add(p, engine.StatusRetrying, fmt.Sprint(p.Attempts), next)
 	}
 	for _, p := range all.Items {
 		if isReport(p) {
@@ -194,9 +194,9 @@ func (c *commands) statsCommand() *cobra.Command {
 	typ := cmd.Flags().String("type", "", "only actors of this type")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/stats", parameters{"window": *window, "type": *typ}, func(l *cli.List, s *report.Stats) {
-			l.Head, l.Empty = []string{"METHOD", "STEPS", "PER SECOND", "ERRORS", "FAILED TRIES", "P50", "P99", "TOTAL QUEUED", "TOTAL RUNNING"}, "no step has ended in this time"
+			l.Head, l.Empty = []string{"METHOD", "STEPS", "PER SECOND", "ERRORS", "FAILED ATTEMPTS", "P50", "P99", "TOTAL QUEUED", "TOTAL RUNNING"}, "no step has ended in this time"
 			for _, m := range s.Methods {
-				l.Add(m, m.Type+"."+m.Method, "", wording.Code(m.Type, m.Method), fmt.Sprint(m.Count), fmt.Sprintf("%.1f", m.Rate), fmt.Sprint(m.Errors), fmt.Sprint(m.FailedTries),
+				l.Add(m, m.Type+"."+m.Method, "", wording.Code(m.Type, m.Method), fmt.Sprint(m.Count), fmt.Sprintf("%.1f", m.Rate), fmt.Sprint(m.Errors), fmt.Sprint(m.FailedAttempts),
 					ranText(m.Whole.P50), ranText(m.Whole.P99), ranText(time.Duration(m.Line.Sum*1e9)), ranText(time.Duration(m.Work.Sum*1e9)))
 			}
 		})

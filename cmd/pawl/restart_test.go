@@ -54,26 +54,26 @@ func (s *Stock) Take(ctx context.Context, _ pawl.None) (int, error) {
 // Out says how many are out.
 func (s *Stock) Out(ctx context.Context, _ pawl.None) (int, error) { return s.out.Get(ctx), nil }
 
-// clerk and shelf are components of one application, on the engine that their
+// clerk and shelf are workers of one application, on the engine that their
 // argument names. When they have joined they say so, and write the file that a
 // second argument names.
 func clerk() {
-	component(func(app *pawl.App) { pawl.Register[Order](app, pawl.ReadOnly((*Order).Placed)) })
+	worker(func(app *pawl.App) { pawl.Register[Order](app, pawl.ReadOnly((*Order).Placed)) })
 }
 
 func shelf() {
-	component(func(app *pawl.App) { pawl.Register[Stock](app, pawl.ReadOnly((*Stock).Out)) })
+	worker(func(app *pawl.App) { pawl.Register[Stock](app, pawl.ReadOnly((*Stock).Out)) })
 }
 
 // store is a clerk and a shelf in one.
 func store() {
-	component(func(app *pawl.App) {
+	worker(func(app *pawl.App) {
 		pawl.Register[Order](app)
 		pawl.Register[Stock](app)
 	})
 }
 
-func component(register func(*pawl.App)) {
+func worker(register func(*pawl.App)) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	app, err := pawl.Open(ctx, os.Args[1], pawl.Config{App: "orders", Logger: slog.New(slog.NewTextHandler(os.Stderr, nil))})
@@ -154,7 +154,7 @@ func (s *served) end() {
 	s.t.Log(r.String())
 }
 
-// spawnPawl starts a program of TestMain, and returns when a component says that it is ready.
+// spawnPawl starts a program of TestMain, and returns when a worker says that it is ready.
 func spawnPawl(t *testing.T, name string, args ...string) *rig.Child {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), name, args...)
@@ -176,8 +176,8 @@ func quit(t *testing.T, p *rig.Child) {
 	}
 }
 
-// TestServerKilled kills the server with -9 again and again, and a component,
-// while calls across two components are in flight: none is lost, none counts
+// TestServerKilled kills the server with -9 again and again, and a worker,
+// while calls across two workers are in flight: none is lost, none counts
 // twice, all that happened keeps the rules, and nobody but who was killed has to be
 // started anew.
 func TestServerKilled(t *testing.T) {

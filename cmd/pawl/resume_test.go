@@ -17,7 +17,7 @@ import (
 
 var restarts = flag.Int("restarts", 3, "TestRestartRepeatsNoMethod: restarts after SIGTERM, and as many after SIGKILL")
 
-// Relay is an actor that calls a Meter in another component.
+// Relay is an actor that calls a Meter in another worker.
 type Relay struct{}
 
 // Meter is an actor that counts its calls.

@@ -22,11 +22,11 @@ import (
 
 // The tests of this file walk docs/operate/hosts.md.
 
-// stocked starts three hosts and a component, and takes one from a stock. It returns the keeper and the standbys.
+// stocked starts three hosts and a worker, and takes one from a stock. It returns the leader and the standbys.
 func stocked(t *testing.T, args ...string) (h *trio, shelf *rig.Child, k, a, b int) {
 	h = newTrio(t, "", args...)
 	h.start(0, 1, 2)
-	k = h.keeper(2)
+	k = h.leader(2)
 	shelf = spawnPawl(t, "shelf", h.url())
 	h.take(1)
 	return h, shelf, k, (k + 1) % 3, (k + 2) % 3
@@ -103,7 +103,7 @@ func TestRunbookOtherList(t *testing.T) {
 	}
 	h.doctor(0, "--hosts "+strings.Join(a, ","))
 	h.start(0)
-	h.keeper(2)
+	h.leader(2)
 }
 
 // A host gets a new machine at a new address. The old one boots when the hosts with the newest records are away.
@@ -117,11 +117,11 @@ func TestRunbookReplacedMachine(t *testing.T) {
 	h.addrs[2] = newTrio(t, "").addrs[0]
 	h.start(2)
 	for i := range 2 {
-		h.keeper(2)
+		h.leader(2)
 		h.stop(i)
 		h.start(i)
 	}
-	h.keeper(2)
+	h.leader(2)
 	shelf = spawnPawl(t, "shelf", h.url())
 	h.hosts[1].Kill()
 	h.take(2)
@@ -135,11 +135,11 @@ func TestRunbookReplacedMachine(t *testing.T) {
 	}
 	old.doctor(2, "another data directory has replaced this one")
 	h.start(0, 2)
-	h.keeper(2)
+	h.leader(2)
 	h.taken(2)
 }
 
-// rollBack lets the standby a come back from a snapshot, while b has been away, and only the keeper k has the
+// rollBack lets the standby a come back from a snapshot, while b has been away, and only the leader k has the
 // last calls. All hosts are down afterwards. It returns the number that was taken.
 func (h *trio) rollBack(k, a, b int) (taken int) {
 	t, snapshot := h.t, filepath.Join(h.dir, "snapshot")
@@ -148,7 +148,7 @@ func (h *trio) rollBack(k, a, b int) (taken int) {
 		t.Fatal(err)
 	}
 	h.start(a)
-	if h.keeper(2) != k {
+	if h.leader(2) != k {
 		t.Skip("the machine is so busy that the keeper has changed")
 	}
 	h.hosts[b].Kill()
@@ -185,7 +185,7 @@ func (h *trio) stopped(which ...int) (found int) {
 	return found
 }
 
-func TestRunbookComponentProvesALoss(t *testing.T) {
+func TestRunbookWorkerProvesALoss(t *testing.T) {
 	t.Parallel()
 	h, shelf, k, a, b := stocked(t, "--resume-timeout", "5s")
 	taken := h.rollBack(k, a, b)
@@ -201,7 +201,7 @@ func TestRunbookComponentProvesALoss(t *testing.T) {
 	h.replace(b)
 	h.start(0, 1, 2)
 	h.takeOver(k, "--force")
-	h.keeper(2)
+	h.leader(2)
 	h.taken(taken)
 }
 
@@ -211,7 +211,7 @@ func TestRunbookReturningHostProvesALoss(t *testing.T) {
 	h.rollBack(k, a, b)
 	shelf.Kill()
 	h.start(a, b)
-	h.keeper(1)
+	h.leader(1)
 	h.start(k)
 	for _, i := range []int{a, b} {
 		h.stopped(i)
@@ -223,7 +223,7 @@ func TestRunbookReturningHostProvesALoss(t *testing.T) {
 		prints(t, v1.ExitDone, "The loss is recorded", "hosts", "accept-loss", "--data", h.data(i))
 	}
 	h.start(0, 1, 2)
-	h.keeper(2)
+	h.leader(2)
 	h.taken(1)
 	h.doctor(a, "an operator accepted the loss")
 	comesToPrint(t, "data="+h.data(a), "audit", "--action", "accept-loss", "--status", "done", "--engine", h.url())
@@ -238,7 +238,7 @@ func TestRunbookSnapshotRestoredSafely(t *testing.T) {
 	h.start(a, b)
 	prints(t, v1.ExitNobody, "", "ps", "--engine", h.url())
 	h.start(k)
-	h.keeper(2)
+	h.leader(2)
 	h.take(taken + 1)
 }
 
@@ -252,7 +252,7 @@ func TestRunbookTwoHostsLost(t *testing.T) {
 	h.stop(k)
 	h.start(0, 1, 2)
 	h.takeOver(k, "--force")
-	h.keeper(2)
+	h.leader(2)
 	h.take(2)
 }
 
@@ -280,7 +280,7 @@ func TestRunbookDamagedState(t *testing.T) {
 	spawnPawl(t, "shelf", h.url())
 	h.hosts[1].Line("received the state of the leader") // although no call has read the damage
 	h.take(2)
-	h.keeper(2)
+	h.leader(2)
 	h.doctor(1, "of tables are intact")
 	prints(t, v1.ExitFailed, "stop it first", "hosts", "replace", "--data", h.data(1))
 	h.takeOver(1)
@@ -308,10 +308,10 @@ func TestRunbookLateHost(t *testing.T) {
 	h.age(slices.Max)
 	h.move(late, h.data(a))
 	h.start((a+1)%3, (a+2)%3)
-	h.keeper(1)
+	h.leader(1)
 	h.start(a)
 	h.hosts[a].Line("received the state of the leader")
-	h.keeper(2)
+	h.leader(2)
 	h.takeOver(a)
 	h.hosts[a].Line("this process keeps the engine")
 	h.taken(1)

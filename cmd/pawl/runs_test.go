@@ -128,7 +128,7 @@ func TestFailingRunsAreInEachView(t *testing.T) {
 	s.reaches(`canceled +200\n`, "invocations count")
 }
 
-// No component has the workflow. With in_memory=1 one run waits for it in memory, and the others on disk.
+// No worker has the workflow. With in_memory=1 one run waits for it in memory, and the others on disk.
 func TestHeldStartsAreShown(t *testing.T) {
 	s := openSubscriptions(t, freshEngine(t)+"&in_memory=1", "v1")
 	for _, id := range []string{"a", "b", "c", "d"} {

@@ -31,7 +31,7 @@ func TestSettle(t *testing.T) {
 	succeeds(t, err)
 	printed := func(text string) (command string) {
 		s.reaches(text, "runs settle payout/ann")
-		in, err := probe.Component(app).Session().Operator().Invocation(t.Context(), id)
+		in, err := probe.Worker(app).Session().Operator().Invocation(t.Context(), id)
 		succeeds(t, err)
 		command = "runs settle payout/ann wire --seen " + in.Doubts[0].Seen
 		s.says("pawl "+command+" --value JSON", "runs settle payout/ann")

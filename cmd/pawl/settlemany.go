@@ -96,7 +96,7 @@ func (c *commands) findingsIn(file string) ([]byte, error) {
 	return io.ReadAll(io.LimitReader(in, v1.MostCSV+1))
 }
 
-// listDoubts stops the tries of the invocations of a filter, and prints their keys.
+// listDoubts stops the attempts of the invocations of a filter, and prints their keys.
 func (c *commands) listDoubts(cmd *cobra.Command, cl *client.Client, f *settleManyFlags, in v1.SettleMany, out v1.SettledMany) (err error) {
 	isOutdated := out.Trying > 0 && !f.dryRun && (in.Filter["cause"] != "" || !strings.Contains(in.Filter["status"], "parked"))
 	if out.Trying > 0 && !f.yes && !f.dryRun {

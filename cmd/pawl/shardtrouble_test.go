@@ -50,15 +50,15 @@ func TestTroubleOfShardsOnRealServers(t *testing.T) {
 
 // slowTill is an actor whose charge lasts until the test lets it end.
 type slowTill struct {
-	tries *atomic.Int32
-	ends  <-chan struct{}
+	attempts *atomic.Int32
+	ends     <-chan struct{}
 }
 
 func (*slowTill) ActorType() string { return "SlowTill" }
 
 func (s *slowTill) Charge(ctx context.Context, _ int) (int, error) {
 	return pawl.Act(ctx, "charge", func(ctx context.Context) (int, error) {
-		s.tries.Add(1)
+		s.attempts.Add(1)
 		select {
 		case <-s.ends:
 			return 1, nil
@@ -87,14 +87,14 @@ func troubleOfShards(t *testing.T, s twoServers) {
 	// A short lease and a short wait for sessions would make the verdict depend on the load of the machine.
 	s.url += "&lease=2s&resume_timeout=10s"
 	url, ends := s.with(s.first, s.second), make(chan struct{})
-	var tries atomic.Int32
+	var attempts atomic.Int32
 	patient, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
 	app, err := pawl.Open(patient, url, pawl.Config{App: "shop", Version: "v1", Logger: slog.New(slog.NewTextHandler(t.Output(), nil))})
 	succeeds(t, err)
 	defer app.Close()
 	pawl.Register[tenantTill](app)
-	pawl.RegisterFunc(app, func(string) *slowTill { return &slowTill{&tries, ends} })
+	pawl.RegisterFunc(app, func(string) *slowTill { return &slowTill{&attempts, ends} })
 	succeeds(t, app.Start(patient))
 	ctx := app.Context(patient)
 	var charges []*pawl.Future[int]
@@ -125,7 +125,7 @@ func troubleOfShards(t *testing.T, s twoServers) {
 		_, err := pawl.Call(ctx, pawl.Actor[*tenantTill](tenantOf(3)), (*tenantTill).Add, 1)
 		called <- err
 	}()
-	outage, stop := context.WithTimeout(ctx, 16*time.Second) // on one log, a session lasts 15 s without a keeper
+	outage, stop := context.WithTimeout(ctx, 16*time.Second) // on one log, a session lasts 15 s without a leader
 	defer stop()
 	for tick := time.Tick(200 * time.Millisecond); outage.Err() == nil; <-tick {
 		for shard := range 2 {
@@ -164,8 +164,8 @@ func troubleOfShards(t *testing.T, s twoServers) {
 		_, err := charged.Wait(ctx)
 		succeeds(t, err)
 	}
-	if int(tries.Load()) != len(charges) {
-		t.Errorf("%d charges have had %d tries", len(charges), tries.Load())
+	if int(attempts.Load()) != len(charges) {
+		t.Errorf("%d charges have had %d tries", len(charges), attempts.Load())
 	}
 
 	passed := pawl.Go(ctx, pawl.Actor[*slowTill](tenantOf(1)), (*slowTill).Pass, tenantOf(2))

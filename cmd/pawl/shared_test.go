@@ -27,7 +27,7 @@ func TestOneURL(t *testing.T) {
 	}
 	keeps := func(pid, candidates int) {
 		t.Helper()
-		if k := awaitKeeper(t, candidates, "--engine", u, "--app", "orders"); !strings.Contains(k.Component, "-"+strconv.Itoa(pid)+"-") {
+		if k := awaitLeader(t, candidates, "--engine", u, "--app", "orders"); !strings.Contains(k.Worker, "-"+strconv.Itoa(pid)+"-") {
 			t.Errorf("the keeper is %+v, want process %d", k, pid)
 		}
 	}
@@ -53,8 +53,8 @@ func TestOneURL(t *testing.T) {
 	operate(v1.ExitNobody, "the engine has no leader", "ps") // and the command does not either
 }
 
-// The application is the keeper, so each of its lives is another.
+// The application is the leader, so each of its lives is another.
 func TestErasureOnPostgreSQL(t *testing.T) {
 	t.Parallel()
-	erasureOutlastsItsKeeper(t, rig.Postgres(t, "").URL(), func() {})
+	erasureOutlastsItsLeader(t, rig.Postgres(t, "").URL(), func() {})
 }

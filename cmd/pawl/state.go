@@ -29,24 +29,24 @@ func (c *commands) stateCommand() *cobra.Command {
 				return err
 			}
 			return c.Watched(cmd.Context(), func() (*cli.List, error) {
-				cells, err := cl.State(cmd.Context(), a)
+				fields, err := cl.State(cmd.Context(), a)
 				if err != nil {
 					return nil, err
 				}
 				l := &cli.List{Head: []string{"KEY", "VALUE"}, Empty: a.String() + " has no recorded state"}
-				for _, cell := range cells {
-					if !cell.Map {
-						l.Add(cell, cell.Key, "", cell.Key, cli.Brief(cell.Value, 100))
+				for _, field := range fields {
+					if !field.Map {
+						l.Add(field, field.Key, "", field.Key, cli.Brief(field.Value, 100))
 						continue
 					}
-					for _, e := range cell.Entries {
-						l.Add(e, cell.Key, "", cell.Key+"["+e.Key+"]", cli.Brief(e.Value, 100))
+					for _, e := range field.Entries {
+						l.Add(e, field.Key, "", field.Key+"["+e.Key+"]", cli.Brief(e.Value, 100))
 					}
-					if cell.More {
-						l.Add(cell, cell.Key, "", cell.Key+"[...]", "more: "+shell.Command("pawl state get", "", args[0], cell.Key))
+					if field.More {
+						l.Add(field, field.Key, "", field.Key+"[...]", "more: "+shell.Command("pawl state get", "", args[0], field.Key))
 					}
 				}
-				l.All = cells
+				l.All = fields
 				return l, nil
 			})
 		})
@@ -89,14 +89,14 @@ func (c *commands) stateSet() *cobra.Command {
 		if err != nil {
 			return err
 		}
-		return c.onCell(cmd, args[:last], "", func(cl *client.Client, a engine.Actor, key, entry string) error {
-			if err := cl.SetCell(cmd.Context(), a, key, entry, value); err != nil {
+		return c.onField(cmd, args[:last], "", func(cl *client.Client, a engine.Actor, key, entry string) error {
+			if err := cl.SetField(cmd.Context(), a, key, entry, value); err != nil {
 				return err
 			}
 			if types, err := cl.Types(cmd.Context()); err == nil && !cli.IsHosted(a.Type, types) {
 				fmt.Fprintf(c.Errs, "the value was not checked, since no worker hosts %s: if it does not decode as the field's type, calls of the actor are parked\n", a.Type)
 			}
-			return c.Did("set", cellName(a, key, entry))
+			return c.Did("set", fieldName(a, key, entry))
 		})
 	}
 	return cmd
@@ -114,29 +114,29 @@ func (c *commands) stateRm() *cobra.Command {
 		if yes {
 			question = ""
 		}
-		return c.onCell(cmd, args, question, func(cl *client.Client, a engine.Actor, key, entry string) error {
+		return c.onField(cmd, args, question, func(cl *client.Client, a engine.Actor, key, entry string) error {
 			if _, err := c.recorded(cmd, cl, a, key, entry); err != nil {
 				return err
 			}
-			if err := cl.DropCell(cmd.Context(), a, key, entry); err != nil {
+			if err := cl.DropField(cmd.Context(), a, key, entry); err != nil {
 				return err
 			}
-			return c.Did("removed", cellName(a, key, entry))
+			return c.Did("removed", fieldName(a, key, entry))
 		})
 	}
 	return cmd
 }
 
-// cellName says which cell of an actor, or which entry of a map, it is.
-func cellName(a engine.Actor, key, entry string) string {
+// fieldName says which durable field of an actor, or which entry of a map, it is.
+func fieldName(a engine.Actor, key, entry string) string {
 	if entry != "" {
 		key += "[" + entry + "]"
 	}
 	return a.String() + " " + key
 }
 
-// onCell acts on the cell that TYPE/ID KEY [ENTRY] names, after a question if there is one.
-func (c *commands) onCell(cmd *cobra.Command, args []string, question string,
+// onField acts on the durable field that TYPE/ID KEY [ENTRY] names, after a question if there is one.
+func (c *commands) onField(cmd *cobra.Command, args []string, question string,
 	do func(cl *client.Client, a engine.Actor, key, entry string) error,
 ) error {
 	a, err := cli.ActorArg(args[0])
@@ -160,28 +160,28 @@ func (c *commands) onCell(cmd *cobra.Command, args []string, question string,
 	})
 }
 
-// recorded reads a cell, a map, or an entry of a map.
+// recorded reads a durable field, a map, or an entry of a map.
 func (c *commands) recorded(cmd *cobra.Command, cl *client.Client, a engine.Actor, key, entry string) ([]byte, error) {
-	b, err := cl.Cell(cmd.Context(), a, key, entry)
+	b, err := cl.Field(cmd.Context(), a, key, entry)
 	if p, ok := err.(*v1.Problem); ok && p.Exit() == v1.ExitNotFound { //nolint:errorlint // the client's own
-		return nil, c.noCell(cmd, cl, a, key, p)
+		return nil, c.noField(cmd, cl, a, key, p)
 	}
 	return b, err
 }
 
-// noCell guesses which cell was meant.
-func (c *commands) noCell(cmd *cobra.Command, cl *client.Client, a engine.Actor, key string, p *v1.Problem) error {
+// noField guesses which durable field was meant.
+func (c *commands) noField(cmd *cobra.Command, cl *client.Client, a engine.Actor, key string, p *v1.Problem) error {
 	if err := cli.KnownType(cmd.Context(), cl, a.Type); err != nil {
 		return err
 	}
 	f := &cli.Failure{Exit: v1.ExitNotFound, Text: p.Detail, Next: shell.Command("pawl state ls", "", a.String())}
-	cells, err := cl.State(cmd.Context(), a)
+	fields, err := cl.State(cmd.Context(), a)
 	if err != nil {
 		return f // the first error says more
 	}
 	var names []string
-	for _, cell := range cells {
-		names = append(names, cell.Key)
+	for _, field := range fields {
+		names = append(names, field.Key)
 	}
 	if near := v1.Nearest(key, names); near != "" && near != key {
 		f.Text += ". Did you mean " + near + "?"

@@ -33,7 +33,7 @@ func (c *commands) stepsCommand() *cobra.Command {
 }
 
 func drawSteps(l *cli.List, t *report.Timeline) {
-	l.Head, l.Empty = []string{"STEP", "KIND", "STATUS", "TRIES", "BEGAN", "TOOK", "INPUT", "RESULT"}, "the run has recorded no step"
+	l.Head, l.Empty = []string{"STEP", "KIND", "STATUS", "ATTEMPTS", "BEGAN", "TOOK", "INPUT", "RESULT"}, "the run has recorded no step"
 	if t.Partial {
 		l.Empty = "the history no longer has the steps of the run"
 	}
@@ -42,9 +42,9 @@ func drawSteps(l *cli.List, t *report.Timeline) {
 		undos[t.Undos[i].Step] = &t.Undos[i]
 	}
 	for i, s := range t.Steps {
-		tries, took, input := "-", "-", s.Input
+		attempts, took, input := "-", "-", s.Input
 		if s.Tries > 0 {
-			tries = strconv.Itoa(s.Tries)
+			attempts = strconv.Itoa(s.Tries)
 		}
 		if !s.Ended.IsZero() {
 			took = cmp.Or(ranText(s.Ended.Sub(s.Began).Round(time.Millisecond)), "0s")
@@ -52,7 +52,7 @@ func drawSteps(l *cli.List, t *report.Timeline) {
 		if input == nil {
 			input = []byte(s.Excerpt)
 		}
-		l.Add(s, s.Name, statusColour(s.Status), s.Name, s.Form, string(s.Status), tries, s.Began.Local().Format(time.DateTime), took, cmp.Or(cli.Brief(input, 30), "-"), resultOfStep(&s)+undoneText(undos[i]))
+		l.Add(s, s.Name, statusColour(s.Status), s.Name, s.Form, string(s.Status), attempts, s.Began.Local().Format(time.DateTime), took, cmp.Or(cli.Brief(input, 30), "-"), resultOfStep(&s)+undoneText(undos[i]))
 	}
 }
 

@@ -103,7 +103,7 @@ func (c tankerCode) payToll(ctx context.Context, run string, opts ...pawl.ActOpt
 	return receipt, err
 }
 
-// send notes a try. Tolls and dues have an outage, except for the heir.
+// send notes an attempt. Tolls and dues have an outage, except for the heir.
 func (c tankerCode) send(ctx context.Context, effect string) error {
 	if c.note(ctx, effect); !c.heir && (strings.HasSuffix(effect, " toll") || strings.HasSuffix(effect, " dues")) {
 		return errors.New("503")
@@ -118,7 +118,7 @@ func registerReimbursement[Out any](app *pawl.App, undo pawl.UndoFunc[string, Ou
 	})
 }
 
-// tankers is a component with a tankerCode.
+// tankers is a worker with a tankerCode.
 type tankers struct {
 	*fleet
 	url string

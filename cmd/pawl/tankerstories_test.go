@@ -18,7 +18,7 @@ type tankerStory struct {
 	before string
 	left   pawl.Status // empty if the first replay of the heir changes it
 	after  string      // the words of the heir
-	// effects are all tries and undos of the heir. Each has the last recorded key of its action, or with a * a new key.
+	// effects are all attempts and undos of the heir. Each has the last recorded key of its action, or with a * a new key.
 	effects string
 }
 

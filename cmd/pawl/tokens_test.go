@@ -37,7 +37,7 @@ func TestTokenIsReplacedWhileHostsRun(t *testing.T) {
 		})
 	}
 	h.start(0, 1, 2)
-	keeper := h.keeper(2)
+	leader := h.leader(2)
 	admits(fresh, false)
 	write("also", old+"\n"+fresh+"\n")
 	admits(fresh, true)
@@ -45,7 +45,7 @@ func TestTokenIsReplacedWhileHostsRun(t *testing.T) {
 	write("token", fresh)
 	write("also", "")
 	admits(old, false)
-	h.hosts[keeper].Kill() // it comes back with the new token only
-	h.start(keeper)
-	h.keeper(2)
+	h.hosts[leader].Kill() // it comes back with the new token only
+	h.start(leader)
+	h.leader(2)
 }

@@ -14,18 +14,18 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// harbor is the world outside of the voyages. It notes the idempotency key of each try of an action.
+// harbor is the world outside of the voyages. It notes the idempotency key of each attempt of an action.
 type harbor struct {
 	heir bool // the code runs on data of an earlier release, and its actions succeed
 	mu   sync.Mutex
 	keys map[string][]string // by "<actor id> <action>"
 }
 
-func (h *harbor) note(ctx context.Context, action string) (tries int) {
+func (h *harbor) note(ctx context.Context, action string) (attempts int) {
 	return h.noteKey(action, pawl.StepID(ctx))
 }
 
-func (h *harbor) noteKey(action, key string) (tries int) {
+func (h *harbor) noteKey(action, key string) (attempts int) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.keys[action] = append(h.keys[action], key)
@@ -93,7 +93,7 @@ func (v *Voyage) Moor(ctx context.Context, _ pawl.None) (string, error) {
 	return v.Write(ctx, "moored")
 }
 
-// Pay waits for the next try of an action in doubt.
+// Pay waits for the next attempt of an action in doubt.
 func (v *Voyage) Pay(ctx context.Context, _ pawl.None) (string, error) {
 	if err := v.act(ctx, "pay", later(errNoAnswer)); err != nil {
 		return "", err
@@ -209,7 +209,7 @@ func (v *Voyage) Signal(ctx context.Context, to string) (pawl.None, error) {
 	return pawl.None{}, pawl.Tell(ctx, pawl.Actor[*Voyage](to), (*Voyage).Write, "signal-of-"+v.id)
 }
 
-// fleet is a component that hosts voyages, charters, ferries or tankers.
+// fleet is a worker that hosts voyages, charters, ferries or tankers.
 type fleet struct {
 	*pawl.App
 	t      *testing.T

@@ -124,7 +124,7 @@ func (f *fleet) inheritBacklog() {
 	}
 }
 
-// compareKeys checks that each action in doubt has run once more, with the key of its last try, and no other action has.
+// compareKeys checks that each action in doubt has run once more, with the key of its last attempt, and no other action has.
 func (f *fleet) compareKeys() {
 	then, err := pawl.Call(f.ctx, f.ref("Keys"), (*Voyage).Keys, nil)
 	succeeds(f.t, err)

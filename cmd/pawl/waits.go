@@ -114,9 +114,9 @@ func holderState(h *report.Holder, w *report.Waits) string {
 	case h.State == report.Circle:
 		text = "is in a cycle of calls that wait for each other; cancel " + h.ID
 	case h.Action != "" && h.NextAttempt.After(w.At):
-		text += fmt.Sprintf(", attempt %d of the action in %s", h.Tries+1, cli.Short(h.NextAttempt.Sub(w.At)))
+		text += fmt.Sprintf(", attempt %d of the action in %s", h.ActionAttempts+1, cli.Short(h.NextAttempt.Sub(w.At)))
 	case h.Action != "":
-		text += fmt.Sprintf(", at attempt %d of the action", h.Tries+1)
+		text += fmt.Sprintf(", at attempt %d of the action", h.ActionAttempts+1)
 	case h.NextAttempt.After(w.At):
 		text += fmt.Sprintf(", attempt %d in %s", h.Attempts+1, cli.Short(h.NextAttempt.Sub(w.At)))
 	case !h.Began.IsZero():

@@ -12,14 +12,14 @@ import (
 	"github.com/twmb/franz-go/pkg/sasl/plain"
 	"github.com/twmb/franz-go/pkg/sasl/scram"
 
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/shelf/redis"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 )
 
 // kafkaClient reads how to connect to the brokers.
-func kafkaClient(brokers []string, q keeper.Parameters) ([]kgo.Opt, error) {
+func kafkaClient(brokers []string, q leader.Parameters) ([]kgo.Opt, error) {
 	opts := []kgo.Opt{kgo.SeedBrokers(brokers...)}
 	on, err := yes(q, "tls")
 	if err != nil {
@@ -63,7 +63,7 @@ func kafkaClient(brokers []string, q keeper.Parameters) ([]kgo.Opt, error) {
 }
 
 // redisClient reads how to connect to Redis.
-func redisClient(name string, q keeper.Parameters) (c redis.Config, err error) {
+func redisClient(name string, q leader.Parameters) (c redis.Config, err error) {
 	c = redis.Config{URL: q.Take("redis"), Name: name}
 	if c.URL == "" {
 		return c, errors.New("no Redis is named: add ?redis=redis://HOST:6379 to the URL")
@@ -79,7 +79,7 @@ func redisClient(name string, q keeper.Parameters) (c redis.Config, err error) {
 }
 
 // secure reads the parameters ca, cert and key with a prefix. It returns nil if neither they nor on ask for TLS.
-func secure(q keeper.Parameters, prefix string, on bool) (*tls.Config, error) {
+func secure(q leader.Parameters, prefix string, on bool) (*tls.Config, error) {
 	ca := tlsfiles.Authority(q.Take(prefix + "ca"))
 	if on && ca == "" {
 		ca = tlsfiles.System
@@ -114,7 +114,7 @@ func readPassword(file, variable string) (func() string, error) {
 }
 
 // yes reads a parameter that is yes or no.
-func yes(q keeper.Parameters, name string) (bool, error) {
+func yes(q leader.Parameters, name string) (bool, error) {
 	v := q.Take(name)
 	if v != "" && v != "yes" && v != "no" {
 		return false, fmt.Errorf("parameter %s is %q, not one of yes, no", name, v)

@@ -15,11 +15,11 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -35,11 +35,11 @@ func fake(t *testing.T, opts ...kfake.Opt) string {
 
 func TestSettingsOfRedis(t *testing.T) {
 	raw := fake(t) + "?redis=" + rig.Redis(t, "--maxmemory-policy", "allkeys-lru", "--appendonly", "no").URL()
-	keepertest.Rejects(t, raw, "set maxmemory-policy to noeviction")
-	keepertest.Finds(t, raw, "persistence", engine.Warning, "set appendonly yes")
+	leadertest.Rejects(t, raw, "set maxmemory-policy to noeviction")
+	leadertest.Finds(t, raw, "persistence", engine.Warning, "set appendonly yes")
 	u, _ := url.Parse(raw)
 	ahead := func() time.Time { return time.Now().Add(5 * time.Minute) }
-	for _, f := range keeper.Examine(t.Context(), u, engine.Options{App: keepertest.App, Now: ahead}) {
+	for _, f := range leader.Examine(t.Context(), u, engine.Options{App: leadertest.App, Now: ahead}) {
 		if f.Check == "clocks" && f.Level == engine.Warning {
 			return
 		}
@@ -72,11 +72,11 @@ func TestSecured(t *testing.T) {
 	base := brokers + "?ca=" + authority + "&redis=rediss://" + addrs[0] + "&redis_ca=" + authority
 	admin := base + "&sasl=scram-sha-512&user=admin&password_file=" + file
 
-	keepertest.Rejects(t, admin, "PAWL_REDIS_PASSWORD")
-	keepertest.Open(t, admin+"&redis_password_file="+file, 1).Check()
+	leadertest.Rejects(t, admin, "PAWL_REDIS_PASSWORD")
+	leadertest.Open(t, admin+"&redis_password_file="+file, 1).Check()
 
 	t.Setenv("PAWL_KAFKA_PASSWORD", "sesame")
 	t.Setenv("PAWL_REDIS_PASSWORD", "sesame")
-	keepertest.Finds(t, base+"&sasl=plain&user=reader", "log", engine.Fine, "")
-	keepertest.Rejects(t, base+"&sasl=scram-sha-256&user=nobody", "the user lacks rights")
+	leadertest.Finds(t, base+"&sasl=plain&user=reader", "log", engine.Fine, "")
+	leadertest.Rejects(t, base+"&sasl=scram-sha-256&user=nobody", "the user lacks rights")
 }

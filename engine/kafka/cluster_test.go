@@ -19,7 +19,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles/tlstest"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -52,9 +52,9 @@ func primaryOfAll(t *testing.T, settings ...string) (*servers.Redis, string) {
 	return r, bus
 }
 
-// shelfAt returns the shelf of a URL. It waits while Redis is away, as that of a keeper does.
+// shelfAt returns the shelf of a URL. It waits while Redis is away, as that of a leader does.
 func shelfAt(t *testing.T, url string) shelf.Shelf {
-	s, err := keepertest.System(t, url).Shelf(t.Context())
+	s, err := leadertest.System(t, url).Shelf(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -99,7 +99,7 @@ func TestClusterNodeBehindAnotherAddress(t *testing.T) {
 	t.Parallel()
 	r, _ := primaryOfAll(t, "--cluster-announce-port", freePort(t))
 	url := fake(t) + "?redis=" + r.URL()
-	keepertest.Finds(t, url, "cluster", engine.Warning, "stops at a fail-over")
+	leadertest.Finds(t, url, "cluster", engine.Warning, "stops at a fail-over")
 	takes(t, shelfAt(t, url), 1)
 }
 

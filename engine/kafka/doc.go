@@ -20,6 +20,6 @@
 //	sasl, user, password_file   for logging in to Kafka. sasl is plain, scram-sha-256 or scram-sha-512. Give the
 //	              password in the file password_file, or in the environment variable PAWL_KAFKA_PASSWORD
 //
-// The journal is one partition of the topic; the state is in Redis, under the name of the topic. Package keeper
+// The journal is one partition of the topic; the state is in Redis, under the name of the topic. Package leader
 // describes how processes share them, and lists the other parameters.
 package kafka

@@ -17,8 +17,8 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/engine/leader"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -96,7 +96,7 @@ func TestAFullRedisFreesWhatHasExpired(t *testing.T) {
 		}
 	}
 	t.Log(regexp.MustCompile(`used_memory_peak:\d+`).FindString(command(t, r, "INFO", "memory")))
-	keepertest.AwaitFaults(t, a.App)
+	leadertest.AwaitFaults(t, a.App)
 	a.Close()
 	openArchive(t, url, time.Hour)
 }
@@ -107,9 +107,9 @@ func TestAFullRedisIsAFaultWhileAllIsServed(t *testing.T) {
 	r := rig.Redis(t, "--maxmemory", fmt.Sprint(most))
 	url := fake(t) + "?single=yes&redis=" + r.URL()
 	a := openArchive(t, url, time.Hour)
-	keepertest.AwaitFaults(t, a.App)
+	leadertest.AwaitFaults(t, a.App)
 	a.add(2 * most)
-	if text := keepertest.AwaitFaults(t, a.App, "state_full"); !strings.Contains(text, "raise maxmemory") {
+	if text := leadertest.AwaitFaults(t, a.App, "state_full"); !strings.Contains(text, "raise maxmemory") {
 		t.Errorf("the fault is %s", text)
 	}
 	a.add(most)
@@ -117,7 +117,7 @@ func TestAFullRedisIsAFaultWhileAllIsServed(t *testing.T) {
 		t.Errorf("nothing has expired, and Redis uses %d of %d bytes", used, most)
 	}
 	command(t, r, "CONFIG", "SET", "maxmemory", "0")
-	keepertest.AwaitFaults(t, a.App)
+	leadertest.AwaitFaults(t, a.App)
 	a.Close()
 	next := openArchive(t, url, time.Hour)
 	if content, err := document.Attach(next.Context(t.Context()), fmt.Sprint(a.runs)).Wait(t.Context()); len(content) != *documentBytes {
@@ -125,13 +125,13 @@ func TestAFullRedisIsAFaultWhileAllIsServed(t *testing.T) {
 	}
 }
 
-func TestTheKeeperChecksTheSettingsAgain(t *testing.T) {
+func TestTheLeaderChecksTheSettingsAgain(t *testing.T) {
 	t.Parallel()
 	r := rig.Redis(t)
-	sys := keepertest.System(t, fake(t)+"?single=yes&redis="+r.URL())
+	sys := leadertest.System(t, fake(t)+"?single=yes&redis="+r.URL())
 	command(t, r, "CONFIG", "SET", "maxmemory-policy", "allkeys-lru")
 	unsafe := ""
-	for _, f := range sys.(keeper.Rechecked).Recheck(t.Context()) {
+	for _, f := range sys.(leader.Rechecked).Recheck(t.Context()) {
 		if f.Level == engine.Unsafe {
 			unsafe += f.Check
 		}

@@ -14,7 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
@@ -28,29 +28,29 @@ func withoutHistory(t *testing.T, k *servers.Kafka, r *servers.Redis, topic stri
 	if created, err := a.CreateACLs(t.Context(), denial); err != nil || created[0].Err != nil {
 		t.Fatal(created, err)
 	}
-	return "kafka://" + k.Brokers() + "?single=yes&topic=" + topic + "&redis=" + r.URL() + keepertest.Trimming, func() {
+	return "kafka://" + k.Brokers() + "?single=yes&topic=" + topic + "&redis=" + r.URL() + leadertest.Trimming, func() {
 		if _, err := a.DeleteACLs(t.Context(), denial); err != nil {
 			t.Fatal(err)
 		}
 	}
 }
 
-func get(s *keepertest.Site, path string) string {
+func get(s *leadertest.Site, path string) string {
 	r, w := httptest.NewRequestWithContext(context.Background(), http.MethodGet, "http://localhost"+path, http.NoBody), httptest.NewRecorder()
 	r.RemoteAddr = "127.0.0.1:1"
 	s.App.Console().ServeHTTP(w, r)
 	return w.Body.String()
 }
 
-func awaitFinding(s *keepertest.Site, text string) {
+func awaitFinding(s *leadertest.Site, text string) {
 	s.Await("the finding "+text, func() bool { return strings.Contains(get(s, "/v1/components"), text) })
 }
 
 func historyAway(t *testing.T, k *servers.Kafka, r *servers.Redis) {
 	url, allow := withoutHistory(t, k, r, "late")
-	s := keepertest.Open(t, url, 1)
+	s := leadertest.Open(t, url, 1)
 	s.Logs("cannot keep its history")
-	keepertest.Finds(t, url, "history topic", engine.Warning, "the user lacks rights")
+	leadertest.Finds(t, url, "history topic", engine.Warning, "the user lacks rights")
 	awaitFinding(s, "the journal keeps")
 	allow()
 	s.Await("the end of the finding", func() bool { return !strings.Contains(get(s, "/v1/components"), "the journal keeps") })
@@ -63,11 +63,11 @@ func historyAway(t *testing.T, k *servers.Kafka, r *servers.Redis) {
 
 func historyAwayForTooLong(t *testing.T, k *servers.Kafka, r *servers.Redis) {
 	url, _ := withoutHistory(t, k, r, "never")
-	s := keepertest.Open(t, url+"&history_bytes=100KiB", 1)
+	s := leadertest.Open(t, url+"&history_bytes=100KiB", 1)
 	awaitFinding(s, "it lacks")
 	s.AwaitTrim()
 	s.Start("")
-	s.Keeper().Kill()
+	s.Leader().Kill()
 	s.Works()
 	var kept report.Retention
 	if s.Must(json.Unmarshal([]byte(get(s, "/v1/history")), &kept)); len(kept.Holes) != 1 || kept.Holes[0].To.Before(kept.Holes[0].From) {

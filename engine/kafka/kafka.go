@@ -14,16 +14,16 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/shelf/redis"
 	"github.com/pawl-go/pawl/internal/engine/tape"
 	"github.com/pawl-go/pawl/internal/engine/tape/kafka"
 )
 
-func init() { keeper.Register("kafka", parse) }
+func init() { leader.Register("kafka", parse) }
 
-// service is a topic and a Redis. It implements keeper.Service.
+// service is a topic and a Redis. It implements leader.Service.
 type service struct {
 	brokers []string
 	log     kafka.Config
@@ -35,15 +35,15 @@ type service struct {
 	warned       sync.Once // of a fault of the history
 }
 
-// parse implements keeper.Parser.
-func parse(u *url.URL, cfg *keeper.Config, o engine.Options) (_ keeper.Service, err error) {
+// parse implements leader.Parser.
+func parse(u *url.URL, cfg *leader.Config, o engine.Options) (_ leader.Service, err error) {
 	switch {
 	case u.Host == "":
 		return nil, errors.New("no broker is named: write kafka://HOST:9092?redis=redis://HOST:6379")
 	case u.User != nil:
 		return nil, errors.New("the URL has a user before the brokers: write sasl=scram-sha-512&user=NAME&password_file=FILE")
 	}
-	q := keeper.Parameters(u.Query())
+	q := leader.Parameters(u.Query())
 	s := &service{brokers: strings.Split(u.Host, ","), now: o.Now, keepsHistory: keepsHistory(cfg.Engine), logger: o.Logger}
 	cfg.History = s.history
 	s.log.Topic = cmp.Or(q.Take("topic"), "pawl."+o.App)
@@ -67,7 +67,7 @@ func parse(u *url.URL, cfg *keeper.Config, o engine.Options) (_ keeper.Service, 
 
 // Places returns where the engine of an application has its log and its state, for tools.
 func Places(engineURL, app string) (log kafka.Config, state redis.Config, err error) {
-	named, err := keeper.ServiceAt(engineURL, app)
+	named, err := leader.ServiceAt(engineURL, app)
 	s, ok := named.(*service)
 	if !ok {
 		return log, state, cmp.Or(err, errors.New("read engine URL: its scheme is not kafka"))
@@ -111,9 +111,9 @@ func (s *service) Examine(ctx context.Context) ([]engine.Finding, error) {
 	return append(ofLog, ofState...), errors.Join(logErr, stateErr)
 }
 
-// Recheck implements keeper.Rechecked.
+// Recheck implements leader.Rechecked.
 func (s *service) Recheck(ctx context.Context) []engine.Finding {
-	found, _ := kafka.Examine(ctx, s.log) // the keeper notices a server that is away when it writes
+	found, _ := kafka.Examine(ctx, s.log) // the leader notices a server that is away when it writes
 	db, err := redis.Open(s.state)
 	if err != nil {
 		return found

@@ -14,15 +14,15 @@ import (
 
 	_ "github.com/pawl-go/pawl/engine/kafka"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/engine/leader"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
 var long = flag.Bool("long", false, "run the tests with three brokers, and with an outage of a minute")
 
-func TestMain(m *testing.M) { keepertest.Main(m) }
+func TestMain(m *testing.M) { leadertest.Main(m) }
 
 // emptyURL names a topic that does not exist yet.
 func emptyURL(k *servers.Kafka, redis string) string {
@@ -43,7 +43,7 @@ func TestRealServers(t *testing.T) {
 	k, r := rig.Kafka(t, 1, withACLs...), rig.Redis(t)
 	empty := func(*testing.T) string { return emptyURL(k, r.URL()) }
 	t.Run("broker killed", func(t *testing.T) {
-		s := keepertest.Open(t, empty(t), 2)
+		s := leadertest.Open(t, empty(t), 2)
 		k.Kill(0)
 		if *long {
 			time.Sleep(time.Minute)
@@ -54,9 +54,9 @@ func TestRealServers(t *testing.T) {
 	})
 	t.Run("doctor", func(t *testing.T) {
 		url := empty(t)
-		keepertest.Finds(t, url, "topic", engine.Warning, "the first process")
-		keepertest.Open(t, url, 1).Check()
-		found := keepertest.Examine(t, url)
+		leadertest.Finds(t, url, "topic", engine.Warning, "the first process")
+		leadertest.Open(t, url, 1).Check()
+		found := leadertest.Examine(t, url)
 		for _, check := range []string{"topic", "replication", "retention", "rights", "eviction", "memory", "persistence", "clocks", "state", "keys", "log"} {
 			if f, ok := found[check]; !ok || f.Level != engine.Fine {
 				t.Errorf("%s: %+v", check, f)
@@ -64,7 +64,7 @@ func TestRealServers(t *testing.T) {
 		}
 	})
 	t.Run("history in a topic of its own", func(t *testing.T) {
-		s, a := keepertest.Open(t, "kafka://"+k.Brokers()+"?single=yes&topic=past&history_bytes=1&redis="+r.URL()+keepertest.Trimming, 1), admin(t, k.Brokers())
+		s, a := leadertest.Open(t, "kafka://"+k.Brokers()+"?single=yes&topic=past&history_bytes=1&redis="+r.URL()+leadertest.Trimming, 1), admin(t, k.Brokers())
 		s.Await("history that was written and trimmed", func() bool {
 			starts, _ := a.ListStartOffsets(t.Context(), "past.history")
 			return starts["past.history"][0].Offset > 0
@@ -78,21 +78,21 @@ func TestRealServers(t *testing.T) {
 			t.Fatal(err)
 		}
 		url := "kafka://" + k.Brokers() + "?redis=" + r.URL()
-		keepertest.Rejects(t, url+"&single=yes", "set retention.ms=-1")
-		keepertest.Rejects(t, url, "set min.insync.replicas=2")
+		leadertest.Rejects(t, url+"&single=yes", "set retention.ms=-1")
+		leadertest.Rejects(t, url, "set min.insync.replicas=2")
 	})
 	t.Run("Conformance", func(t *testing.T) {
-		keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, empty(t)) })
+		leadertest.Conformance(t, func(t *testing.T) leader.System { return leadertest.System(t, empty(t)) })
 	})
-	t.Run("BadDays", func(t *testing.T) { keepertest.BadDays(t, empty) })
+	t.Run("BadDays", func(t *testing.T) { leadertest.BadDays(t, empty) })
 	t.Run("encrypted Conformance", func(t *testing.T) {
-		keepertest.EncryptedConformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, empty(t)) })
+		leadertest.EncryptedConformance(t, func(t *testing.T) leader.System { return leadertest.System(t, empty(t)) })
 	})
 	t.Run("encrypted BadDays", func(t *testing.T) {
-		keepertest.BadDays(t, func(t *testing.T) string { return empty(t) + "&encryption_key_file=" + keepertest.KeyFile(t) })
+		leadertest.BadDays(t, func(t *testing.T) string { return empty(t) + "&encryption_key_file=" + leadertest.KeyFile(t) })
 	})
 	t.Run("sixty workers", func(t *testing.T) {
-		keepertest.Crowd(t, empty(t), k.Brokers(), strings.TrimPrefix(r.URL(), "redis://"))
+		leadertest.Crowd(t, empty(t), k.Brokers(), strings.TrimPrefix(r.URL(), "redis://"))
 	})
 	t.Run("Redis", func(t *testing.T) { redisDays(t, k) })
 }
@@ -103,12 +103,12 @@ func TestLeaderKilled(t *testing.T) {
 	}
 	k, r := rig.Kafka(t, 3), rig.Redis(t)
 	url := "kafka://" + k.Brokers() + "?redis=" + r.URL()
-	s := keepertest.Open(t, url, 2)
+	s := leadertest.Open(t, url, 2)
 	known, err := admin(t, k.Brokers()).Metadata(t.Context(), "pawl.test")
 	s.Must(err)
 	k.Kill(int(known.Topics["pawl.test"].Partitions[0].Leader) - 1)
 	s.Works()
-	keepertest.Finds(t, url, "replication", engine.Warning, "bring the others back")
-	s.Keeper().Kill()
+	leadertest.Finds(t, url, "replication", engine.Warning, "bring the others back")
+	s.Leader().Kill()
 	s.Check()
 }

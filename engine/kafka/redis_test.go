@@ -11,7 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -46,23 +46,23 @@ func redisDays(t *testing.T, k *servers.Kafka) {
 
 func redisKilled(t *testing.T, k *servers.Kafka) {
 	r := rig.Redis(t)
-	s := keepertest.Open(t, emptyURL(k, r.URL()), 1)
+	s := leadertest.Open(t, emptyURL(k, r.URL()), 1)
 	r.Kill()
 	s.Logs("the saved state cannot be reached")
 	s.Works()
 	s.Must(r.Start(t.Context()))
 	s.Start("")
-	s.Keeper().Kill()
+	s.Leader().Kill()
 	s.Check()
 }
 
 func redisRestored(t *testing.T, k *servers.Kafka) {
 	r := rig.Redis(t, "--appendonly", "no")
-	s := keepertest.Open(t, emptyURL(k, r.URL()), 1)
+	s := leadertest.Open(t, emptyURL(k, r.URL()), 1)
 	command(t, r, "SAVE")
 	s.Counts("later", 1)
 	s.Start("")
-	s.Keeper().Kill() // the copy is of an earlier tenure
+	s.Leader().Kill() // the copy is of an earlier tenure
 	s.Works()
 	r.Kill()
 	s.Must(r.Start(t.Context()))
@@ -80,7 +80,7 @@ func redisFailedOver(t *testing.T, k *servers.Kafka) {
 		t.Fatal(err)
 	}
 	defer proxy.Close()
-	s := keepertest.Open(t, emptyURL(k, "redis://"+proxy.Addr()), 1)
+	s := leadertest.Open(t, emptyURL(k, "redis://"+proxy.Addr()), 1)
 	s.Await("the replica", func() bool { return strings.Contains(command(t, replica, "INFO"), "master_link_status:up") })
 	command(t, replica, "REPLICAOF", "NO", "ONE")
 	s.Counts("later", 1)
@@ -96,25 +96,25 @@ func redisFailedOver(t *testing.T, k *servers.Kafka) {
 func redisFull(t *testing.T, k *servers.Kafka) {
 	r := rig.Redis(t)
 	url := emptyURL(k, r.URL())
-	s := keepertest.Open(t, url, 1)
+	s := leadertest.Open(t, url, 1)
 	command(t, r, "CONFIG", "SET", "maxmemory", "100kb")
 	s.Logs("raise maxmemory")
 	s.Works()
-	keepertest.Finds(t, url, "memory", engine.Warning, "raise maxmemory")
+	leadertest.Finds(t, url, "memory", engine.Warning, "raise maxmemory")
 	command(t, r, "CONFIG", "SET", "maxmemory", "0")
 	s.Start("")
-	s.Keeper().Kill()
+	s.Leader().Kill()
 	s.Check()
 }
 
 func redisGone(t *testing.T, k *servers.Kafka) {
 	r := rig.Redis(t)
 	url := emptyURL(k, r.URL())
-	s := keepertest.Open(t, url+keepertest.Trimming+"&checkpoint_every=200ms", 2)
+	s := leadertest.Open(t, url+leadertest.Trimming+"&checkpoint_every=200ms", 2)
 	s.AwaitTrim()
 	s.Pause()
 	s.Must(s.App.Close())
 	command(t, r, "FLUSHALL")
 	s.Logs("there is no saved state")
-	keepertest.Rejects(t, url, "pawl restore")
+	leadertest.Rejects(t, url, "pawl restore")
 }

@@ -20,7 +20,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/sys/ports"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -58,30 +58,30 @@ func managed(t *testing.T, reported map[string]string) string {
 func TestBrokersWithFewSettings(t *testing.T) {
 	t.Parallel()
 	url := managed(t, map[string]string{"retention.ms": "-1", "write.caching": "true"}) + "?redis=" + rig.Redis(t).URL()
-	keepertest.System(t, url)
-	keepertest.Finds(t, url, "replication", engine.Warning, "set write.caching=false")
+	leadertest.System(t, url)
+	leadertest.Finds(t, url, "replication", engine.Warning, "set write.caching=false")
 }
 
 func TestHistoryThatExpires(t *testing.T) {
 	t.Parallel()
 	brokers := fake(t)
 	url := brokers + "?single=yes&redis=" + rig.Redis(t).URL()
-	keepertest.System(t, url+"&history=0")
-	keepertest.Finds(t, url+"&history=0", "history topic", engine.Fine, "the history is off")
-	keepertest.Finds(t, url, "history topic", engine.Warning, "does not exist")
+	leadertest.System(t, url+"&history=0")
+	leadertest.Finds(t, url+"&history=0", "history topic", engine.Fine, "the history is off")
+	leadertest.Finds(t, url, "history topic", engine.Warning, "does not exist")
 	if _, err := admin(t, strings.TrimPrefix(brokers, "kafka://")).CreateTopic(t.Context(), 1, 1, nil, "pawl.test.history"); err != nil {
 		t.Fatal(err)
 	}
-	keepertest.System(t, url)
-	keepertest.Finds(t, url, "history topic", engine.Warning, "retention.ms=-1")
+	leadertest.System(t, url)
+	leadertest.Finds(t, url, "history topic", engine.Warning, "retention.ms=-1")
 }
 
 // Kafka cannot change a record, so the test appends a damaged copy of one.
 func TestDamagedRecord(t *testing.T) {
 	t.Parallel()
 	url := fake(t) + "?redis=" + rig.Redis(t).URL()
-	keepertest.Damage(t, url, func() string {
-		tp, _ := keepertest.System(t, url).Tape(t.Context())
+	leadertest.Damage(t, url, func() string {
+		tp, _ := leadertest.System(t, url).Tape(t.Context())
 		defer tp.Close()
 		frames, err := tp.Read(t.Context(), 1)
 		if err != nil {
@@ -101,8 +101,8 @@ func TestRedisUser(t *testing.T) {
 	command(t, r, "ACL", "SETUSER", "shop", "on", ">old", "~{pawl.test}:*", "+@all", "-@dangerous")
 	os.WriteFile(file, []byte("old"), 0o600)
 	url := fake(t) + "?redis=redis://shop@" + address(r) + "&redis_password_file=" + file
-	s := keepertest.Open(t, url, 1)
-	keepertest.Finds(t, url, "eviction", engine.Warning, "allow +info")
+	s := leadertest.Open(t, url, 1)
+	leadertest.Finds(t, url, "eviction", engine.Warning, "allow +info")
 	command(t, r, "ACL", "SETUSER", "shop", "<old", ">new")
 	command(t, r, "CLIENT", "KILL", "USER", "shop")
 	s.Logs("WRONGPASS")
@@ -127,7 +127,7 @@ func TestSentinels(t *testing.T) {
 		}
 		config := "bind " + strings.Replace(addrs[0], ":", "\nport ", 1) + "\nsentinel monitor m " + host + " " + port + " 1\nsentinel auth-pass m sesame\n" + setting + "\n"
 		rig.Start(t, "Sentinel", nil, "redis-server", write(rand.Text(), config), "--sentinel").Listening(addrs[0])
-		keepertest.System(t, brokers+"?redis="+url.QueryEscape("redis://"+addrs[0]+"?master_name=m")+"&redis_password_file="+write("password", "sesame")+parameter)
+		leadertest.System(t, brokers+"?redis="+url.QueryEscape("redis://"+addrs[0]+"?master_name=m")+"&redis_password_file="+write("password", "sesame")+parameter)
 	}
 }
 
@@ -157,7 +157,7 @@ func TestClusterByOneAddress(t *testing.T) {
 	brokers := fake(t)
 	for _, node := range nodes { // one of them lacks the slot
 		url := brokers + "?redis=redis://" + node.Options().Addr
-		keepertest.System(t, url)
-		keepertest.Finds(t, url, "log", engine.Fine, "")
+		leadertest.System(t, url)
+		leadertest.Finds(t, url, "log", engine.Fine, "")
 	}
 }

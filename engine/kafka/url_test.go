@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	_ "github.com/pawl-go/pawl/engine/kafka"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 )
 
 func TestWrongURLs(t *testing.T) {
@@ -22,6 +22,6 @@ func TestWrongURLs(t *testing.T) {
 		base + "&sasl=scram-sha-512": "PAWL_KAFKA_PASSWORD",
 		base:                         "cannot be reached",
 	} {
-		keepertest.Rejects(t, url, want)
+		leadertest.Rejects(t, url, want)
 	}
 }

@@ -11,10 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/tape"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -22,7 +22,7 @@ import (
 type blocked struct {
 	*testing.T
 	sql  func(string) string
-	sys  keeper.System
+	sys  leader.System
 	tape tape.Tape
 }
 
@@ -31,7 +31,7 @@ func openBlocked(t *testing.T, via func(t *testing.T, server string) string) *bl
 	p := rig.Postgres(t, "", "client_min_messages=error") // this setting hides warnings
 	b := &blocked{T: t, sql: psql(t, p)}
 	b.sql(`SET synchronous_commit = local; CREATE ROLE shop LOGIN; CREATE SCHEMA pawl AUTHORIZATION shop`)
-	b.sys = keepertest.System(t, "postgres://shop@"+via(t, p.Addr())+"/postgres?schema=pawl&answer_timeout=2100ms")
+	b.sys = leadertest.System(t, "postgres://shop@"+via(t, p.Addr())+"/postgres?schema=pawl&answer_timeout=2100ms")
 	var err error
 	if b.tape, err = b.sys.Tape(t.Context()); err != nil {
 		t.Fatal(err)

@@ -73,14 +73,14 @@ func (n *notifier) prepare(ctx context.Context, conn *pgx.Conn, leaveRoom bool) 
 	var free int
 	if err := conn.QueryRow(ctx, freeConnections).Scan(&free); err != nil && code(err) != codeNoPrivilege { // a managed service may forbid it
 		return err
-	} else if err == nil && free < keeperRoom {
-		return fmt.Errorf("the server has %d connections left, and the next leader needs %d; %s", free, keeperRoom, connectionsAdvice)
+	} else if err == nil && free < leaderRoom {
+		return fmt.Errorf("the server has %d connections left, and the next leader needs %d; %s", free, leaderRoom, connectionsAdvice)
 	}
 	return nil
 }
 
-// keeperRoom is the number of connections that a standby opens when it becomes the keeper. If workers took those, all would wait for ever.
-const keeperRoom = 4
+// leaderRoom is the number of connections that a standby opens when it becomes the leader. If workers took those, all would wait for ever.
+const leaderRoom = 4
 
 // freeConnections counts under the limits of the server, the database and the role.
 const freeConnections = `WITH a AS (SELECT datid, usesysid FROM pg_stat_get_activity(NULL) WHERE datid IS NOT NULL AND usesysid IS NOT NULL)

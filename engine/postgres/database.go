@@ -18,7 +18,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
-// database is a schema on a server. It implements keeper.Service.
+// database is a schema on a server. It implements leader.Service.
 type database struct {
 	url    string          // for pgx
 	config *pgxpool.Config // as of the start

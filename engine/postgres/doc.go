@@ -8,10 +8,10 @@
 //	answer_timeout   how long Pawl waits for PostgreSQL to answer a statement, before it gives up and sends the
 //	              statement again (default: 15s)
 //
-// Package keeper lists the parameters that it reads. The others, several hosts, PGPASSWORD and ~/.pgpass mean the same as
+// Package leader lists the parameters that it reads. The others, several hosts, PGPASSWORD and ~/.pgpass mean the same as
 // for psql; postgres.go lists the exceptions.
 //
-// Two defaults differ from those of package keeper: checkpoint_every is 10s, which bounds the age of the view
+// Two defaults differ from those of package leader: checkpoint_every is 10s, which bounds the age of the view
 // pawl.state, and lost is accept, so that the engine continues after a fail-over to a replica that was behind.
 //
 // # The files
@@ -26,7 +26,7 @@
 //   - Statements with payloads: arguments.go.
 //   - The journal, with a row for each frame: tape.go, tape_append.go, tape_trim.go, listen.go.
 //   - The messages of the relay, as notifications: bus.go, bus_conn.go.
-//   - The order in which processes open the log while there is no keeper (leader): turn.go.
+//   - The order in which processes open the log while there is no leader: turn.go.
 //   - The files of the store, and the view of the state: shelf.go, shelf_list.go, shelf_read.go, shelf_places.go, shelf_upkeep.go.
 //   - The checks of pawl doctor: examine.go, space.go, rings_finding.go.
 package postgres

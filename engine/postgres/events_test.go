@@ -18,7 +18,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -47,29 +47,29 @@ func flip(sql func(string) string, schema string) string {
 
 func damagedRow(t *testing.T, p *servers.Postgres) {
 	url, sql := p.URL()+"?schema=repaired", psql(t, p)
-	s := keepertest.Open(t, url, 1)
+	s := leadertest.Open(t, url, 1)
 	s.Counts("a", 1)
 	s.Crash()
 	place := flip(sql, "repaired")
-	keepertest.Rejects(t, url, "damaged at place "+place)
-	keepertest.Finds(t, url, "log", engine.Unsafe, "damaged at place "+place)
+	leadertest.Rejects(t, url, "damaged at place "+place)
+	leadertest.Finds(t, url, "log", engine.Unsafe, "damaged at place "+place)
 	flip(sql, "repaired")
 	s.Restart("")
 	s.Counts("a", 2)
-	keepertest.Finds(t, url, "losses", engine.Fine, "none")
+	leadertest.Finds(t, url, "losses", engine.Fine, "none")
 }
 
 func damagedRowGivenUp(t *testing.T, p *servers.Postgres) {
-	keepertest.Damage(t, p.URL()+"?schema=holed", func() string {
+	leadertest.Damage(t, p.URL()+"?schema=holed", func() string {
 		sql := psql(t, p)
 		return flip(sql, "holed")
 	})
 }
 
-// One block of a file of the state is damaged. The keeper stays, and the actors in the other blocks work.
+// One block of a file of the state is damaged. The leader stays, and the actors in the other blocks work.
 func damagedState(t *testing.T, p *servers.Postgres) {
 	url, sql := p.URL()+"?schema=rotten&checkpoint_every=1h", psql(t, p)
-	s := keepertest.Open(t, url, 1)
+	s := leadertest.Open(t, url, 1)
 	s.Pause()
 	ids := make([]string, 60)
 	for i := range ids {
@@ -82,9 +82,9 @@ func damagedState(t *testing.T, p *servers.Postgres) {
 	for _, id := range ids {
 		s.Counts(id, 1)
 	}
-	s.Keeper().Stop()
+	s.Leader().Stop()
 	s.Crash()
-	keepertest.Finds(t, url, "state", engine.Fine, "checksums are right")
+	leadertest.Finds(t, url, "state", engine.Fine, "checksums are right")
 	flip := `UPDATE rotten.chunks SET data = overlay(data PLACING '%s' FROM position('%s' IN data))
 		WHERE position('%[2]s' IN data) > 0 AND id IN (SELECT id FROM rotten.files WHERE name LIKE '%%.sst') RETURNING id`
 	for part := range slices.Chunk([]byte(ids[30]), 10) { // one part may span two rows
@@ -92,13 +92,13 @@ func damagedState(t *testing.T, p *servers.Postgres) {
 			break
 		}
 	}
-	keepertest.Finds(t, url, "state", engine.Warning, "is damaged")
+	leadertest.Finds(t, url, "state", engine.Warning, "is damaged")
 	s.Restart("")
 	s.Must(pawl.TellRaw(s.App.Context(t.Context()), "Counter", ids[30], "Add", []byte("1")))
 	s.Logs("of the saved state is damaged")
 	s.Counts(ids[0], 2)
 	s.Counts(ids[59], 2)
-	if out := s.Keeper().Output(); strings.Contains(out, "no longer the leader") {
+	if out := s.Leader().Output(); strings.Contains(out, "no longer the leader") {
 		t.Error("the keeper has failed")
 	}
 }
@@ -106,7 +106,7 @@ func damagedState(t *testing.T, p *servers.Postgres) {
 // The first host falls silent, and the second one answers all the time.
 func silentHost(t *testing.T, p *servers.Postgres) {
 	first := proxyOf(t, p)
-	s := keepertest.Open(t, emptyURL(first.Addr()+","+p.Addr()), 2)
+	s := leadertest.Open(t, emptyURL(first.Addr()+","+p.Addr()), 2)
 	first.Hold(faultnet.Back)
 	began := time.Now()
 	s.Counts("a", 1)
@@ -116,7 +116,7 @@ func silentHost(t *testing.T, p *servers.Postgres) {
 
 func slowCommits(t *testing.T, p *servers.Postgres) {
 	url, sql := p.URL()+"?schema=slow", psql(t, p)
-	s := keepertest.Open(t, url, 1)
+	s := leadertest.Open(t, url, 1)
 	s.Pause()
 	const slow, quick = `CREATE TRIGGER wait AFTER INSERT ON %s FOR EACH ROW EXECUTE FUNCTION slow.wait()`, `DROP TRIGGER wait ON %s`
 	sql(`CREATE FUNCTION slow.wait() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN PERFORM pg_sleep(0.8); RETURN NULL; END'`)
@@ -124,14 +124,14 @@ func slowCommits(t *testing.T, p *servers.Postgres) {
 	s.Logs("a commit took longer than the leader's lease")
 	s.Await("the doctor's finding", func() bool {
 		time.Sleep(200 * time.Millisecond)
-		return strings.Contains(keepertest.Examine(t, url)["commit time"].Says, "add lease=")
+		return strings.Contains(leadertest.Examine(t, url)["commit time"].Says, "add lease=")
 	})
 	onEachTable(sql, "slow.log", quick) // only to shorten the restart
 	s.Crash()
 	s.Restart("&lease=3s")
 	onEachTable(sql, "slow.log", slow)
 	s.Counts("a", 1)
-	keepertest.Finds(t, url, "commit time", engine.Fine, "3s")
+	leadertest.Finds(t, url, "commit time", engine.Fine, "3s")
 	onEachTable(sql, "slow.log", quick)
 }
 
@@ -154,12 +154,12 @@ func newPassword(t *testing.T, p *servers.Postgres) {
 	asksForPassword(t, sql, "shop")
 	os.WriteFile(file, []byte("*:*:*:shop:a+b\n"), 0o600)
 	base := "postgres://shop@" + p.Addr() + "/postgres?schema=shop"
-	s := keepertest.Open(t, base+"&passfile="+url.QueryEscape(file), 1)
-	keepertest.System(t, base+"&password=a+b")
+	s := leadertest.Open(t, base+"&passfile="+url.QueryEscape(file), 1)
+	leadertest.System(t, base+"&password=a+b")
 	sql(`ALTER ROLE shop PASSWORD 'new'`)
 	sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'shop'`)
 	s.Logs("is read again for each connection")
-	keepertest.Finds(t, base+"&passfile="+url.QueryEscape(file), "servers", engine.Unsafe, "password authentication failed")
+	leadertest.Finds(t, base+"&passfile="+url.QueryEscape(file), "servers", engine.Unsafe, "password authentication failed")
 	os.WriteFile(file, []byte("*:*:*:shop:new\n"), 0o600)
 	s.Check()
 }
@@ -173,20 +173,20 @@ func pastedURLs(t *testing.T, p *servers.Postgres) {
 		"postgresql://postgres@" + p.Addr() + "," + host + "/postgres?sslmode=disable",
 		"postgresql://postgres@%2Fno%2Fsocket," + p.Addr() + "/postgres?sslmode=disable",
 	} {
-		keepertest.System(t, url+"&schema=pasted"+strconv.Itoa(i))
+		leadertest.System(t, url+"&schema=pasted"+strconv.Itoa(i))
 	}
-	keepertest.Rejects(t, p.URL()+"?sslcrl=file", "parameter sslcrl")
-	keepertest.Rejects(t, p.URL()+"?gssencmode=require", "parameter gssencmode")
+	leadertest.Rejects(t, p.URL()+"?sslcrl=file", "parameter sslcrl")
+	leadertest.Rejects(t, p.URL()+"?gssencmode=require", "parameter gssencmode")
 }
 
 func schemaPublic(t *testing.T, p *servers.Postgres) {
 	sql := psql(t, p)
 	sql(`CREATE SCHEMA app; CREATE TABLE app.versions (version int); INSERT INTO app.versions VALUES (7)`)
-	keepertest.Rejects(t, p.URL()+"?schema=app", "tables of another program")
+	leadertest.Rejects(t, p.URL()+"?schema=app", "tables of another program")
 
 	url := p.URL() + "?schema=public"
-	keepertest.System(t, url)
-	keepertest.Finds(t, url, "schema", engine.Fine, "pawl, version")
+	leadertest.System(t, url)
+	leadertest.Finds(t, url, "schema", engine.Fine, "pawl, version")
 
 	tables, err := os.ReadFile("schema1.sql") // as the released versions made them
 	if err != nil {
@@ -194,8 +194,8 @@ func schemaPublic(t *testing.T, p *servers.Postgres) {
 	}
 	sql(strings.ReplaceAll(string(tables), "pawl.", "public.") + `;
 		CREATE TABLE public.versions (version int PRIMARY KEY, since timestamptz NOT NULL); INSERT INTO public.versions VALUES (1, now())`)
-	keepertest.Finds(t, url, "schema", engine.Fine, "public, version")
-	keepertest.Open(t, url, 1).Check()
+	leadertest.Finds(t, url, "schema", engine.Fine, "public, version")
+	leadertest.Open(t, url, 1).Check()
 	if rows := sql(`SELECT (SELECT count(*) FROM pawl.log), (SELECT count(*) > 0 FROM public.log)`); rows != "[0 t]" {
 		t.Errorf("rows in pawl.log, and any in public.log: %s", rows)
 	}
@@ -206,7 +206,7 @@ func advisoryChecks(t *testing.T, p *servers.Postgres) {
 	sql(`CREATE ROLE blind LOGIN; CREATE SCHEMA blind AUTHORIZATION blind; ALTER ROLE blind SET datestyle = 'SQL, DMY';
 		REVOKE SELECT ON pg_stat_activity FROM PUBLIC`)
 	url := "postgres://blind@" + p.Addr() + "/postgres?schema=blind"
-	keepertest.Open(t, url, 1).Check()
-	keepertest.Finds(t, url, "transactions", engine.Warning, "not checked")
-	keepertest.Finds(t, url, "clocks", engine.Fine, "")
+	leadertest.Open(t, url, 1).Check()
+	leadertest.Finds(t, url, "transactions", engine.Warning, "not checked")
+	leadertest.Finds(t, url, "clocks", engine.Fine, "")
 }

@@ -9,7 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -37,21 +37,21 @@ func TestReloadThenCrash(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "", "wal_writer_delay=10s")
 	url, sql := emptyURL(p.Addr()), psql(t, p)
-	s := keepertest.Open(t, url, 1)
+	s := leadertest.Open(t, url, 1)
 	sql(`ALTER SYSTEM SET synchronous_commit = off`)
 	sql(`SELECT pg_reload_conf()`)
 	s.Works()
 	p.Kill()
 	s.Must(p.Start(t.Context()))
 	s.Check()
-	keepertest.Finds(t, url, "commits", engine.Fine, "Pawl turns it on")
-	keepertest.Finds(t, url, "losses", engine.Fine, "none")
+	leadertest.Finds(t, url, "commits", engine.Fine, "Pawl turns it on")
+	leadertest.Finds(t, url, "losses", engine.Fine, "none")
 }
 
 // The default of this server would lose the last commits in the crash.
 func TestServerCrashes(t *testing.T) {
 	p := rig.Postgres(t, "", "synchronous_commit=off", "wal_writer_delay=10s")
-	s := keepertest.Open(t, emptyURL(p.Addr()), 2)
+	s := leadertest.Open(t, emptyURL(p.Addr()), 2)
 	p.Kill()
 	s.Logs("waiting for PostgreSQL")
 	s.Must(p.Start(t.Context()))
@@ -62,7 +62,7 @@ func TestConnectionsUsedUp(t *testing.T) {
 	p := rig.Postgres(t, "")
 	sql := psql(t, p)
 	sql(`CREATE ROLE shop LOGIN; CREATE SCHEMA pawl AUTHORIZATION shop`)
-	s := keepertest.Open(t, "postgres://shop@"+p.Addr()+"/postgres?schema=pawl", 2)
+	s := leadertest.Open(t, "postgres://shop@"+p.Addr()+"/postgres?schema=pawl", 2)
 	sql(`ALTER ROLE shop CONNECTION LIMIT 0`)
 	s.Works() // on the connections that it has
 	sql(`SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE usename = 'shop'`)
@@ -71,11 +71,11 @@ func TestConnectionsUsedUp(t *testing.T) {
 	s.Check()
 }
 
-// The server commits a frame, and the keeper does not get the answer.
+// The server commits a frame, and the leader does not get the answer.
 func TestCutDuringCommit(t *testing.T) {
 	p := rig.Postgres(t, "")
 	sql, proxy := psql(t, p), proxyOf(t, p)
-	s := keepertest.Open(t, "postgres://postgres@"+proxy.Addr()+"/postgres?schema=pawl", 2)
+	s := leadertest.Open(t, "postgres://postgres@"+proxy.Addr()+"/postgres?schema=pawl", 2)
 	s.Await("a frame that is there twice", func() bool {
 		proxy.Hold(faultnet.Back)
 		time.Sleep(100 * time.Millisecond)
@@ -84,7 +84,7 @@ func TestCutDuringCommit(t *testing.T) {
 		s.Works()
 		return sql(`SELECT FROM pawl.log GROUP BY frame HAVING count(*) > 1`) != ""
 	})
-	s.Keeper().Kill()
+	s.Leader().Kill()
 	s.Check()
 }
 
@@ -92,14 +92,14 @@ func TestFailOver(t *testing.T) {
 	primary := rig.Postgres(t, "", "synchronous_standby_names=*")
 	replica := replicaOf(t, primary.Addr())
 	url := emptyURL(primary.Addr() + "," + replica.Addr())
-	s := keepertest.Open(t, url, 2)
-	keepertest.Finds(t, url, "replicas", engine.Fine, "commits wait for a replica")
+	s := leadertest.Open(t, url, 2)
+	leadertest.Finds(t, url, "replicas", engine.Fine, "commits wait for a replica")
 	primary.Kill()
 	s.Must(replica.Promote(t.Context()))
 	s.Check()
 }
 
-// The engine continues from the state of the replica. No component keeps newer state in memory, and neither ids
+// The engine continues from the state of the replica. No worker keeps newer state in memory, and neither ids
 // nor fence tokens are given out again.
 func TestFailOverWithLoss(t *testing.T) {
 	t.Parallel()
@@ -107,10 +107,10 @@ func TestFailOverWithLoss(t *testing.T) {
 	link := proxyOf(t, primary)
 	replica := replicaOf(t, link.Addr())
 	url := emptyURL(primary.Addr() + "," + replica.Addr())
-	s := keepertest.Open(t, url, 2)
-	keepertest.Finds(t, url, "replicas", engine.Warning, "set synchronous_standby_names")
+	s := leadertest.Open(t, url, 2)
+	leadertest.Finds(t, url, "replicas", engine.Warning, "set synchronous_standby_names")
 	s.Pause()
-	ids := []string{"a", "b", "c", "d", "e", "f"} // some on each component
+	ids := []string{"a", "b", "c", "d", "e", "f"} // some on each worker
 	for _, id := range ids {
 		s.Counts(id, 1)
 	}
@@ -131,8 +131,8 @@ func TestFailOverWithLoss(t *testing.T) {
 		t.Errorf("%+v follows %+v", now, undone)
 	}
 	s.Start("")
-	s.Keeper().Kill() // the record outlasts the keeper that made it
+	s.Leader().Kill() // the record outlasts the leader that made it
 	s.Counts("a", 3)
 	s.ReportsLoss()
-	keepertest.Finds(t, url, "losses", engine.Warning, "failover")
+	leadertest.Finds(t, url, "losses", engine.Warning, "failover")
 }

@@ -5,7 +5,7 @@ package postgres_test
 import (
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -13,7 +13,7 @@ import (
 func TestAServerThatRefusesOnlyTheStateIsAFault(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
-	s, sql := keepertest.Open(t, p.URL()+"?schema=pawl", 1), psql(t, p)
+	s, sql := leadertest.Open(t, p.URL()+"?schema=pawl", 1), psql(t, p)
 	sql(`CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RAISE disk_full; END'`)
 	for _, c := range []struct {
 		cause, end string
@@ -25,10 +25,10 @@ func TestAServerThatRefusesOnlyTheStateIsAFault(t *testing.T) {
 		}},
 	} {
 		c.begin()
-		t.Log(keepertest.AwaitFaults(t, s.App, c.cause))
+		t.Log(leadertest.AwaitFaults(t, s.App, c.cause))
 		s.Works()
 		sql(c.end)
-		keepertest.AwaitFaults(t, s.App)
+		leadertest.AwaitFaults(t, s.App)
 	}
 	s.Check()
 }

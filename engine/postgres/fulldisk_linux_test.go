@@ -11,7 +11,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -35,27 +35,27 @@ func TestTablespaceFull(t *testing.T) {
 	sql, url := psql(t, p), "postgres://shop@"+p.Addr()+"/postgres?schema=pawl"
 	sql(`CREATE TABLESPACE small LOCATION '` + disk + `'`)
 	sql(`CREATE ROLE shop LOGIN; CREATE SCHEMA pawl AUTHORIZATION shop; GRANT CREATE ON TABLESPACE small TO shop; ALTER ROLE shop SET default_tablespace = small`)
-	keepertest.System(t, url)
-	keepertest.Finds(t, url, "space", engine.Fine, "the tables take")
+	leadertest.System(t, url)
+	leadertest.Finds(t, url, "space", engine.Fine, "the tables take")
 	if os.WriteFile(filepath.Join(disk, "filler"), make([]byte, 4<<20), 0o600) == nil {
 		t.Fatal("the disk is not full")
 	}
-	keepertest.Finds(t, url, "space", engine.Warning, "is full in the tablespace small")
+	leadertest.Finds(t, url, "space", engine.Warning, "is full in the tablespace small")
 	sql(`REVOKE CREATE ON TABLESPACE small FROM shop`)
-	keepertest.Finds(t, url, "space", engine.Fine, "GRANT CREATE ON TABLESPACE small")
+	leadertest.Finds(t, url, "space", engine.Fine, "GRANT CREATE ON TABLESPACE small")
 }
 
 func TestDiskFull(t *testing.T) {
 	disk := smallDisk(t, "96m")
 	p := rig.Postgres(t, disk)
 	url := emptyURL(p.Addr())
-	s := keepertest.Open(t, url, 2)
+	s := leadertest.Open(t, url, 2)
 	filler := filepath.Join(disk, "filler")
 	if os.WriteFile(filler, make([]byte, 96<<20), 0o600) == nil {
 		t.Fatal("the disk is not full")
 	}
 	s.Logs("free space on the disk")
-	if found := keepertest.Examine(t, url); !strings.Contains(found["space"].Says, "PostgreSQL is full") {
+	if found := leadertest.Examine(t, url); !strings.Contains(found["space"].Says, "PostgreSQL is full") {
 		t.Errorf("the doctor finds %+v", found)
 	}
 	s.Must(os.Remove(filler))

@@ -10,20 +10,20 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
 // A process that starts while the schema is away creates no tables, and the others continue when the schema is back.
 func schemaGone(t *testing.T, p *servers.Postgres) {
 	url, sql := p.URL()+"?schema=vanishing", psql(t, p)
-	s := keepertest.Open(t, url, 1)
+	s := leadertest.Open(t, url, 1)
 	s.Counts("a", 1)
 	s.Pause()
 	sql("ALTER SCHEMA vanishing RENAME TO vanished")
 	s.Logs("bring the tables back")
-	keepertest.Rejects(t, url, "running processes have worked with them")
-	keepertest.Finds(t, url, "servers", engine.Unsafe, "are gone")
+	leadertest.Rejects(t, url, "running processes have worked with them")
+	leadertest.Finds(t, url, "servers", engine.Unsafe, "are gone")
 	sql("ALTER SCHEMA vanished RENAME TO vanishing")
 	s.Counts("a", 2)
 }
@@ -32,7 +32,7 @@ func schemaGone(t *testing.T, p *servers.Postgres) {
 func schemaPutAside(t *testing.T, p *servers.Postgres) {
 	run := func() string {
 		var log strings.Builder
-		eng, err := engine.Open(t.Context(), p.URL()+"?schema=renewed", engine.Options{App: keepertest.App, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+		eng, err := engine.Open(t.Context(), p.URL()+"?schema=renewed", engine.Options{App: leadertest.App, Logger: slog.New(slog.NewTextHandler(&log, nil))})
 		if err == nil {
 			err = eng.Close()
 		}
@@ -57,7 +57,7 @@ func schemaRestored(t *testing.T, p *servers.Postgres) {
 			t.Fatalf("%s %v: %v\n%s", name, args, err, out)
 		}
 	}
-	s := keepertest.Open(t, url, 1)
+	s := leadertest.Open(t, url, 1)
 	s.Counts("a", 1)
 	s.Pause()
 	tool("pg_dump", "--format=custom", "--schema=restored", "--file", dump)
@@ -65,8 +65,8 @@ func schemaRestored(t *testing.T, p *servers.Postgres) {
 	s.Logs("bring the tables back")
 	for _, section := range []string{"pre-data", "data"} {
 		tool("pg_restore", "--section", section, dump)
-		keepertest.Rejects(t, url, "as during pg_restore")
-		keepertest.Finds(t, url, "servers", engine.Unsafe, "as during pg_restore")
+		leadertest.Rejects(t, url, "as during pg_restore")
+		leadertest.Finds(t, url, "servers", engine.Unsafe, "as during pg_restore")
 	}
 	tool("pg_restore", "--section=post-data", dump)
 	s.Counts("a", 2)

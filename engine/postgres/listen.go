@@ -32,7 +32,7 @@ type listener struct {
 	onBell atomic.Pointer[bus.Receiver] // gets the notifications that have a payload; nil without the relay
 }
 
-// Attend implements keeper.Attended. The listener runs until its last user has left.
+// Attend implements leader.Attended. The listener runs until its last user has left.
 func (d *database) Attend() (leave func()) {
 	l := &d.listener
 	l.mu.Lock()

@@ -19,14 +19,14 @@ import (
 
 	_ "github.com/pawl-go/pawl/engine/postgres"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/sys/ports"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
-func TestMain(m *testing.M) { keepertest.Main(m) }
+func TestMain(m *testing.M) { leadertest.Main(m) }
 
 // emptyURL names a schema that does not exist yet.
 func emptyURL(addr string) string {
@@ -62,13 +62,13 @@ func psql(t *testing.T, p *servers.Postgres) func(statement string) string {
 
 func TestConformance(t *testing.T) {
 	p := rig.Postgres(t, "")
-	keepertest.Conformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, emptyURL(p.Addr())) })
+	leadertest.Conformance(t, func(t *testing.T) leader.System { return leadertest.System(t, emptyURL(p.Addr())) })
 }
 
 // Without the rings, Trim deletes a few MiB at a time, and the server compresses large frames.
 func TestTrimOfLargeFrames(t *testing.T) {
 	p := rig.Postgres(t, "")
-	log, err := keepertest.System(t, p.URL()).Tape(t.Context())
+	log, err := leadertest.System(t, p.URL()).Tape(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -90,7 +90,7 @@ func TestTrimOfLargeFrames(t *testing.T) {
 // The TOAST tables have the payloads, and take the settings of their tables.
 func TestTheVacuumOfNewTablesIsNotThrottled(t *testing.T) {
 	p := rig.Postgres(t, "")
-	keepertest.System(t, p.URL())
+	leadertest.System(t, p.URL())
 	got := psql(t, p)(`SELECT count(*), bool_and('autovacuum_vacuum_cost_delay=0' = ANY (coalesce(reloptions, '{}'))) FROM pg_class WHERE relkind = 'r' AND relname ~ '^(log|chunks)'`)
 	if got != "[34 t]" {
 		t.Errorf("the tables are %q", got)
@@ -99,24 +99,24 @@ func TestTheVacuumOfNewTablesIsNotThrottled(t *testing.T) {
 
 func TestBadDays(t *testing.T) {
 	p := rig.Postgres(t, "")
-	keepertest.BadDays(t, func(*testing.T) string { return emptyURL(p.Addr()) })
+	leadertest.BadDays(t, func(*testing.T) string { return emptyURL(p.Addr()) })
 }
 
 func TestEncryption(t *testing.T) {
 	p := rig.Postgres(t, "")
 	t.Run("Conformance", func(t *testing.T) {
-		keepertest.EncryptedConformance(t, func(t *testing.T) keeper.System { return keepertest.System(t, emptyURL(p.Addr())) })
+		leadertest.EncryptedConformance(t, func(t *testing.T) leader.System { return leadertest.System(t, emptyURL(p.Addr())) })
 	})
 	t.Run("BadDays", func(t *testing.T) {
-		keepertest.BadDays(t, func(t *testing.T) string { return emptyURL(p.Addr()) + "&encryption_key_file=" + keepertest.KeyFile(t) })
+		leadertest.BadDays(t, func(t *testing.T) string { return emptyURL(p.Addr()) + "&encryption_key_file=" + leadertest.KeyFile(t) })
 	})
 }
 
 // The server refuses the 30th connection.
 func TestSixtyWorkers(t *testing.T) {
 	p := rig.Postgres(t, "")
-	psql(t, p)(fmt.Sprintf(`CREATE ROLE shop LOGIN CONNECTION LIMIT %d; CREATE SCHEMA pawl AUTHORIZATION shop`, keepertest.MostConnections))
-	keepertest.Crowd(t, "postgres://shop@"+p.Addr()+"/postgres?schema=pawl", p.Addr())
+	psql(t, p)(fmt.Sprintf(`CREATE ROLE shop LOGIN CONNECTION LIMIT %d; CREATE SCHEMA pawl AUTHORIZATION shop`, leadertest.MostConnections))
+	leadertest.Crowd(t, "postgres://shop@"+p.Addr()+"/postgres?schema=pawl", p.Addr())
 }
 
 func TestSchema(t *testing.T) {
@@ -124,18 +124,18 @@ func TestSchema(t *testing.T) {
 	sql := psql(t, p)
 	sql(`CREATE ROLE shop LOGIN`)
 	url := "postgresql://shop@" + p.Addr() + "/postgres?schema=orders"
-	keepertest.Rejects(t, url, "CREATE SCHEMA")
-	keepertest.Rejects(t, url+"%22", "lower-case letters")
-	keepertest.Rejects(t, url+"&durability=disk", "durability")
+	leadertest.Rejects(t, url, "CREATE SCHEMA")
+	leadertest.Rejects(t, url+"%22", "lower-case letters")
+	leadertest.Rejects(t, url+"&durability=disk", "durability")
 
 	sql(`CREATE SCHEMA orders AUTHORIZATION shop`)
 	var together sync.WaitGroup
 	for range 4 {
-		together.Go(func() { keepertest.System(t, url) })
+		together.Go(func() { leadertest.System(t, url) })
 	}
 	together.Wait()
-	keepertest.Open(t, url, 1).Check()
-	for _, f := range keepertest.Examine(t, url) {
+	leadertest.Open(t, url, 1).Check()
+	for _, f := range leadertest.Examine(t, url) {
 		if f.Level != engine.Fine {
 			t.Errorf("%+v", f)
 		}
@@ -144,23 +144,23 @@ func TestSchema(t *testing.T) {
 		t.Errorf("the schema of another application: %v", err)
 	}
 	sql(`INSERT INTO orders.versions VALUES (99, now())`)
-	keepertest.Rejects(t, url, "use a newer Pawl")
+	leadertest.Rejects(t, url, "use a newer Pawl")
 }
 
 func TestDoctor(t *testing.T) {
 	p := rig.Postgres(t, "", "fsync=off", "autovacuum=off", "max_connections=10")
 	raw, sql := emptyURL(p.Addr()), psql(t, p)
-	keepertest.Finds(t, raw, "servers", engine.Unsafe, "the first process")
+	leadertest.Finds(t, raw, "servers", engine.Unsafe, "the first process")
 	sql(`SELECT pg_create_physical_replication_slot('forgotten', true)`)
 	sql(`BEGIN; SELECT txid_current()`)
-	keepertest.System(t, raw)
+	leadertest.System(t, raw)
 	want := map[string]string{
 		"commits": "set fsync = on", "bloat": "set autovacuum = on", "connections": "raise max_connections",
 		"space": "forgotten", "transactions": "pg_terminate_backend", "clocks": "NTP",
 	}
 	u, _ := url.Parse(raw)
 	later := func() time.Time { return time.Now().Add(time.Hour) }
-	found := keeper.Examine(t.Context(), u, engine.Options{App: keepertest.App, Now: later})
+	found := leader.Examine(t.Context(), u, engine.Options{App: leadertest.App, Now: later})
 	for _, f := range found {
 		if f.Level == engine.Warning && strings.Contains(f.Says, want[f.Check]) {
 			delete(want, f.Check)
@@ -192,18 +192,18 @@ auth_type = any
 	line := servers.AsPostgres("pgbouncer", file)
 	rig.Start(t, "PgBouncer", nil, line[0], line[1:]...).Listening(addrs[0])
 
-	keepertest.Rejects(t, "postgres://postgres@"+addrs[0]+"/transaction", "set pool_mode = session")
-	s := keepertest.Open(t, "postgres://postgres@"+addrs[0]+"/session?schema=pawl", 2)
-	s.Keeper().Kill()
+	leadertest.Rejects(t, "postgres://postgres@"+addrs[0]+"/transaction", "set pool_mode = session")
+	s := leadertest.Open(t, "postgres://postgres@"+addrs[0]+"/session?schema=pawl", 2)
+	s.Leader().Kill()
 	s.Check()
 
-	relayed := "?schema=relayed" + keepertest.Apart
-	s = keepertest.Open(t, "postgres://postgres@"+addrs[0]+"/session"+relayed, 2)
-	_, err = engine.Open(t.Context(), "postgres://postgres@"+addrs[0]+"/transaction"+relayed, engine.Options{App: keepertest.App, Guest: true, NoWait: true})
+	relayed := "?schema=relayed" + leadertest.Apart
+	s = leadertest.Open(t, "postgres://postgres@"+addrs[0]+"/session"+relayed, 2)
+	_, err = engine.Open(t.Context(), "postgres://postgres@"+addrs[0]+"/transaction"+relayed, engine.Options{App: leadertest.App, Guest: true, NoWait: true})
 	if err == nil || !strings.Contains(err.Error(), "use the direct URL") {
 		t.Errorf("a command behind a pooler in transaction mode: %v", err)
 	}
-	s.Keeper().Kill()
+	s.Leader().Kill()
 	s.KeepsSessions()
 	s.Check()
 }

@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -23,15 +23,15 @@ const relaySessions = `FROM pg_stat_activity WHERE starts_with(query, '/* pawl r
 
 func TestRelayedConformance(t *testing.T) {
 	p := rig.Postgres(t, "")
-	keepertest.RelayedConformance(t, func(*testing.T) string { return emptyURL(p.Addr()) })
+	leadertest.RelayedConformance(t, func(*testing.T) string { return emptyURL(p.Addr()) })
 }
 
 func TestRelayedBadDays(t *testing.T) {
 	p := rig.Postgres(t, "")
-	keepertest.BadDays(t, func(*testing.T) string { return emptyURL(p.Addr()) + keepertest.Apart })
+	leadertest.BadDays(t, func(*testing.T) string { return emptyURL(p.Addr()) + leadertest.Apart })
 	t.Run("encrypted", func(t *testing.T) {
-		keepertest.BadDays(t, func(t *testing.T) string {
-			return emptyURL(p.Addr()) + keepertest.Apart + "&encryption_key_file=" + keepertest.KeyFile(t)
+		leadertest.BadDays(t, func(t *testing.T) string {
+			return emptyURL(p.Addr()) + leadertest.Apart + "&encryption_key_file=" + leadertest.KeyFile(t)
 		})
 	})
 }
@@ -39,7 +39,7 @@ func TestRelayedBadDays(t *testing.T) {
 func TestRelayedFailOver(t *testing.T) {
 	primary := rig.Postgres(t, "", "synchronous_standby_names=*")
 	replica := replicaOf(t, primary.Addr())
-	s := keepertest.Open(t, emptyURL(primary.Addr()+","+replica.Addr())+keepertest.Apart, 2)
+	s := leadertest.Open(t, emptyURL(primary.Addr()+","+replica.Addr())+leadertest.Apart, 2)
 	s.Logs("its messages go through the database")
 	primary.Kill()
 	s.Must(replica.Promote(t.Context()))
@@ -52,7 +52,7 @@ func TestRelayLeavesASilentHost(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
 	first := proxyOf(t, p)
-	s := keepertest.Open(t, emptyURL(first.Addr()+","+p.Addr())+keepertest.Apart, 2)
+	s := leadertest.Open(t, emptyURL(first.Addr()+","+p.Addr())+leadertest.Apart, 2)
 	first.Hold(faultnet.Back)
 	s.KeepsSessions()
 	s.Check()
@@ -64,7 +64,7 @@ func TestRelayOutlastsTheLockForNotify(t *testing.T) {
 	p := rig.Postgres(t, "")
 	sql := psql(t, p)
 	sql(`SET synchronous_commit = local; CREATE TABLE orders ()`)
-	s := keepertest.Open(t, emptyURL(p.Addr())+keepertest.Apart, 2)
+	s := leadertest.Open(t, emptyURL(p.Addr())+leadertest.Apart, 2)
 	sql(`ALTER SYSTEM SET synchronous_standby_names = 'away'`)
 	sql(`SELECT pg_reload_conf()`)
 	s.Await("a commit that waits", func() bool { return sql(`SELECT pid FROM pg_stat_activity WHERE wait_event = 'SyncRep'`) != "" })
@@ -75,7 +75,7 @@ func TestRelayOutlastsTheLockForNotify(t *testing.T) {
 		application(`INSERT INTO orders DEFAULT VALUES; NOTIFY orders`)
 	}()
 	s.Await("a relay that waits", func() bool { return sql(`SELECT pid `+relaySessions+` AND wait_event_type = 'Lock'`) != "" })
-	time.Sleep(17 * time.Second) // the length of the outage: more than a session lasts without a keeper
+	time.Sleep(17 * time.Second) // the length of the outage: more than a session lasts without a leader
 	sql(`ALTER SYSTEM RESET synchronous_standby_names`)
 	sql(`SELECT pg_reload_conf()`)
 	<-done
@@ -87,7 +87,7 @@ func TestRelayOutlastsEndedSessions(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
 	sql := psql(t, p)
-	s := keepertest.Open(t, emptyURL(p.Addr())+keepertest.Apart, 2)
+	s := leadertest.Open(t, emptyURL(p.Addr())+leadertest.Apart, 2)
 	for range 5 {
 		if sql(`SELECT pg_terminate_backend(pid) `+relaySessions) == "" {
 			t.Fatal("no session is of the relay")
@@ -102,7 +102,7 @@ func TestPausedProcessHoldsNoNotifications(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
 	sql := psql(t, p)
-	s := keepertest.Open(t, "postgres://postgres@"+p.Addr()+"/postgres?schema=pawl"+keepertest.Apart, 1)
+	s := leadertest.Open(t, "postgres://postgres@"+p.Addr()+"/postgres?schema=pawl"+leadertest.Apart, 1)
 	standby := s.Start("")
 	s.Await("three relays", func() bool { return sql(`SELECT count(*) `+relaySessions) == "[3]" })
 	s.Must(system.Pause(standby.PID()))
@@ -117,7 +117,7 @@ func TestPausedProcessHoldsNoNotifications(t *testing.T) {
 	s.Check()
 }
 
-// A role that reads the log has the token. The keeper's firewall has stopped it, and so does the relay.
+// A role that reads the log has the token. The leader's firewall has stopped it, and so does the relay.
 func TestRelayNeedsWriteAccess(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
@@ -125,10 +125,10 @@ func TestRelayNeedsWriteAccess(t *testing.T) {
 	sql(`CREATE ROLE shop LOGIN; CREATE SCHEMA pawl AUTHORIZATION shop; CREATE ROLE reports LOGIN; CREATE ROLE deputy LOGIN NOINHERIT IN ROLE shop;
 		REVOKE SELECT ON pg_stat_activity FROM PUBLIC`)
 	as := func(role string) string { return "postgres://" + role + "@" + p.Addr() + "/postgres?schema=pawl" }
-	s := keepertest.Open(t, as("shop")+keepertest.Apart, 1)
+	s := leadertest.Open(t, as("shop")+leadertest.Apart, 1)
 	sql(`GRANT USAGE ON SCHEMA pawl TO reports; GRANT SELECT ON ALL TABLES IN SCHEMA pawl TO reports`)
 	visit := func(url string) error {
-		e, err := engine.Open(t.Context(), url, engine.Options{App: keepertest.App, Guest: true, NoWait: true, Logger: slog.New(slog.DiscardHandler)})
+		e, err := engine.Open(t.Context(), url, engine.Options{App: leadertest.App, Guest: true, NoWait: true, Logger: slog.New(slog.DiscardHandler)})
 		if err == nil {
 			e.Close()
 		}
@@ -146,26 +146,26 @@ func TestRelayNeedsWriteAccess(t *testing.T) {
 func TestRelayCanBeTurnedOff(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
-	with, without := emptyURL(p.Addr())+keepertest.Apart, emptyURL(p.Addr())
-	keepertest.Open(t, with, 1)
-	keepertest.Rejects(t, with+"&keeper=no&relay=no", "remove relay=no")
-	keepertest.Rejects(t, with+"&relay=off", "not one of yes, no")
-	e, err := engine.Open(t.Context(), without+keepertest.Apart+"&relay=no", engine.Options{App: keepertest.App, Logger: slog.New(slog.DiscardHandler)})
+	with, without := emptyURL(p.Addr())+leadertest.Apart, emptyURL(p.Addr())
+	leadertest.Open(t, with, 1)
+	leadertest.Rejects(t, with+"&keeper=no&relay=no", "remove relay=no")
+	leadertest.Rejects(t, with+"&relay=off", "not one of yes, no")
+	e, err := engine.Open(t.Context(), without+leadertest.Apart+"&relay=no", engine.Options{App: leadertest.App, Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
 	defer e.Close()
-	keepertest.Rejects(t, without+"&keeper=no", "since it has relay=no")
+	leadertest.Rejects(t, without+"&keeper=no", "since it has relay=no")
 }
 
-// The role's limit has no room for a further worker. That worker waits and says why, and the others outlive their keeper.
-func TestRelayLeavesRoomForTheNextKeeper(t *testing.T) {
+// The role's limit has no room for a further worker. That worker waits and says why, and the others outlive their leader.
+func TestRelayLeavesRoomForTheNextLeader(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
 	sql := psql(t, p)
 	sql(`CREATE ROLE shop LOGIN; CREATE SCHEMA pawl AUTHORIZATION shop`)
-	url := "postgres://shop@" + p.Addr() + "/postgres?schema=pawl" + keepertest.Apart
-	s := keepertest.Open(t, url, 3)
+	url := "postgres://shop@" + p.Addr() + "/postgres?schema=pawl" + leadertest.Apart
+	s := leadertest.Open(t, url, 3)
 	sql(`ALTER ROLE shop CONNECTION LIMIT 26`)
 	var refusal error
 	for i := 0; refusal == nil; i++ {
@@ -173,7 +173,7 @@ func TestRelayLeavesRoomForTheNextKeeper(t *testing.T) {
 			t.Fatal("the limit has refused no worker")
 		}
 		ctx, stop := context.WithTimeout(t.Context(), 10*time.Second)
-		e, err := engine.Open(ctx, url+"&keeper=no", engine.Options{App: keepertest.App, Logger: slog.New(slog.DiscardHandler)})
+		e, err := engine.Open(ctx, url+"&keeper=no", engine.Options{App: leadertest.App, Logger: slog.New(slog.DiscardHandler)})
 		if stop(); err == nil {
 			defer e.Close()
 		}
@@ -182,7 +182,7 @@ func TestRelayLeavesRoomForTheNextKeeper(t *testing.T) {
 	if !strings.Contains(fmt.Sprint(refusal), "raise max_connections") {
 		t.Error(refusal)
 	}
-	s.Keeper().Kill()
+	s.Leader().Kill()
 	s.KeepsSessions()
 	s.Check()
 }
@@ -192,30 +192,30 @@ func TestNoRelayWithoutNeed(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
 	sql := psql(t, p)
-	s := keepertest.Open(t, emptyURL(p.Addr()), 4)
-	s.Keeper().Kill()
+	s := leadertest.Open(t, emptyURL(p.Addr()), 4)
+	s.Leader().Kill()
 	s.Works()
 	s.Await("no session of the relay", func() bool { return sql(`SELECT count(*) `+relaySessions) == "[0]" })
 	s.Check()
 }
 
-// Containers share addresses, so a web server of this process's own container may answer at that of the keeper.
-func TestRelayPassesAStrangerAtTheKeepersAddress(t *testing.T) {
+// Containers share addresses, so a web server of this process's own container may answer at that of the leader.
+func TestRelayPassesAStrangerAtTheLeadersAddress(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
 	stranger := httptest.NewServer(http.NotFoundHandler())
 	defer stranger.Close()
 	url := emptyURL(p.Addr())
-	s := keepertest.Open(t, url+"&listen=127.0.0.1:0&advertise="+stranger.Listener.Addr().String(), 2)
-	s.Keeper().Kill()
+	s := leadertest.Open(t, url+"&listen=127.0.0.1:0&advertise="+stranger.Listener.Addr().String(), 2)
+	s.Leader().Kill()
 	s.KeepsSessions()
 	s.Check()
 }
 
-func TestAMetricCountsRelayedComponents(t *testing.T) {
+func TestAMetricCountsRelayedWorkers(t *testing.T) {
 	t.Parallel()
 	p := rig.Postgres(t, "")
-	s := keepertest.Open(t, emptyURL(p.Addr())+keepertest.Apart, 2)
+	s := leadertest.Open(t, emptyURL(p.Addr())+leadertest.Apart, 2)
 	answer, request := httptest.NewRecorder(), httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/metrics", nil)
 	request.RemoteAddr = "127.0.0.1:1"
 	s.App.Console().ServeHTTP(answer, request)

@@ -13,10 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/tape"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -27,7 +27,7 @@ type store struct {
 	p      *servers.Postgres
 	sql    func(string) string
 	url    string
-	sys    keeper.System
+	sys    leader.System
 	tape   tape.Tape
 	shelf  shelf.Shelf
 	tenure uint64
@@ -63,7 +63,7 @@ func (s *store) take() *store {
 	s.Helper()
 	s.close()
 	var err error
-	s.sys, s.tenure = keepertest.System(s.T, s.url), s.tenure+1
+	s.sys, s.tenure = leadertest.System(s.T, s.url), s.tenure+1
 	s.tape, err = s.sys.Tape(s.Context())
 	s.must(err)
 	s.shelf, err = s.sys.Shelf(s.Context())
@@ -160,7 +160,7 @@ func (s *store) fill() (expire func()) {
 	}
 }
 
-// awaitFreed continues the journal, as a keeper does. Its open table may keep 8 of the 80 MiB.
+// awaitFreed continues the journal, as a leader does. Its open table may keep 8 of the 80 MiB.
 func (s *store) awaitFreed() {
 	s.Helper()
 	s.await("the space of old data", func() bool {
@@ -217,7 +217,7 @@ func TestADumpStopsNoWriteAndHasAllData(t *testing.T) {
 	if out, err := restore.CombinedOutput(); err != nil || s.sql(digest) != want {
 		t.Errorf("the dump has other data: %v\n%s", err, out)
 	}
-	keepertest.System(t, s.url)
+	leadertest.System(t, s.url)
 }
 
 func TestWhatPreventsATruncation(t *testing.T) {

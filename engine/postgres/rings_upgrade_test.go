@@ -15,7 +15,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/tape"
-	"github.com/pawl-go/pawl/internal/test/kit/keepertest"
+	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
 )
 
 // createAsReleased creates the tables of the releases up to 0.9.
@@ -44,7 +44,7 @@ func TestAnExistingSchemaMovesToTheRings(t *testing.T) {
 	s.as("guest").take() // a role that does not own the tables writes as the releases did
 	s.write("/state/kept.sst", 1000)
 	expire := s.fill()
-	keepertest.Finds(t, s.url, "freeing", engine.Fine, "does not own")
+	leadertest.Finds(t, s.url, "freeing", engine.Fine, "does not own")
 
 	dump := psql(t, s.p)
 	dump(`BEGIN; LOCK pawl.log, pawl.chunks, pawl.files IN ACCESS SHARE MODE`)
@@ -57,7 +57,7 @@ func TestAnExistingSchemaMovesToTheRings(t *testing.T) {
 		s.must(s.tape.Trim(t.Context(), s.place))
 		return s.sql(`SELECT FROM ONLY pawl.chunks UNION ALL SELECT FROM ONLY pawl.log`) == ""
 	})
-	keepertest.Finds(t, s.url, "freeing", engine.Fine, "whole tables")
+	leadertest.Finds(t, s.url, "freeing", engine.Fine, "whole tables")
 	const faulty = `SELECT relname FROM pg_class WHERE relnamespace = 'pawl'::regnamespace AND relkind = 'r'
 		AND (relowner <> 'shop'::regrole OR NOT has_table_privilege('dumper', oid, 'SELECT'))
 		UNION ALL SELECT proname FROM pg_proc WHERE pronamespace = 'pawl'::regnamespace AND proowner <> 'shop'::regrole`
@@ -76,7 +76,7 @@ func TestALargeSchemaWaitsForTheOperator(t *testing.T) {
 	chunks := strings.Trim(s.sql(`SELECT current_setting('data_directory') || '/' || pg_relation_filepath('pawl.chunks')`), "[]")
 	s.must(os.Truncate(chunks, 1<<30)) // empty pages, as a vacuum leaves them
 	s.take().awaitRings()
-	keepertest.Finds(t, s.url, "freeing", engine.Warning, "UPDATE pawl.rings SET enabled = true")
+	leadertest.Finds(t, s.url, "freeing", engine.Warning, "UPDATE pawl.rings SET enabled = true")
 	s.sql(`TRUNCATE ONLY pawl.chunks`)
 	for i, enabled := range []string{"NULL", "true", "false"} {
 		s.sql(`UPDATE pawl.rings SET enabled = ` + enabled)
@@ -149,14 +149,14 @@ func TestRivalsGetPlacesOfTheirOwn(t *testing.T) {
 	}
 }
 
-// An application keeps its books while the journal changes its table, and keepers die.
-func TestKeepersDieBetweenTurns(t *testing.T) {
+// An application keeps its books while the journal changes its table, and leaders die.
+func TestLeadersDieBetweenTurns(t *testing.T) {
 	s := newStore(t)
-	site := keepertest.Open(t, s.url+keepertest.Trimming, 2)
+	site := leadertest.Open(t, s.url+leadertest.Trimming, 2)
 	for n := range 12 {
 		s.sql(fmt.Sprintf(`SELECT pawl.open_log_table(turn, %d) FROM pawl.rings`, n%9))
 		if site.Works(); n%4 == 3 {
-			site.Keeper().Kill()
+			site.Leader().Kill()
 			site.Start("")
 		}
 	}

@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 )
 
-// files implements shelf.Shelf on the tables head, files, chunks with its rings, and cells.
+// files implements shelf.Shelf on the tables head, files, chunks with its rings, and durable fields.
 type files struct {
 	*database
 	conns     *pgxpool.Pool
@@ -107,7 +107,7 @@ func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
 	ctx, stop := s.within(ctx, s.answerWait)
 	defer stop()
 	w := s.places.place(changes)
-	statement, args := save, append([]any{s.tenure, s.n, w.names, w.ids, w.datas}, columns(w.cells)...)
+	statement, args := save, append([]any{s.tenure, s.n, w.names, w.ids, w.datas}, columns(w.fields)...)
 	if w.chunks != nil {
 		statement, args = saveInRings, append(args, w.targets, w.files, w.starts, w.chunks)
 	}
@@ -132,11 +132,11 @@ func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
 	return nil
 }
 
-// longestKey fits into an index of PostgreSQL. The view lacks cells with longer keys.
+// longestKey fits into an index of PostgreSQL. The view lacks durable fields with longer keys.
 const longestKey = 2600
 
-// columns returns the arguments of pawl.save that update the cells.
-func columns(c *shelf.Cells) []any {
+// columns returns the arguments of pawl.save that update the durable fields.
+func columns(c *shelf.Fields) []any {
 	var begins, ends, keys, values [][]byte
 	var types, ids, names []string
 	var entries []*string
@@ -153,7 +153,7 @@ func columns(c *shelf.Cells) []any {
 			entry = new(text(x.Name.Entry))
 		}
 		keys, values, entries = append(keys, x.Key), append(values, x.Value), append(entries, entry)
-		types, ids, names = append(types, text(x.Actor.Type)), append(ids, text(x.Actor.ID)), append(names, text(x.Name.Cell))
+		types, ids, names = append(types, text(x.Actor.Type)), append(ids, text(x.Actor.ID)), append(names, text(x.Name.Field))
 	}
 	if !c.AsOf.IsZero() {
 		asOf = &c.AsOf
@@ -164,7 +164,7 @@ func columns(c *shelf.Cells) []any {
 // text replaces the bytes that a text of PostgreSQL cannot hold.
 func text(s string) string { return strings.ToValidUTF8(strings.ReplaceAll(s, "\x00", "?"), "?") }
 
-func (s *files) ShowsCells() bool { return true }
+func (s *files) ShowsFields() bool { return true }
 
 func (s *files) Close() error {
 	s.endUpkeep()

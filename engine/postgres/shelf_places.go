@@ -80,7 +80,7 @@ func (p *places) setOpen(tables [len(fileRings)]string) {
 type placed struct {
 	names, ids []string // the changes that pawl.save makes
 	datas      [][]byte
-	cells      *shelf.Cells
+	fields     *shelf.Fields
 
 	targets, files []string // the chunks for the rings
 	starts         []int64
@@ -93,7 +93,7 @@ type placed struct {
 func (p *places) place(changes []shelf.Change) placed {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	w, hasRings := placed{cells: &shelf.Cells{}, after: map[string]*place{}}, p.open[0] != ""
+	w, hasRings := placed{fields: &shelf.Fields{}, after: map[string]*place{}}, p.open[0] != ""
 	file := func(id string) *place {
 		if w.after[id] == nil {
 			w.after[id] = new(p.files[id])
@@ -103,8 +103,8 @@ func (p *places) place(changes []shelf.Change) placed {
 	for _, c := range changes {
 		isForRings := hasRings
 		switch {
-		case c.Cells != nil:
-			w.cells = c.Cells
+		case c.Fields != nil:
+			w.fields = c.Fields
 			continue
 		case c.Data != nil:
 			f := file(c.ID)

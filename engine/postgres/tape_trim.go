@@ -12,7 +12,7 @@ import (
 )
 
 // Trim leaves the frames to upkeep if the log has a ring in use, and else deletes them. The first call also deletes as much as
-// a trickle, which a keeper with short tenures would never reach. The newest frame stays, since the next place follows from it.
+// a trickle, which a leader with short tenures would never reach. The newest frame stays, since the next place follows from it.
 func (t *table) Trim(ctx context.Context, before int64) error {
 	isFirst := t.trimmed.Swap(before) == 0
 	var r rings

@@ -10,7 +10,7 @@ import (
 // therefore delays the others by one period at most.
 const takeTurn = `SELECT pg_try_advisory_lock(hashtext($1), hashtext(floor(extract(epoch FROM now()) / $2::numeric)::text))`
 
-// Turn implements keeper.Crowded. After an error that waiting does not mend it grants the turn, so that the log reports
+// Turn implements leader.Crowded. After an error that waiting does not mend it grants the turn, so that the log reports
 // that error.
 func (d *database) Turn(ctx context.Context, candidate bool, lasts time.Duration) (end func(), ok bool) {
 	ctx, stop := context.WithTimeout(ctx, d.answerWait)

@@ -17,7 +17,7 @@ import (
 const hasKeys = `SELECT count(*) = 6 FROM pg_constraint JOIN pg_class c ON c.oid = conrelid JOIN pg_namespace n ON n.oid = c.relnamespace
 	WHERE nspname = $1 AND contype = 'p' AND relname IN ('versions', 'log', 'head', 'files', 'chunks', 'cells')`
 
-// hasRows asks for the rows that are created with the tables, and for a log if a keeper has written the state.
+// hasRows asks for the rows that are created with the tables, and for a log if a leader has written the state.
 const hasRows = `SELECT EXISTS (SELECT FROM pawl.versions) AND EXISTS (SELECT FROM pawl.head WHERE tenure = 0 OR EXISTS (SELECT FROM pawl.log))`
 
 // hasWholeRings asks whether the schema $1 has no rings, or all $2 tables of its rings with their primary keys, and the trigger.

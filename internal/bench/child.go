@@ -31,7 +31,7 @@ func Roles() spawn.Roles {
 // job is the job of a child.
 type job struct {
 	Do         string        `json:"do"`  // see doJob
-	Dir        string        `json:"dir"` // tail: directory of the queue, or empty for the standard input; components: URL of the engine
+	Dir        string        `json:"dir"` // tail: directory of the queue, or empty for the standard input; workers: URL of the engine
 	Durability string        `json:"durability,omitempty"`
 	Calls      []int         `json:"calls,omitempty"`  // size: read memory after these numbers of calls, which must increase
 	Actors     int           `json:"actors,omitempty"` // size: or after one call to each of this number of actors
@@ -84,7 +84,7 @@ func doJob(args []string) error {
 	case "application":
 		err = serveApplication()
 	case "host", "holder", "candidate":
-		err = j.component(ctx)
+		err = j.worker(ctx)
 	case "responder":
 		err = j.respond(ctx)
 	default:

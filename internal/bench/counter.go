@@ -32,8 +32,8 @@ func (c *Counter) Add(ctx context.Context, in Add) (int64, error) {
 }
 
 // config returns the configuration of the benchmarks' applications.
-func config(component string) pawl.Config {
-	return pawl.Config{App: "bench", Component: component, Logger: slog.New(slog.DiscardHandler)}
+func config(worker string) pawl.Config {
+	return pawl.Config{App: "bench", Component: worker, Logger: slog.New(slog.DiscardHandler)}
 }
 
 // open starts an application of counters in dir.

@@ -13,12 +13,12 @@
 //     compared with bare TCP.
 //   - [HTTP] measures calls over HTTP to an application behind pawl run, compared with
 //     bare HTTP.
-//   - [Serve] measures the durable counter in a component behind pawl serve, compared
+//   - [Serve] measures the durable counter in a worker behind pawl serve, compared
 //     with one process.
-//   - [Recovery] measures the time from the failure of a component, or of the server,
+//   - [Recovery] measures the time from the failure of a worker, or of the server,
 //     to the next answer.
 //   - [Kafka] measures calls and failures on Kafka and Redis, compared with bare Kafka
-//     and direct HTTP. Its jobs run on any engine of package keeper (shared.go).
+//     and direct HTTP. Its jobs run on any engine of package leader (shared.go).
 //   - [Checkpoint] measures the effect of checkpoints on calls.
 //   - [Neighbours] measures the effect of other requests on calls to a quiet actor.
 //

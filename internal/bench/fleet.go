@@ -13,17 +13,17 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
-// fleet holds the processes on an engine that any process can take over. The keeper and the candidate that follows
+// fleet holds the processes on an engine that any process can take over. The leader and the candidate that follows
 // it host no actors, so that every call crosses the network four times.
 type fleet struct {
 	site
-	engine                  string // URL without the parameter keeper
-	keeper, candidate, host *spawn.Process
+	engine                  string // URL without the parameter leader
+	leader, candidate, host *spawn.Process
 	web                     *target   // the host, without Pawl
 	app                     *pawl.App // the client, in this process
 }
 
-// url returns the URL for a process with a value of the parameter keeper.
+// url returns the URL for a process with a value of the parameter leader.
 func (f *fleet) url(role string) string {
 	if strings.Contains(f.engine, "?") {
 		return f.engine + "&keeper=" + role
@@ -51,9 +51,9 @@ func (f *fleet) open(ctx context.Context) (err error) {
 	})
 }
 
-// nextCandidate starts a candidate, after the previous one has become the keeper.
+// nextCandidate starts a candidate, after the previous one has become the leader.
 func (f *fleet) nextCandidate(ctx context.Context) (err error) {
-	f.keeper = f.candidate
+	f.leader = f.candidate
 	f.candidate, _, err = f.child(ctx, job{Do: "candidate", Dir: f.url("prefer")})
 	return err
 }
@@ -68,7 +68,7 @@ func (f *fleet) close() {
 }
 
 func (f *fleet) counting() *counting {
-	return &counting{app: f.app, parts: map[string]int{"host": f.host.PID(), "keeper": f.keeper.PID(), "candidate": f.candidate.PID()}}
+	return &counting{app: f.app, parts: map[string]int{"host": f.host.PID(), "keeper": f.leader.PID(), "candidate": f.candidate.PID()}}
 }
 
 // direct exchanges the message with the host over HTTP.
@@ -80,9 +80,9 @@ func (f *fleet) direct(ctx context.Context) error {
 	return echoed(strconv.ParseUint(string(b), 10, 64))
 }
 
-// killComponent returns the time from the kill of a component that runs a method until another one has answered
+// killWorker returns the time from the kill of a worker that runs a method until another one has answered
 // the call.
-func (f *fleet) killComponent(ctx context.Context) (time.Duration, error) {
+func (f *fleet) killWorker(ctx context.Context) (time.Duration, error) {
 	ctx = f.app.Context(ctx)
 	victim, _, err := f.child(ctx, job{Do: "holder", Dir: f.url("no")})
 	if err != nil {
@@ -103,7 +103,7 @@ func (f *fleet) killComponent(ctx context.Context) (time.Duration, error) {
 	return time.Since(begun), err
 }
 
-// outage ends the keeper of a number of live actors while a client calls without pause, and returns the longest
+// outage ends the leader of a number of live actors while a client calls without pause, and returns the longest
 // time without an answer. Each call must count once.
 func (f *fleet) outage(ctx context.Context, live int, end func()) (longest time.Duration, err error) {
 	ctx = f.app.Context(ctx)
@@ -113,12 +113,12 @@ func (f *fleet) outage(ctx context.Context, live int, end func()) (longest time.
 		return 0, err
 	}
 	var ended atomic.Bool
-	go func() { // returns with the keeper's process, which close kills at the latest
+	go func() { // returns with the leader's process, which close kills at the latest
 		end()
 		ended.Store(true)
 	}()
 	for last := false; !last; want++ {
-		last = ended.Load() // then only the next keeper can answer
+		last = ended.Load() // then only the next leader can answer
 		begun := time.Now()
 		if _, err := pawl.Call(ctx, ref, (*Counter).Add, Add{Amount: 1}); err != nil {
 			return 0, err

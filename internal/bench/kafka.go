@@ -27,8 +27,8 @@ type KafkaOptions struct {
 }
 
 // Kafka measures the engine on Kafka and Redis: a call compared with a bare request and response over Kafka and with
-// direct HTTP, the processor time of calls of many clients without that of the servers, calls while components join
-// and leave, and the time without answers when a component is killed, the keeper is killed, or the keeper leaves.
+// direct HTTP, the processor time of calls of many clients without that of the servers, calls while workers join
+// and leave, and the time without answers when a worker is killed, the leader is killed, or the leader leaves.
 func Kafka(ctx context.Context, o KafkaOptions) (r *rounds.Report, err error) {
 	switch err = o.validate(); {
 	case err != nil:

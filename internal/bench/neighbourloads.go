@@ -129,7 +129,7 @@ func openNeighbourhood(ctx context.Context, dir string, o *NeighboursOptions) (_
 	if n.eng, err = engine.Open(ctx, u.String(), engine.Options{App: cfg.App, Logger: cfg.Logger}); err != nil {
 		return nil, err
 	}
-	if n.s, err = n.eng.Join(ctx, engine.Component{Name: "neighbour", Types: []engine.Type{{Name: caller}}}, idleHandler{}); err != nil {
+	if n.s, err = n.eng.Join(ctx, engine.Worker{Name: "neighbour", Types: []engine.Type{{Name: caller}}}, idleHandler{}); err != nil {
 		return nil, err
 	}
 	n.op = n.s.Operator()
@@ -354,19 +354,19 @@ func (n *neighbourhood) waitMany(ctx context.Context) error {
 func (n *neighbourhood) writeMany(ctx context.Context) error {
 	writes := make([]engine.Write, mailbox)
 	for i := range writes {
-		writes[i] = engine.Write{Key: engine.Key{Cell: "map", Entry: strconv.Itoa(i), InMap: true}, Value: []byte("value")}
+		writes[i] = engine.Write{Key: engine.Key{Field: "map", Entry: strconv.Itoa(i), InMap: true}, Value: []byte("value")}
 	}
 	return n.op.Write(ctx, engine.Actor{Type: absent, ID: "written"}, writes)
 }
 
-// joinFail lets a component join that hosts the type of the waiting invocations, and
+// joinFail lets a worker join that hosts the type of the waiting invocations, and
 // fail.
 func (n *neighbourhood) joinFail(ctx context.Context) error {
 	eng, ok := n.eng.(interface{ Fail(s engine.Session) error })
 	if !ok {
 		return fmt.Errorf("%T has no components that fail", n.eng)
 	}
-	s, err := n.eng.Join(ctx, engine.Component{Name: "visitor", Types: []engine.Type{{Name: absent}}}, idleHandler{})
+	s, err := n.eng.Join(ctx, engine.Worker{Name: "visitor", Types: []engine.Type{{Name: absent}}}, idleHandler{})
 	if err != nil {
 		return err
 	}
@@ -388,7 +388,7 @@ func (n *neighbourhood) checkpoint(ctx context.Context) error {
 // writeLarge writes a large value. Repeated without pause, it writes faster than a disk.
 func (n *neighbourhood) writeLarge(ctx context.Context) error {
 	return n.op.Write(ctx, engine.Actor{Type: absent, ID: "written"}, []engine.Write{{
-		Key: engine.Key{Cell: "cell"}, Value: make([]byte, 64<<10),
+		Key: engine.Key{Field: "cell"}, Value: make([]byte, 64<<10),
 	}})
 }
 

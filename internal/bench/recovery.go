@@ -32,7 +32,7 @@ type RecoveryOptions struct {
 
 // Recovery measures the effect of failures on callers: the time from kill -9 or SIGSTOP
 // of the pair that runs a method until another pair answers the call; and the same for
-// the server. It also measures calls while other components join and leave. The longest
+// the server. It also measures calls while other workers join and leave. The longest
 // time of all rounds is shown with the medians.
 func Recovery(ctx context.Context, o RecoveryOptions) (*rounds.Report, error) {
 	if o.Pawl == "" {

@@ -97,7 +97,7 @@ func (o *ServeOptions) job(name string, all []*counting, do func(context.Context
 	return j
 }
 
-// client starts a server and a component with the counters, and joins as a client.
+// client starts a server and a worker with the counters, and joins as a client.
 func (s *site) client(ctx context.Context) (*counting, error) {
 	data := filepath.Join(s.dir, s.durability+"-served")
 	server, err := s.serve(ctx, data)

@@ -21,7 +21,7 @@ type SharedOptions struct {
 	Clients  []int         // of the jobs with many clients; default 64 and 1,024
 	Keys     int           // actors of those jobs; default 1,000
 	Duration time.Duration // of a round of those jobs; default 1 s
-	Live     int           // actors in memory when the keeper ends; default 100,000
+	Live     int           // actors in memory when the leader ends; default 100,000
 	// Progress is called with the current measurement and its progress, from 0 to 1.
 	Progress func(what string, done float64, ops int64)
 }
@@ -41,7 +41,7 @@ func (o *SharedOptions) validate() error {
 // message is the request and the response of a single client: 20 bytes in JSON.
 const message = 1<<64 - 1
 
-// run measures the empty engine at a URL, which may be of any scheme of package keeper. A call is compared with the
+// run measures the empty engine at a URL, which may be of any scheme of package leader. A call is compared with the
 // bare sides, which use the system below the engine directly.
 func (o *SharedOptions) run(ctx context.Context, title, engine string, bare ...rounds.Side) (*rounds.Report, error) {
 	f := &fleet{site: site{pawl: o.Pawl}, engine: engine}
@@ -70,10 +70,10 @@ func (o *SharedOptions) run(ctx context.Context, title, engine string, bare ...r
 	}
 	return rounds.Run(ctx, title, append(jobs,
 		visits(f.url("no"), calls(visitedClients)),
-		rounds.Job{Name: "component", Sides: []rounds.Side{failure("killed", 1, f.killComponent)}},
+		rounds.Job{Name: "component", Sides: []rounds.Side{failure("killed", 1, f.killWorker)}},
 		rounds.Job{Name: fmt.Sprintf("keeper of %d actors", o.Live), Sides: []rounds.Side{
-			failure("killed", 1, func(ctx context.Context) (time.Duration, error) { return f.outage(ctx, o.Live, f.keeper.Kill) }),
-			failure("leaves", 1, func(ctx context.Context) (time.Duration, error) { return f.outage(ctx, o.Live, f.keeper.Stop) }),
+			failure("killed", 1, func(ctx context.Context) (time.Duration, error) { return f.outage(ctx, o.Live, f.leader.Kill) }),
+			failure("leaves", 1, func(ctx context.Context) (time.Duration, error) { return f.outage(ctx, o.Live, f.leader.Stop) }),
 		}},
 	), o.Rounds, o.Progress)
 }

@@ -10,18 +10,18 @@ import (
 	"github.com/pawl-go/pawl/internal/bench/rounds"
 )
 
-// Visitor is hosted by the components that join and leave, and never called.
+// Visitor is hosted by the workers that join and leave, and never called.
 type Visitor struct{}
 
 // Visit does nothing.
 func (*Visitor) Visit(context.Context, pawl.None) (pawl.None, error) { return pawl.None{}, nil }
 
 const (
-	visitEvery     = 50 * time.Millisecond // time between two joins; the components leave at once
+	visitEvery     = 50 * time.Millisecond // time between two joins; the workers leave at once
 	visitedClients = 4                     // clients that call meanwhile
 )
 
-// visits returns the job that measures calls while other components join and leave an engine, and while none do.
+// visits returns the job that measures calls while other workers join and leave an engine, and while none do.
 func visits(engine string, calls func(context.Context) (rounds.Figure, error)) rounds.Job {
 	visited := func(ctx context.Context) (rounds.Figure, error) {
 		done, ended := make(chan struct{}), make(chan error, 1)
@@ -35,7 +35,7 @@ func visits(engine string, calls func(context.Context) (rounds.Figure, error)) r
 	}}
 }
 
-// visit lets components join and leave until done is closed.
+// visit lets workers join and leave until done is closed.
 func visit(ctx context.Context, url string, done <-chan struct{}) error {
 	tick := time.NewTicker(visitEvery)
 	defer tick.Stop()

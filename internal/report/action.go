@@ -8,31 +8,31 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// Action is an action of a step, of which at least one try has ended.
+// Action is an action of a step, of which at least one attempt has ended.
 type Action struct {
 	Name     string          `json:"name"`
 	Key      string          `json:"key"`    // its idempotency key
 	Status   engine.Status   `json:"status"` // retrying, done or failed
-	Tries    int             `json:"tries"`  // that have ended
-	Began    time.Time       `json:"began"`  // the first try
-	Ended    time.Time       `json:"ended"`  // the newest try
-	Ran      time.Duration   `json:"ran_ns"` // the newest try
+	Attempts int             `json:"tries"`  // that have ended
+	Began    time.Time       `json:"began"`  // the first attempt
+	Ended    time.Time       `json:"ended"`  // the newest attempt
+	Ran      time.Duration   `json:"ran_ns"` // the newest attempt
 	Next     time.Time       `json:"next,omitzero"`
-	Doubt    bool            `json:"doubt,omitempty"` // it has failed, but an earlier try may have happened
+	Doubt    bool            `json:"doubt,omitempty"` // it has failed, but an earlier attempt may have happened
 	Value    json.RawMessage `json:"value,omitempty"` // absent if it is longer than 4 KiB
 	Size     int             `json:"size,omitempty"`  // of such a value
-	Failures []Try           `json:"failures,omitempty"`
+	Failures []Attempt       `json:"failures,omitempty"`
 	Undo     *Undo           `json:"undo,omitempty"`
 
 	id engine.ID
 }
 
-// Try is a failed try of an action. A history has the first 5 and the last 15.
-type Try struct {
-	Try   int           `json:"try"`
-	Time  time.Time     `json:"time"` // of its end
-	Ran   time.Duration `json:"ran_ns"`
-	Error string        `json:"error"`
+// Attempt is a failed attempt of an action. A history has the first 5 and the last 15.
+type Attempt struct {
+	Attempt int           `json:"try"`
+	Time    time.Time     `json:"time"` // of its end
+	Ran     time.Duration `json:"ran_ns"`
+	Error   string        `json:"error"`
 }
 
 // Undo is the tell that takes back an action or a call. It has an id once it is sent.
@@ -53,9 +53,9 @@ type Owed struct {
 }
 
 const (
-	mostActions = 200 // of a step: the first 100 and the last 100
-	mostTries   = 20
-	mostValue   = 4 << 10
+	mostActions  = 200 // of a step: the first 100 and the last 100
+	mostAttempts = 20
+	mostValue    = 4 << 10
 )
 
 // Short returns a value, or nil if it is too long for a report.
@@ -66,7 +66,7 @@ func Short(value json.RawMessage) json.RawMessage {
 	return slices.Clone(value)
 }
 
-// acted takes the end of a try.
+// acted takes the end of an attempt.
 func (s *Step) acted(e *engine.Event, d *Detail) {
 	i := slices.IndexFunc(s.Actions, func(a Action) bool { return a.id == d.Key })
 	if i < 0 {
@@ -76,7 +76,7 @@ func (s *Step) acted(e *engine.Event, d *Detail) {
 		i, s.Actions = len(s.Actions), append(s.Actions, Action{id: d.Key, Name: e.Name, Key: d.Key.String(), Began: e.Time.Add(-e.Ran)})
 	}
 	a := &s.Actions[i]
-	a.Tries = max(a.Tries+1, int(e.Attempt))
+	a.Attempts = max(a.Attempts+1, int(e.Attempt))
 	a.Status, a.Ended, a.Ran, a.Next, a.Doubt = engine.StatusDone, e.Time, e.Ran, e.Due, d.Doubt
 	if e.Failure == nil {
 		if a.Value = Short(d.Value); a.Value == nil {
@@ -87,10 +87,10 @@ func (s *Step) acted(e *engine.Event, d *Detail) {
 	if a.Status = engine.StatusRetrying; e.Due.IsZero() {
 		a.Status = engine.StatusFailed
 	}
-	if len(a.Failures) == mostTries {
+	if len(a.Failures) == mostAttempts {
 		a.Failures = slices.Delete(a.Failures, 5, 6)
 	}
-	a.Failures = append(a.Failures, Try{a.Tries, e.Time, e.Ran, text(e.Failure)})
+	a.Failures = append(a.Failures, Attempt{a.Attempts, e.Time, e.Ran, text(e.Failure)})
 }
 
 // UndoOf describes an undo that is not sent yet.

@@ -81,7 +81,7 @@ func (d *Diary) wrote(e *engine.Event, by *Step) {
 		clear(d.writers)
 	}
 	for _, c := range e.Changes {
-		w := Writer{Key: c.Cell, Time: e.Time, Method: e.Method, Person: e.Person}
+		w := Writer{Key: c.Field, Time: e.Time, Method: e.Method, Person: e.Person}
 		if by != nil {
 			w.ID = by.ID
 		}

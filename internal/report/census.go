@@ -38,19 +38,19 @@ type Call struct {
 
 // Stop describes the end of a chain of waiting calls.
 type Stop struct {
-	State       string    `json:"state"` // the status of the call, or one of the states below
-	Missing     string    `json:"missing,omitempty"`
-	Limit       string    `json:"limit,omitempty"`
-	Began       time.Time `json:"began,omitzero"`
-	Attempts    uint32    `json:"attempts,omitempty"`
-	NextAttempt time.Time `json:"next_attempt,omitzero"`
-	Action      string    `json:"action,omitempty"`  // that is tried again
-	Tries       uint32    `json:"tries,omitempty"`   // of that action, or else attempts, that have ended with an error
-	Streak      uint32    `json:"streak,omitempty"`  // see engine.Result.Streak
-	Paused      bool      `json:"paused,omitempty"`  // of a limit: by an operator
-	Stalled     string    `json:"stalled,omitempty"` // why a run of a workflow makes no step
-	InARow      uint32    `json:"-"`                 // see Problem
-	Lack        Lack      `json:"-"`                 // with Missing
+	State          string    `json:"state"` // the status of the call, or one of the states below
+	Missing        string    `json:"missing,omitempty"`
+	Limit          string    `json:"limit,omitempty"`
+	Began          time.Time `json:"began,omitzero"`
+	Attempts       uint32    `json:"attempts,omitempty"`
+	NextAttempt    time.Time `json:"next_attempt,omitzero"`
+	Action         string    `json:"action,omitempty"`  // that is tried again
+	ActionAttempts uint32    `json:"tries,omitempty"`   // of that action, or else attempts, that have ended with an error
+	Streak         uint32    `json:"streak,omitempty"`  // see engine.Result.Streak
+	Paused         bool      `json:"paused,omitempty"`  // of a limit: by an operator
+	Stalled        string    `json:"stalled,omitempty"` // why a run of a workflow makes no step
+	InARow         uint32    `json:"-"`                 // see Problem
+	Lack           Lack      `json:"-"`                 // with Missing
 }
 
 // The states of a Stop that are not statuses.
@@ -68,7 +68,7 @@ const (
 type Census struct {
 	At    time.Time
 	Calls []Call
-	Lines map[string]int // number of calls in line, by component
+	Lines map[string]int // number of calls in line, by worker
 	// The numbers of the queued tells and of the parked ones that are on disk, and so not in Calls.
 	Backlog, ParkedOnDisk int
 	Changes               []Change // the newest ones
@@ -105,7 +105,7 @@ func (c *Census) AddUnwoken(typ string, runs int, since time.Time) {
 type RunCounts struct {
 	Sleeping int // for a time, and nothing else
 	Waiting  int // for an answer or a delegate
-	Retrying int // for the next try of an action; a census leaves out those that are among its calls
+	Retrying int // for the next attempt of an action; a census leaves out those that are among its calls
 	Overdue  int // the wait has been over for OverdueAfter, and the run has not continued
 	// Held counts the runs that have not begun, and wait on disk until there is room. The oldest has waited for HeldFor.
 	Held    int
@@ -194,10 +194,10 @@ func text(f *engine.Failure) string {
 	return s
 }
 
-// Change says that a component has joined, has left or was lost.
+// Change says that a worker has joined, has left or was lost.
 type Change struct {
-	Time      time.Time        `json:"time"`
-	Event     engine.EventKind `json:"event"`
-	Component string           `json:"component"`
-	Version   string           `json:"version,omitempty"`
+	Time    time.Time        `json:"time"`
+	Event   engine.EventKind `json:"event"`
+	Worker  string           `json:"component"`
+	Version string           `json:"version,omitempty"`
 }

@@ -20,7 +20,7 @@ const (
 // suspect reports whether processes keep dying while the call runs.
 func (x *Call) suspect() bool { return x.Lost >= leastLost && x.Status.InFlow() }
 
-// countDeaths sets the fields about deaths. Components that fail within a second count once: they have one cause.
+// countDeaths sets the fields about deaths. Workers that fail within a second count once: they have one cause.
 func (c *Census) countDeaths(out *Problems) {
 	groups := map[string]*Problem{}
 	for i := range c.Calls {

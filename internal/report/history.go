@@ -26,7 +26,7 @@ type Step struct {
 	Notes  []Note          `json:"notes,omitempty"`
 	Person string          `json:"person,omitempty"` // the operator that has requested it
 	Caller *Name           `json:"caller,omitempty"` // in an ActorHistory; in a story, the caller or sender of an outermost step
-	Wrote  []string        `json:"wrote,omitempty"`  // names of cells
+	Wrote  []string        `json:"wrote,omitempty"`  // names of durable fields
 	Input  json.RawMessage `json:"input,omitempty"`  // only of the invocation that was asked for
 
 	Why       string     `json:"why,omitempty"` // it has not ended
@@ -113,7 +113,7 @@ func (s *Step) apply(e *engine.Event) {
 	if s.Method == engine.WorkflowMethod && !s.waited(e) {
 		return
 	}
-	if s.Status = cmp.Or(e.Status(), s.Status); e.Kind != engine.EventAction { // an action counts its own tries
+	if s.Status = cmp.Or(e.Status(), s.Status); e.Kind != engine.EventAction { // an action counts its own attempts
 		s.Attempts = max(s.Attempts, e.Attempt)
 	}
 	if e.Ran > 0 || e.Attempt > 0 {
@@ -124,8 +124,8 @@ func (s *Step) apply(e *engine.Event) {
 		return
 	case engine.EventWrite:
 		for _, c := range e.Changes {
-			if len(s.Wrote) < 20 && !slices.Contains(s.Wrote, c.Cell) {
-				s.Wrote = append(s.Wrote, c.Cell)
+			if len(s.Wrote) < 20 && !slices.Contains(s.Wrote, c.Field) {
+				s.Wrote = append(s.Wrote, c.Field)
 			}
 		}
 		return

@@ -29,7 +29,7 @@ func (t *Times) add(x *Times) {
 
 func joinMethods(list, more []MethodStats) []MethodStats {
 	return join(list, more, func(m MethodStats) methodName { return methodName{m.Type, m.Method} }, func(sum *MethodStats, m MethodStats) {
-		sum.Count, sum.Errors, sum.FailedTries, sum.Rate = sum.Count+m.Count, sum.Errors+m.Errors, sum.FailedTries+m.FailedTries, sum.Rate+m.Rate
+		sum.Count, sum.Errors, sum.FailedAttempts, sum.Rate = sum.Count+m.Count, sum.Errors+m.Errors, sum.FailedAttempts+m.FailedAttempts, sum.Rate+m.Rate
 		sum.Line.add(&m.Line)
 		sum.Work.add(&m.Work)
 		sum.Whole.add(&m.Whole)
@@ -39,7 +39,7 @@ func joinMethods(list, more []MethodStats) []MethodStats {
 	})
 }
 
-// mergeStats adds the points of equal times. The series of the shards differ in length, since each begins when its keeper has
+// mergeStats adds the points of equal times. The series of the shards differ in length, since each begins when its leader has
 // opened the engine.
 func mergeStats(_ *engine.Inquiry, parts []StatsPart) *Stats {
 	sum := &Stats{Interval: parts[0].Interval, Methods: []MethodStats{}, Actors: []Pace{}}
@@ -56,7 +56,7 @@ func mergeStats(_ *engine.Inquiry, parts []StatsPart) *Stats {
 		for i, x := range p.Series {
 			if at := offset + i; at >= 0 && at < len(times) {
 				s := &sum.Series[at]
-				s.Count, s.Errors, s.FailedTries = s.Count+x.Count, s.Errors+x.Errors, s.FailedTries+x.FailedTries
+				s.Count, s.Errors, s.FailedAttempts = s.Count+x.Count, s.Errors+x.Errors, s.FailedAttempts+x.FailedAttempts
 				times[at].add(&p.Points[i])
 			}
 		}
@@ -92,7 +92,7 @@ func mergeTotals(_ *engine.Inquiry, parts []Totals) *Totals {
 		sum.Replicated, sum.Dying = sum.Replicated && p.Replicated, sum.Dying || p.Dying
 		sum.Methods = joinMethods(sum.Methods, p.Methods)
 		sum.Waiting, sum.Retrying, sum.Unhosted = sum.Waiting+p.Waiting, sum.Retrying+p.Retrying, sum.Unhosted+p.Unhosted
-		sum.Tries, sum.InTrouble, sum.Longest = max(sum.Tries, p.Tries), sum.InTrouble+p.InTrouble, max(sum.Longest, p.Longest)
+		sum.Attempts, sum.InTrouble, sum.Longest = max(sum.Attempts, p.Attempts), sum.InTrouble+p.InTrouble, max(sum.Longest, p.Longest)
 		sum.Faults += p.Faults
 		r := &sum.Runs
 		r.Sleeping, r.Waiting, r.Retrying, r.Overdue = r.Sleeping+p.Runs.Sleeping, r.Waiting+p.Runs.Waiting, r.Retrying+p.Runs.Retrying, r.Overdue+p.Runs.Overdue

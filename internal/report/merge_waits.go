@@ -180,6 +180,6 @@ func (all causes) add(problems []*Problem) {
 		g.Count, g.Held = g.Count+x.Count, g.Held+x.Held
 		g.InTrouble, g.InARow = g.InTrouble+x.InTrouble, max(g.InARow, x.InARow)
 		g.Actors = g.Actors[:min(len(g.Actors), mostActors)]
-		g.Action, g.Tries, g.Deaths, g.Next = cmp.Or(g.Action, x.Action), max(g.Tries, x.Tries), max(g.Deaths, x.Deaths), earlier(g.Next, x.Next)
+		g.Action, g.Attempts, g.Deaths, g.Next = cmp.Or(g.Action, x.Action), max(g.Attempts, x.Attempts), max(g.Deaths, x.Deaths), earlier(g.Next, x.Next)
 	}
 }

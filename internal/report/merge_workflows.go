@@ -71,7 +71,7 @@ func mergeReleases(_ *engine.Inquiry, parts []Releases) Releases {
 }
 
 func (r *Release) add(x Release) {
-	r.Components, r.Barred, r.Runs = max(r.Components, x.Components), r.Barred || x.Barred, r.Runs+x.Runs // a component joins each shard
+	r.Workers, r.Barred, r.Runs = max(r.Workers, x.Workers), r.Barred || x.Barred, r.Runs+x.Runs // a worker joins each shard
 	r.Current, r.Retiring, r.CanGo = r.Current && x.Current, r.Retiring && x.Retiring, r.CanGo && x.CanGo
 	r.AddSchedules(x.Schedules, x.ExampleSchedule)
 	r.NeededBy = join(r.NeededBy, x.NeededBy, func(n Need) [3]string { return [3]string{n.Workflow, n.Step, n.DiffersOn} }, func(n *Need, x Need) {

@@ -51,16 +51,16 @@ const (
 
 // tally counts the steps of one method in a time.
 type tally[N uint32 | uint64] struct {
-	start         int64 // Unix nanoseconds
-	count, errors N
-	failedTries   N // of actions, and attempts, after which another follows
-	times         [histograms]histogram[N]
+	start          int64 // Unix nanoseconds
+	count, errors  N
+	failedAttempts N // of actions, and attempts, after which another follows
+	times          [histograms]histogram[N]
 }
 
 func (t *tally[N]) add(x *tally[uint32]) {
 	t.count += N(x.count)
 	t.errors += N(x.errors)
-	t.failedTries += N(x.failedTries)
+	t.failedAttempts += N(x.failedAttempts)
 	for i := range t.times {
 		h, from := &t.times[i], &x.times[i]
 		h.sum, h.max = h.sum+from.sum, max(h.max, from.max)
@@ -83,7 +83,7 @@ type methodName struct{ typ, method string }
 
 // turn begins the interval of a time.
 func (m *Method) turn(at int64) {
-	if m.now.count > 0 || m.now.failedTries > 0 {
+	if m.now.count > 0 || m.now.failedAttempts > 0 {
 		m.total.add(&m.now)
 		m.long.add(&m.now)
 		m.hour = keep(m.hour, m.now, time.Hour)
@@ -142,9 +142,9 @@ func (m *Meter) tallyAt(r *engine.Request, at int64) *tally[uint32] {
 	return &x.now
 }
 
-// ObserveFailedTry counts an attempt, or a try of an action, that has failed and is repeated.
-func (m *Meter) ObserveFailedTry(r *engine.Request, at time.Time) {
-	m.tallyAt(r, at.UnixNano()).failedTries++
+// ObserveFailedAttempt counts an attempt, or an attempt of an action, that has failed and is repeated.
+func (m *Meter) ObserveFailedAttempt(r *engine.Request, at time.Time) {
+	m.tallyAt(r, at.UnixNano()).failedAttempts++
 }
 
 // Observe counts a step.

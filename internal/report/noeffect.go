@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
-// An action whose tries have all ended as not done, as with status 429, is not in doubt when its attempts are used up.
+// An action whose action attempts have all ended as not done, as with status 429, is not in doubt when its attempts are used up.
 
 const causeWithoutEffect = "An action used up its attempts, and none of them had an effect."
 

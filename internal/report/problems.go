@@ -18,7 +18,7 @@ type Problems struct {
 	Reports  int        `json:"reports,omitempty"` // the reports among the parked ones
 	Runs     int        `json:"runs,omitempty"`    // the runs of workflows among the parked ones
 	Items    []*Problem `json:"items"`             // the 100 largest of those
-	Retrying int        `json:"retrying"`          // an attempt or a try of an action has failed, and another follows
+	Retrying int        `json:"retrying"`          // an attempt or an attempt of an action has failed, and another follows
 	Failing  []*Problem `json:"failing"`           // the 100 largest causes of those
 	OnDisk   int        `json:"on_disk,omitempty"` // further failed tells, which are parked on disk and in no group
 
@@ -61,12 +61,12 @@ type Problem struct {
 	Methods []MethodCount `json:"methods,omitempty"`
 
 	// Only those that keep failing have these.
-	Action string    `json:"action,omitempty"` // empty if the method fails
-	Tries  uint32    `json:"tries,omitempty"`  // the most tries, or attempts, that have failed for one
-	Next   time.Time `json:"next,omitzero"`    // the earliest next try
+	Action   string    `json:"action,omitempty"` // empty if the method fails
+	Attempts uint32    `json:"tries,omitempty"`  // the most action attempts, or attempts, that have failed for one
+	Next     time.Time `json:"next,omitzero"`    // the earliest next attempt
 	// InTrouble counts those whose action has failed ten times in a row, without progress or a requested wait in between.
 	InTrouble int `json:"in_trouble,omitempty"`
-	// InARow is Tries without those before an action's last progress or requested wait, so it is 0 for polling.
+	// InARow is Attempts without those before an action's last progress or requested wait, so it is 0 for polling.
 	InARow uint32 `json:"in_a_row,omitempty"`
 
 	Deaths uint32 `json:"deaths,omitempty"` // of suspects: the most that one has run during
@@ -115,7 +115,7 @@ func AsReport(r *engine.Request) *Report {
 
 // failing reports whether the call has had a failure of its own, and will try again.
 func (x *Call) failing() bool {
-	return x.Status == engine.StatusRetrying && x.Stop != nil && x.Stop.Tries > 0
+	return x.Status == engine.StatusRetrying && x.Stop != nil && x.Stop.ActionAttempts > 0
 }
 
 // Problems groups the parked, the stalled and the failing invocations.
@@ -147,7 +147,7 @@ func (c *Census) Problems() *Problems {
 			if x.Stop.Streak >= fate.TroubleAfter {
 				g.InTrouble++
 			}
-			of[i], g.Action, g.Tries, g.InARow = g, x.Stop.Action, max(g.Tries, x.Stop.Tries), max(g.InARow, x.Stop.InARow)
+			of[i], g.Action, g.Attempts, g.InARow = g, x.Stop.Action, max(g.Attempts, x.Stop.ActionAttempts), max(g.InARow, x.Stop.InARow)
 		}
 	}
 	c.countHeld(of)

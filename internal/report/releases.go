@@ -14,11 +14,11 @@ type Releases struct {
 
 // Release is a version, with the open runs that depend on it.
 type Release struct {
-	Version    string `json:"version"`    // empty for the components that state none
-	Components int    `json:"components"` // that are up
-	Barred     bool   `json:"barred"`     // it gets no work
-	Runs       int    `json:"runs"`       // the open and parked runs that it has continued last, or has started if they have not begun
-	NeededBy   []Need `json:"needed_by"`  // those of them that another release cannot continue, the most frequent first
+	Version  string `json:"version"`    // empty for the workers that state none
+	Workers  int    `json:"components"` // that are up
+	Barred   bool   `json:"barred"`     // it gets no work
+	Runs     int    `json:"runs"`       // the open and parked runs that it has continued last, or has started if they have not begun
+	NeededBy []Need `json:"needed_by"`  // those of them that another release cannot continue, the most frequent first
 	// Summary says that in a sentence; empty if no run needs the release.
 	Summary string `json:"summary"`
 

@@ -128,14 +128,14 @@ func TestEqualFailuresAreOneProblem(t *testing.T) {
 		c.Calls = append(c.Calls, Call{
 			Request: request("Order", fmt.Sprint(i), "Place"), Status: engine.StatusRetrying, On: -1,
 			Error: &engine.Failure{Message: fmt.Sprintf(`action "charge": request %d: 503`, 7*i)},
-			Stop:  &Stop{Action: "charge", Tries: uint32(1 + i%9), NextAttempt: start.Add(time.Duration(2000-i) * time.Second)},
+			Stop:  &Stop{Action: "charge", ActionAttempts: uint32(1 + i%9), NextAttempt: start.Add(time.Duration(2000-i) * time.Second)},
 		})
 	}
 	c.Calls = append(c.Calls,
 		Call{Request: request("Cart", "a", "Buy"), On: 1001}, Call{Request: request("Order", "7", "Show"), On: 7, InLine: true},
 		Call{Request: request("Order", "x", "Place"), Status: engine.StatusRetrying, On: -1, Stop: &Stop{}}) // after a crash
 	p := c.Problems()
-	if g := p.Failing[0]; p.Retrying != 1000 || len(p.Failing) != 1 || g.Count != 1000 || g.Tries != 9 || g.Held != 2 || g.Next.Sub(start) != 1001*time.Second || c.Waits().Retrying != 1000 {
+	if g := p.Failing[0]; p.Retrying != 1000 || len(p.Failing) != 1 || g.Count != 1000 || g.Attempts != 9 || g.Held != 2 || g.Next.Sub(start) != 1001*time.Second || c.Waits().Retrying != 1000 {
 		t.Errorf("%+v, the first is %+v", p, g)
 	}
 }

@@ -20,26 +20,26 @@ type Stats struct {
 
 // Point sums up all methods for one interval.
 type Point struct {
-	At          time.Time     `json:"at"`
-	Count       uint64        `json:"count"`
-	Errors      uint64        `json:"errors"`
-	FailedTries uint64        `json:"failed_tries"`
-	P50         time.Duration `json:"p50_ns,omitempty"` // as in Stats.Outside
-	P99         time.Duration `json:"p99_ns,omitempty"`
+	At             time.Time     `json:"at"`
+	Count          uint64        `json:"count"`
+	Errors         uint64        `json:"errors"`
+	FailedAttempts uint64        `json:"failed_tries"`
+	P50            time.Duration `json:"p50_ns,omitempty"` // as in Stats.Outside
+	P99            time.Duration `json:"p99_ns,omitempty"`
 }
 
 // MethodStats describes the steps of one method.
 type MethodStats struct {
-	Type        string   `json:"type"`
-	Method      string   `json:"method"`
-	Count       uint64   `json:"count"`
-	Errors      uint64   `json:"errors"`
-	FailedTries uint64   `json:"failed_tries"`     // attempts and tries of actions that were repeated
-	Rate        float64  `json:"rate"`             // steps a second
-	Line        Times    `json:"line"`             // from the request to the beginning of the last attempt
-	Work        Times    `json:"work"`             // of that attempt, without the waits for callees
-	Whole       Times    `json:"whole"`            // from the request to the outcome
-	Counts      []uint32 `json:"counts,omitempty"` // for each point of the series
+	Type           string   `json:"type"`
+	Method         string   `json:"method"`
+	Count          uint64   `json:"count"`
+	Errors         uint64   `json:"errors"`
+	FailedAttempts uint64   `json:"failed_tries"`     // attempts of methods and of actions that were repeated
+	Rate           float64  `json:"rate"`             // steps a second
+	Line           Times    `json:"line"`             // from the request to the beginning of the last attempt
+	Work           Times    `json:"work"`             // of that attempt, without the waits for callees
+	Whole          Times    `json:"whole"`            // from the request to the outcome
+	Counts         []uint32 `json:"counts,omitempty"` // for each point of the series
 }
 
 // Times is a histogram. Its quantiles are interpolated within a bucket.
@@ -70,7 +70,7 @@ func (h *histogram[N]) quantile(q float64) time.Duration {
 
 func (m *Method) stats(t *tally[uint64]) MethodStats {
 	return MethodStats{
-		Type: m.name.typ, Method: m.name.method, Count: t.count, Errors: t.errors, FailedTries: t.failedTries,
+		Type: m.name.typ, Method: m.name.method, Count: t.count, Errors: t.errors, FailedAttempts: t.failedAttempts,
 		Line: timesOf(&t.times[inLine]), Work: timesOf(&t.times[atWork]), Whole: timesOf(&t.times[whole]),
 	}
 }
@@ -128,7 +128,7 @@ func (r *Reading) sumUp(window time.Duration, typ string, point func(Times)) *St
 				counts[d/s.Interval] += t.count
 			}
 		}
-		if x := m.stats(&sum); x.Count > 0 || x.FailedTries > 0 {
+		if x := m.stats(&sum); x.Count > 0 || x.FailedAttempts > 0 {
 			x.Counts, x.Rate = counts, float64(x.Count)/max(1, r.At.Sub(s.From).Seconds())
 			s.Methods = append(s.Methods, x)
 		}
@@ -136,7 +136,7 @@ func (r *Reading) sumUp(window time.Duration, typ string, point func(Times)) *St
 	for i := range points {
 		t := timesOf(&points[i].times[outside])
 		point(t)
-		s.Series = append(s.Series, Point{first.Add(time.Duration(i) * s.Interval), points[i].count, points[i].errors, points[i].failedTries, t.P50, t.P99})
+		s.Series = append(s.Series, Point{first.Add(time.Duration(i) * s.Interval), points[i].count, points[i].errors, points[i].failedAttempts, t.P50, t.P99})
 	}
 	s.Outside = timesOf(&all.times[outside])
 	slices.SortStableFunc(s.Methods, slowestFirst)
@@ -179,12 +179,12 @@ type Totals struct {
 	Methods    []MethodStats // since the engine was opened
 	Waiting    int
 	Retrying   int
-	Tries      uint32 // the largest Problem.InARow
+	Attempts   uint32 `json:"Tries"` // the largest Problem.InARow
 	InTrouble  int    // see Problem
 	Dying      bool   // see Problems
 	Faults     int    // see Problems
 	Limits     []Limit
-	Unhosted   int // calls that are held up because no component has a type or method
+	Unhosted   int // calls that are held up because no worker has a type or method
 	Longest    time.Duration
 	Runs       RunCounts
 }
@@ -193,7 +193,7 @@ type Totals struct {
 func (r *Reading) Totals(w *Waits, p *Problems) *Totals {
 	t := &Totals{Waiting: w.Waiting, Longest: w.Longest, Retrying: p.Retrying, Dying: p.Dying}
 	for _, g := range p.Failing {
-		t.Tries, t.InTrouble = max(t.Tries, g.InARow), t.InTrouble+g.InTrouble
+		t.Attempts, t.InTrouble = max(t.Attempts, g.InARow), t.InTrouble+g.InTrouble
 	}
 	for _, h := range w.Holders {
 		if h.State == NoHost {

@@ -207,9 +207,9 @@ type Matches struct {
 type Match struct {
 	Name
 	// By is the part that fits: id or key of an invocation, action (its key), actor (its id), prefix
-	// (of that id), or index (the value of the cell Cell).
+	// (of that id), or index (the value of the durable field Field).
 	By     string        `json:"by"`
-	Cell   string        `json:"cell,omitempty"`
+	Field  string        `json:"cell,omitempty"`
 	Status engine.Status `json:"status,omitempty"`
 }
 

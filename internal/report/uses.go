@@ -14,7 +14,7 @@ type UseKind string
 
 // The kinds of names.
 const (
-	UseCell    UseKind = "cell"
+	UseField   UseKind = "cell"
 	UseMap     UseKind = "map"
 	UseMethod  UseKind = "method"
 	UseAnswer  UseKind = "answer"  // a method that continues after a question
@@ -34,7 +34,7 @@ type Use struct {
 	values, traits map[string]bool // of the samples
 }
 
-// Value is the value of a cell or an entry, or the argument of a method.
+// Value is the value of a durable field or an entry, or the argument of a method.
 type Value struct {
 	Where string
 	Value []byte
@@ -47,7 +47,7 @@ const (
 )
 
 // Uses collects the names of a type. The samples of a name are its first different values, and
-// then each JSON value with a member, or a kind of value in some place, that no sample has. So
+// then each JSON value with a field, or a kind of value in some place, that no sample has. So
 // one old value among a million new ones is a sample. The zero value is empty.
 type Uses struct {
 	byName map[[2]string]*Use
@@ -95,8 +95,8 @@ func (u *Use) newTraits(traits []string, path string, v any) []string {
 	switch v := v.(type) {
 	case map[string]any:
 		kind = "object of " + strconv.Itoa(len(v))
-		for name, member := range v {
-			traits = u.newTraits(traits, path+"."+name, member)
+		for name, field := range v {
+			traits = u.newTraits(traits, path+"."+name, field)
 		}
 	case []any:
 		kind = "array"

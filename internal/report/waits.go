@@ -16,14 +16,14 @@ type Waits struct {
 	Retrying int            `json:"retrying"`          // see Problems
 	Holders  []*Holder      `json:"holders"`           // circles first, then by Held
 	More     int            `json:"more"`              // number of holders that are not listed
-	Lines    map[string]int `json:"lines,omitempty"`   // calls in line, by component
+	Lines    map[string]int `json:"lines,omitempty"`   // calls in line, by worker
 	Backlog  int            `json:"backlog,omitempty"` // further queued tells, which are on disk
 	Past     []Moment       `json:"past,omitempty"`
 	Spells   []Spell        `json:"spells,omitempty"`
 }
 
 // Holder is a call that waits for no other call, a paused actor, a limit, a type or method that no
-// component has or a workflow with a Queue (Actor is then empty), or a circle of calls that wait for each other.
+// worker has or a workflow with a Queue (Actor is then empty), or a circle of calls that wait for each other.
 type Holder struct {
 	Name
 	Stop
@@ -145,7 +145,7 @@ func (c *Census) Waits() *Waits {
 	return w
 }
 
-// addQueue adds runs on disk. If no component has their workflow, they join the runs in memory that wait for a component.
+// addQueue adds runs on disk. If no worker has their workflow, they join the runs in memory that wait for a worker.
 func (d *drawing) addQueue(q *Queue) {
 	oldest := &Call{Request: &engine.Request{Frame: engine.Frame{Actor: engine.Actor{Type: q.Type}}}, Since: q.Since.UnixNano(), InLine: true}
 	h := d.holders[holderKey{missing: q.Type}]

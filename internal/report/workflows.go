@@ -23,7 +23,7 @@ type ByStatus map[engine.Status]int
 // Workflow sums up the runs of a workflow.
 type Workflow struct {
 	Name     string   `json:"name"`
-	Hosted   bool     `json:"hosted"` // a component has its code
+	Hosted   bool     `json:"hosted"` // a worker has its code
 	ByStatus ByStatus `json:"by_status"`
 
 	// The runs that have started, have succeeded, and have failed or were parked, in each interval.

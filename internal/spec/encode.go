@@ -20,12 +20,12 @@ func (s *State) appendKey(b []byte) []byte {
 	b = list(b, byActor(s.F), appendMessage)
 	b = list(b, sorted(s.E, compareProcess), appendProcess)
 	b = number(number(b, s.leaked), len(s.S))
-	cells := make([]Cell, 0, 8)
+	fields := make([]Field, 0, 8)
 	for c := range s.S {
-		cells = append(cells, c)
+		fields = append(fields, c)
 	}
-	slices.SortFunc(cells, compareCell)
-	for _, c := range cells {
+	slices.SortFunc(fields, compareField)
+	for _, c := range fields {
 		b = text(text(text(b, c.Actor), c.Name), s.S[c])
 	}
 	b = list(b, sorted(s.Kept, compareMessage), appendMessage)
@@ -86,7 +86,7 @@ func sorted[T any](in []T, compare func(x, y T) int) []T {
 
 func compareMessage(x, y Message) int { return cmp.Compare(x.ID, y.ID) }
 
-func compareCell(x, y Cell) int {
+func compareField(x, y Field) int {
 	return cmp.Or(cmp.Compare(x.Actor, y.Actor), cmp.Compare(x.Name, y.Name))
 }
 
@@ -115,7 +115,7 @@ func appendProcess(b []byte, p Process) []byte {
 	b = text(text(text(text(b, p.Method), p.Point.V), p.Point.X), p.Point.Y)
 	b = list(b, p.Calls, text[ID])
 	b = list(list(b, p.Waits, text[ID]), p.Unset, text[ID])
-	b = list(b, p.Writes, func(b []byte, w Write) []byte { return text(text(text(b, w.Cell.Actor), w.Cell.Name), w.Value) })
+	b = list(b, p.Writes, func(b []byte, w Write) []byte { return text(text(text(b, w.Field.Actor), w.Field.Name), w.Value) })
 	return list(b, p.Held, appendMessage)
 }
 

@@ -16,7 +16,7 @@ type Event struct {
 	Release bool    // the lock is released explicitly: tail-other
 	When    When    // tell
 	Writes  []Write // step
-	Cell    Cell    // read
+	Field   Field   // read
 	Waits   []ID    // wait
 	Actors  []Actor // failure
 	Next    Point   // the continuation of the code, if At is set; rules ignore it

@@ -15,18 +15,18 @@ func Example() {
 			fmt.Println("refused:", err)
 		}
 	}
-	value := spec.Cell{Actor: "counter"}
+	value := spec.Field{Actor: "counter"}
 	first, second := spec.Attempt{ID: "i", Step: 1, N: 1}, spec.Attempt{ID: "i", Step: 1, N: 2}
 
 	do(spec.Event{Rule: spec.RuleSend, Msg: spec.Message{ID: "i", Kind: spec.Call, Return: "client", Actor: "counter", Method: "incr"}})
 	do(spec.Event{Rule: spec.RuleBegin, By: first})
-	do(spec.Event{Rule: spec.RuleStep, By: first, Writes: []spec.Write{{Cell: value, Value: "1"}}})
+	do(spec.Event{Rule: spec.RuleStep, By: first, Writes: []spec.Write{{Field: value, Value: "1"}}})
 	do(spec.Event{Rule: spec.RuleFailure, Actors: []spec.Actor{"counter"}})
 	fmt.Printf("after the failure the counter is %q, and i is runnable: %v\n", w.State.S[value], w.State.Runnable("i"))
 
 	do(spec.Event{Rule: spec.RuleBegin, By: second})
 	do(spec.Event{Rule: spec.RuleEnd, By: first, Value: "late"})
-	do(spec.Event{Rule: spec.RuleStep, By: second, Writes: []spec.Write{{Cell: value, Value: "1"}}})
+	do(spec.Event{Rule: spec.RuleStep, By: second, Writes: []spec.Write{{Field: value, Value: "1"}}})
 	do(spec.Event{Rule: spec.RuleEnd, By: second, Value: "ok"})
 	fmt.Printf("the counter is %q, the client gets %q\n", w.State.S[value], w.State.Response("i").Value)
 	// Output:

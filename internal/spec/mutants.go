@@ -49,7 +49,7 @@ const (
 	PermitWhileCalling // a method keeps its permit while it waits for a call
 	PermitWhileActing  // a method keeps its permit while it waits for that of an action
 
-	DoubtDropsUndo       // a refusal drops the undo, although an earlier try may have happened
+	DoubtDropsUndo       // a refusal drops the undo, although an earlier attempt may have happened
 	DoubtChangesKey      // such an action has a new key after a retry
 	CutLeavesNoDoubt     // the loss of an attempt does not put its actions in doubt
 	KeyWithoutGeneration // the runs of one idempotency key share the keys of their actions

@@ -186,7 +186,7 @@ func Ordered(m *Moment) string {
 	return ""
 }
 
-// Fencing is property 7: "Records of a component stand below the record of its
+// Fencing is property 7: "Records of a worker stand below the record of its
 // failure; F and S change by records only."
 func Fencing(m *Moment) string {
 	if !m.Acts || m.Event.Rule == RuleGone || m.Record.Empty() || slices.Contains(m.Life.Live, m.Event.By) {
@@ -263,8 +263,8 @@ func Isolation(m *Moment) string {
 		return ""
 	}
 	if e.Rule == RuleRead {
-		if v := m.State.Read(e.By, e.Cell.Name); v != e.Value {
-			return fmt.Sprintf("%s reads %q in %v, where it should see %q", e.By.ID, e.Value, e.Cell, v)
+		if v := m.State.Read(e.By, e.Field.Name); v != e.Value {
+			return fmt.Sprintf("%s reads %q in %v, where it should see %q", e.By.ID, e.Value, e.Field, v)
 		}
 	}
 	if e.Rule != RuleBegin && e.Rule != RuleStep {

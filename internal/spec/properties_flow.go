@@ -11,7 +11,7 @@ type Stage uint8
 // The stages.
 const (
 	Begun      Stage = iota + 1 // the action may have happened
-	Unanswered                  // so may a try that no result speaks for
+	Unanswered                  // so may an attempt that no result speaks for
 	Done                        // it has a value on record
 	Refused                     // it has an error on record
 )

@@ -2,7 +2,7 @@ package spec
 
 import "slices"
 
-// try notes that a try of the action i begins. If it is not the first, an earlier one has ended
+// try notes that an attempt of the action i begins. If it is not the first, an earlier one has ended
 // without an answer.
 func (s *State) try(by, i ID) {
 	if at := slices.IndexFunc(s.Tried, func(m Message) bool { return m.ID == i }); at >= 0 {
@@ -12,7 +12,7 @@ func (s *State) try(by, i ID) {
 	s.Tried = append(s.Tried, Message{ID: i, Return: by})
 }
 
-// inDoubt reports whether an earlier try of the action i may have happened: one without an answer,
+// inDoubt reports whether an earlier attempt of the action i may have happened: one without an answer,
 // or one of an attempt that was lost, which may even be still to come.
 func (s *State) inDoubt(by, i ID) bool {
 	return slices.Contains(s.Cut, by) || slices.ContainsFunc(s.Tried, func(m Message) bool { return m.ID == i && m.Doubt })
@@ -43,7 +43,7 @@ func (s *State) Correct(by, i ID) {
 	s.Kept = slices.DeleteFunc(slices.Clone(s.Kept), func(m Message) bool { return m.ID == i && m.Return == by && !m.Failed })
 }
 
-// Settle is the rule settle: an operator gives the action i of a parked request its outcome, which holds for all tries of the key.
+// Settle is the rule settle: an operator gives the action i of a parked request its outcome, which holds for all action attempts of the key.
 // A request that waits for an attempt can be settled too, which corrects a settlement that no attempt has recorded.
 func (s *State) Settle(by, i ID, v Value, failed bool) error {
 	awaitsAttempt := s.Request(by) != nil && s.Live(by) == nil

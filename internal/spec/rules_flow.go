@@ -24,7 +24,7 @@ func (s *State) Act(a Attempt, i ID) error {
 }
 
 // Result is the rule result: the outcome of the action i is kept for the step, and nothing else
-// is recorded. A refusal of an action in doubt speaks only for its own try.
+// is recorded. A refusal of an action in doubt speaks only for its own attempt.
 func (s *State) Result(a Attempt, i ID, v Value, failed bool) error {
 	if _, err := s.living(RuleResult, a); err != nil {
 		return err

@@ -51,7 +51,7 @@ func (s *State) permits(use string) bool {
 	})
 }
 
-// under counts the methods and actions that run under a limit. Attempts of a failed component do
+// under counts the methods and actions that run under a limit. Attempts of a failed worker do
 // not count; one that was ended by force does, until its code returns.
 func (s *State) under(l Limit, m Mutants) (n int) {
 	for at := range s.E {
@@ -77,7 +77,7 @@ func (s *State) useOf(action ID) string {
 	return strings.TrimRight(string(action[max(0, strings.LastIndexByte(string(action), '!')):]), "+")
 }
 
-// WithinLimits is property 17: "Never more than N of a limit run in living components."
+// WithinLimits is property 17: "Never more than N of a limit run in living workers."
 func WithinLimits(m *Moment) string {
 	for _, l := range m.State.Limits {
 		if n := m.State.under(l, 0); n > l.N {

@@ -42,7 +42,7 @@ func (s *State) flushAtReentry(a Actor) {
 	}
 }
 
-// Step is the rule step: an attempt writes cells of its own actor. The writes are
+// Step is the rule step: an attempt writes durable fields of its own actor. The writes are
 // visible to it only until they are recorded. A zombie may write too, without effect.
 func (s *State) Step(a Attempt, writes ...Write) error {
 	p := s.Process(a)
@@ -53,7 +53,7 @@ func (s *State) Step(a Attempt, writes ...Write) error {
 		return refuse(RuleStep, a.ID, Waits)
 	}
 	for _, w := range writes {
-		if w.Cell.Actor != p.Actor {
+		if w.Field.Actor != p.Actor {
 			return refuse(RuleStep, a.ID, OtherActor)
 		}
 	}

@@ -42,8 +42,8 @@ func (s *State) Marked(i ID) bool {
 	return (q.Undoes == "" || s.Mutants.Has(StopReachesUndos)) && s.Marked(q.Return)
 }
 
-// Abandon is the rule abandon: a marked attempt gives up the action i, which has no result. If a
-// try may have happened, its undo is sent at every end, since the method may catch the error.
+// Abandon is the rule abandon: a marked attempt gives up the action i, which has no result. If an
+// action attempt may have happened, its undo is sent at every end, since the method may catch the error.
 func (s *State) Abandon(a Attempt, i ID) error {
 	p, err := s.living(RuleAbandon, a)
 	switch {

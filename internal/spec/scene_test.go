@@ -81,7 +81,7 @@ func show(m Message) string {
 // state checks the recorded state of an actor.
 func (s *scene) state(a Actor, want Value) {
 	s.t.Helper()
-	if got := s.State.S[Cell{a, ""}]; got != want {
+	if got := s.State.S[Field{a, ""}]; got != want {
 		s.t.Fatalf("S(%s) is %q, want %q", a, got, want)
 	}
 }
@@ -119,7 +119,7 @@ func tell(x Attempt, i ID, a Actor, when When) Event {
 }
 
 func step(x Attempt, a Actor, v Value) Event {
-	return Event{Rule: RuleStep, By: x, Writes: []Write{{Cell{a, ""}, v}}}
+	return Event{Rule: RuleStep, By: x, Writes: []Write{{Field{a, ""}, v}}}
 }
 
 func end(x Attempt, v Value) Event { return Event{Rule: RuleEnd, By: x, Value: v} }

@@ -46,7 +46,7 @@ type Message struct {
 	Value    Value // of a response: the outcome
 	Failed   bool  // the outcome is an error
 	GivenUp  bool  // of a kept response: an error after which the code has asked for another attempt
-	Doubt    bool  // of an action: a try that has no answer may have happened
+	Doubt    bool  // of an action: an attempt that has no answer may have happened
 
 	Actor    Actor
 	Method   string
@@ -87,15 +87,15 @@ func (m *Message) neverBegun() bool { return m.Step == 1 && m.Attempts == 0 }
 // that was ended by force.
 func (m *Message) TombOf(a Attempt) bool { return m.Void && m.Step == a.Step && m.Attempts == a.N }
 
-// Cell identifies a piece of an actor's durable state. Programs use one cell, named "".
-type Cell struct {
+// Field identifies a piece of an actor's durable state. Programs use one durable field, named "".
+type Field struct {
 	Actor Actor
 	Name  string
 }
 
-// Write sets the value of a cell; the empty value deletes it.
+// Write sets the value of a durable field; the empty value deletes it.
 type Write struct {
-	Cell  Cell
+	Field Field
 	Value Value
 }
 
@@ -118,7 +118,7 @@ type Process struct {
 
 	Calls  []ID // nested calls whose response was not read, in order
 	Waits  []ID // those of Calls for which it waits now; it runs no code until all have returned
-	Zombie bool // its component has failed, or it was ended by force: its actions have no effect
+	Zombie bool // its worker has failed, or it was ended by force: its actions have no effect
 
 	Yielded bool   // it has given up the permit of its method
 	Action  string // the action whose code runs, as in Limit.Uses
@@ -135,9 +135,9 @@ func (p *Process) Waiting() bool { return len(p.Waits) > 0 }
 // change it in place, or return a refusal and leave it unchanged. Not safe for
 // concurrent use.
 type State struct {
-	F []Message      // the flow, oldest first
-	E []Process      // the ensemble, including zombies
-	S map[Cell]Value // the recorded state
+	F []Message       // the flow, oldest first
+	E []Process       // the ensemble, including zombies
+	S map[Field]Value // the recorded state
 
 	Kept    []Message // outcomes of calls made once, actions and questions, while their caller is at the step that made them
 	Parked  []Message // parked requests, for which no caller waits any more
@@ -182,20 +182,20 @@ func (s *State) Clone() *State {
 	return c
 }
 
-// Read returns the value that an attempt sees in a cell of its own actor: its own last
+// Read returns the value that an attempt sees in a durable field of its own actor: its own last
 // write, or else the recorded value.
 func (s *State) Read(a Attempt, name string) Value {
 	p := s.Process(a)
 	if p == nil {
 		return ""
 	}
-	cell := Cell{p.Actor, name}
+	field := Field{p.Actor, name}
 	for _, w := range slices.Backward(p.Writes) {
-		if w.Cell == cell {
+		if w.Field == field {
 			return w.Value
 		}
 	}
-	return s.S[cell]
+	return s.S[field]
 }
 
 // write records writes.
@@ -206,14 +206,14 @@ func (s *State) write(ws []Write) {
 	if s.S == nil || s.shared {
 		s.S, s.shared = maps.Clone(s.S), false
 		if s.S == nil {
-			s.S = map[Cell]Value{}
+			s.S = map[Field]Value{}
 		}
 	}
 	for _, w := range ws {
 		if w.Value == "" {
-			delete(s.S, w.Cell)
+			delete(s.S, w.Field)
 		} else {
-			s.S[w.Cell] = w.Value
+			s.S[w.Field] = w.Value
 		}
 	}
 	s.record.Writes = append(s.record.Writes, ws...)

@@ -36,7 +36,7 @@ func startFleet(p program, url string, n int) (f fleet, err error) {
 	return f, nil
 }
 
-// stop lets the workers leave. The first worker is the keeper, and leaves last.
+// stop lets the workers leave. The first worker is the leader, and leaves last.
 func (f fleet) stop() {
 	for _, w := range slices.Backward(f) {
 		_ = w.In.Close() // the worker may have ended
@@ -63,7 +63,7 @@ func (f fleet) do(t worker.Task) (took []float64, err error) {
 }
 
 // load divides the clients among the workers. A lone client spends an equal part of the time in each worker,
-// since only one of Pawl's workers is the keeper.
+// since only one of Pawl's workers is the leader.
 func (f fleet) load(clients int, d time.Duration) (took []float64, err error) {
 	if clients > 1 {
 		return f.do(worker.Task{Clients: clients / len(f), Seconds: d.Seconds()})
@@ -87,8 +87,8 @@ func (f fleet) cpu(s *server) time.Duration {
 	return sum
 }
 
-// keeperCPU returns the processor time of the first worker, which is Pawl's keeper. It includes a quarter of the runs and clients.
-func (f fleet) keeperCPU() time.Duration { return measure.CPUWithChildren(f[0].PID()) }
+// leaderCPU returns the processor time of the first worker, which is Pawl's leader. It includes a quarter of the runs and clients.
+func (f fleet) leaderCPU() time.Duration { return measure.CPUWithChildren(f[0].PID()) }
 
 // settle waits until the fleet and the server use less than a fifth of a processor, or the limit is over. So the
 // compaction or the vacuum that one side has caused counts in its processor time, and does not slow the next side.
@@ -105,7 +105,7 @@ func (f fleet) settle(ctx context.Context, s *server, limit time.Duration) {
 
 func (f fleet) side(name string, s *server, clients int, d time.Duration) rounds.Side {
 	return rounds.Side{Name: name, Do: func(ctx context.Context) (rounds.Figure, error) {
-		cpu, keeper, begun := f.cpu(s), f.keeperCPU(), time.Now()
+		cpu, leader, begun := f.cpu(s), f.leaderCPU(), time.Now()
 		took, err := f.load(clients, d)
 		if err != nil {
 			return rounds.Figure{}, err
@@ -117,7 +117,7 @@ func (f fleet) side(name string, s *server, clients int, d time.Duration) rounds
 		slices.Sort(took)
 		figure := rounds.Figure{Ops: placed, OpsPerS: rate, P50: took[placed/2], P99: took[placed*99/100], CPUPerOp: each(f.cpu(s) - cpu)}
 		if name != peerName {
-			figure.CPUParts = map[string]float64{"keeper": each(f.keeperCPU() - keeper)}
+			figure.CPUParts = map[string]float64{"keeper": each(f.leaderCPU() - leader)}
 		}
 		return figure, nil
 	}}

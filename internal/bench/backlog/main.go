@@ -1,5 +1,5 @@
 // Command backlog measures an engine with much waiting work. One process makes the work while no
-// component hosts it, and is killed. A second one takes over, and then works the tells off while it
+// worker hosts it, and is killed. A second one takes over, and then works the tells off while it
 // calls an unrelated actor. Workflows and methods that wait are begun by the first process.
 //
 //	go run ./internal/bench/backlog --tells 990000 --timers 300000 --json

@@ -22,8 +22,8 @@ const (
 const waitingMethods = 10_000
 
 var (
-	sleeps, tries atomic.Int64
-	errOutage     = errors.New("the bank is down")
+	sleeps, attempts atomic.Int64
+	errOutage        = errors.New("the bank is down")
 )
 
 // Payer does in a method what the workflow payer does.
@@ -32,7 +32,7 @@ type Payer struct{ outage int64 }
 // Pay charges at a bank that is down. The second tries are spread over a minute, and then each action tries once a minute.
 func (p *Payer) Pay(ctx context.Context, _ string) (pawl.None, error) {
 	return pawl.Act(ctx, "charge", func(context.Context) (pawl.None, error) {
-		return pawl.None{}, pawl.RetryAfter(errOutage, time.Duration(min(tries.Add(1), p.outage))*time.Minute/time.Duration(p.outage))
+		return pawl.None{}, pawl.RetryAfter(errOutage, time.Duration(min(attempts.Add(1), p.outage))*time.Minute/time.Duration(p.outage))
 	})
 }
 
@@ -78,7 +78,7 @@ func begin(ctx context.Context, l load) (r result, err error) {
 	if err != nil {
 		return r, err
 	}
-	for all := l.atOnce(); sleeps.Load() < all && tries.Load() < all+all/10; {
+	for all := l.atOnce(); sleeps.Load() < all && attempts.Load() < all+all/10; {
 		time.Sleep(10 * time.Millisecond)
 	}
 	if l.Work == workflowsSleep {

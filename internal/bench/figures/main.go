@@ -5,7 +5,7 @@
 //	go run ./internal/bench/figures              all tables
 //	go run ./internal/bench/figures kafka long   only these
 //	go run ./internal/bench/figures --list       the names, durations and commands
-//	go run ./internal/bench/figures --quick      installs the other systems, tries each command, and changes no page
+//	go run ./internal/bench/figures --quick      installs the other systems, attempts each command, and changes no page
 //	go run ./internal/bench/figures --render     measures nothing, and writes the pages again
 //
 // Each figure is the median of three runs, unless its table says that it has a single run. A table whose measurement

@@ -5,18 +5,18 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
 // counted is a system that counts the traffic of its log and its shelf, and can slow the shelf.
 type counted struct {
-	keeper.System
+	leader.System
 	reads, read, logRead, written atomic.Int64
 
 	readDelay atomic.Int64 // nanoseconds that are added to each read of the shelf
-	frozen    atomic.Bool  // no write of the shelf ends, as if the keeper had died
+	frozen    atomic.Bool  // no write of the shelf ends, as if the leader had died
 }
 
 func (c *counted) Tape(ctx context.Context) (tape.Tape, error) {

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/shelf/memshelf"
 	"github.com/pawl-go/pawl/internal/engine/tape"
@@ -52,7 +52,7 @@ func inMemory(t *testing.T, divide int, test func(*testing.T, *site, *memory)) {
 		m := &memory{log: memtape.NewDisk(), files: memshelf.NewDisk()}
 		m.log.Batch = 4
 		network := memnet.New(func() time.Duration { return time.Millisecond }) // so checkpoints end between requests
-		s := &site{name: "test", readsOnly: true, config: keeper.Config{Engine: url.Values{}, Network: network.Host()}}
+		s := &site{name: "test", readsOnly: true, config: leader.Config{Engine: url.Values{}, Network: network.Host()}}
 		s.System = m
 		s.shrink(divide)
 		s.config.Log.FrameBytes = 32 << 10

@@ -1,4 +1,4 @@
-// Command large counts the reads and bytes of a keeper whose store is larger than its cache. It starts its own
+// Command large counts the reads and bytes of a leader whose store is larger than its cache. It starts its own
 // PostgreSQL, or Kafka and Redis, on loopback, and prints JSON. The rows are described in internal/bench/README.md.
 //
 //	go run ./internal/bench/large --on postgres
@@ -20,7 +20,7 @@ import (
 	_ "github.com/pawl-go/pawl/engine/kafka"    // for --on
 	_ "github.com/pawl-go/pawl/engine/postgres" // likewise
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/tape"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -82,7 +82,7 @@ func siteAt(ctx context.Context, engineURL, name string) (*site, error) {
 		return nil, err
 	}
 	s := &site{name: name}
-	s.System, s.config, err = keeper.Resolve(ctx, u, engine.Options{App: name})
+	s.System, s.config, err = leader.Resolve(ctx, u, engine.Options{App: name})
 	return s, err
 }
 

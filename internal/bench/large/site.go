@@ -11,18 +11,18 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 )
 
 // clients is the number of operations that run at a time.
 const clients = 64
 
-// site is an application of one process, which is the keeper, the worker and the client. After its first error its
+// site is an application of one process, which is the leader, the worker and the client. After its first error its
 // methods do nothing.
 type site struct {
 	counted
 	name   string
-	config keeper.Config
+	config leader.Config
 	// readsOnly puts off the checkpoints of a filled store. A very small store has so small tables that compactions make most reads.
 	readsOnly bool
 	app       *pawl.App
@@ -34,11 +34,11 @@ type siteKey struct{}
 func init() {
 	engine.Register("counted", func(ctx context.Context, _ *url.URL, o engine.Options) (engine.Engine, error) {
 		s := ctx.Value(siteKey{}).(*site)
-		return keeper.Open(ctx, &s.counted, s.config, o)
+		return leader.Open(ctx, &s.counted, s.config, o)
 	})
 }
 
-// restart starts a new keeper, with empty caches.
+// restart starts a new leader, with empty caches.
 func (s *site) restart(ctx context.Context) {
 	if s.close(); s.err != nil {
 		return
@@ -53,13 +53,13 @@ func (s *site) restart(ctx context.Context) {
 
 func (s *site) close() {
 	if s.app != nil {
-		_ = s.app.Close() // a frozen keeper cannot make its last checkpoint
+		_ = s.app.Close() // a frozen leader cannot make its last checkpoint
 		s.app = nil
 	}
 	s.frozen.Store(false)
 }
 
-// settle starts a new keeper on a filled store, with a current checkpoint.
+// settle starts a new leader on a filled store, with a current checkpoint.
 func (s *site) settle(ctx context.Context) {
 	time.Sleep(1500 * time.Millisecond) // a run that waits leaves memory after a second
 	if s.close(); s.readsOnly {
@@ -68,7 +68,7 @@ func (s *site) settle(ctx context.Context) {
 	s.restart(ctx)
 }
 
-// takeOver ends the keeper without a checkpoint, and returns the cost of starting the next one.
+// takeOver ends the leader without a checkpoint, and returns the cost of starting the next one.
 func (s *site) takeOver(ctx context.Context) cost {
 	s.frozen.Store(true)
 	s.close()

@@ -51,7 +51,7 @@ type shop struct {
 }
 
 // Join keeps the operator of the application's session.
-func (s *shop) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (s *shop) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	session, err := s.Engine.Join(ctx, c, h)
 	if err == nil {
 		s.operator = session.Operator()

@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
-// fleet is the platform: it starts and ends replicas, balances the load, and learns of the keeper's handovers from their logs.
+// fleet is the platform: it starts and ends replicas, balances the load, and learns of the leader's handovers from their logs.
 type fleet struct {
 	command []string
 	log     *log.Logger
@@ -23,7 +23,7 @@ type fleet struct {
 
 	mu        sync.Mutex
 	serving   []*replica // the oldest first
-	keeper    *replica   // nil during a handover
+	leader    *replica   // nil during a handover
 	resigned  time.Time
 	handovers []period
 }
@@ -78,8 +78,8 @@ func (f *fleet) readLog(r *replica, ready chan<- string) {
 func (f *fleet) resigns(r *replica, at time.Time) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if f.keeper == r {
-		f.keeper, f.resigned = nil, at
+	if f.leader == r {
+		f.leader, f.resigned = nil, at
 	}
 }
 
@@ -89,11 +89,11 @@ func (f *fleet) keeps(r *replica, at time.Time) {
 	if !f.resigned.IsZero() {
 		f.handovers = append(f.handovers, period{f.resigned, at})
 	}
-	f.keeper, f.resigned = r, time.Time{}
+	f.leader, f.resigned = r, time.Time{}
 }
 
-// keeperChanges returns the handovers: each lasts from the moment at which a keeper resigns or closes until the next keeper has opened the engine.
-func (f *fleet) keeperChanges() []period {
+// leaderChanges returns the handovers: each lasts from the moment at which a leader resigns or closes until the next leader has opened the engine.
+func (f *fleet) leaderChanges() []period {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	return slices.Clone(f.handovers)

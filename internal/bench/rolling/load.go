@@ -119,24 +119,24 @@ func (r *request) post(ctx context.Context, to *replica, route string) error {
 	return err
 }
 
-// ledger counts the tries of each action, outside of Pawl.
+// ledger counts the attempts of each action, outside of Pawl.
 type ledger struct {
-	mu    sync.Mutex
-	tries map[string]int
+	mu       sync.Mutex
+	attempts map[string]int
 }
 
 func (l *ledger) ServeHTTP(_ http.ResponseWriter, r *http.Request) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	l.tries[r.URL.Path]++
+	l.attempts[r.URL.Path]++
 }
 
-// count returns the number of actions, and of the tries after their first.
+// count returns the number of actions, and of the attempts after their first.
 func (l *ledger) count() (actions, repeated int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	for _, tries := range l.tries {
-		repeated += tries - 1
+	for _, attempts := range l.attempts {
+		repeated += attempts - 1
 	}
-	return len(l.tries), repeated
+	return len(l.attempts), repeated
 }

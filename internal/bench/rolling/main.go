@@ -82,11 +82,11 @@ func (o *options) run(ctx context.Context) (*report, error) {
 	if err != nil {
 		return nil, err
 	}
-	tries := &ledger{tries: map[string]int{}}
-	defer web.Serve(l, tries, web.Config{}).Close()
+	attempts := &ledger{attempts: map[string]int{}}
+	defer web.Serve(l, attempts, web.Config{}).Close()
 	f := &fleet{log: events, command: []string{program, "--engine", p.URL(), "--ledger", "http://" + l.Addr().String(), "--slow", o.slow.String(), "--grace", o.grace.String()}}
 	defer f.kill()
-	return o.measure(ctx, f, tries)
+	return o.measure(ctx, f, attempts)
 }
 
 func (o *options) build(ctx context.Context, dir string) (string, error) {
@@ -98,7 +98,7 @@ func (o *options) build(ctx context.Context, dir string) (string, error) {
 }
 
 // measure starts the replicas and replaces them under load. It returns when all runs have ended.
-func (o *options) measure(ctx context.Context, f *fleet, tries *ledger) (*report, error) {
+func (o *options) measure(ctx context.Context, f *fleet, attempts *ledger) (*report, error) {
 	for range replicas {
 		if err := f.add(ctx); err != nil {
 			return nil, err
@@ -116,8 +116,8 @@ func (o *options) measure(ctx context.Context, f *fleet, tries *ledger) (*report
 	if err := l.awaitSlowRuns(ctx); err != nil {
 		return nil, err
 	}
-	r := &report{requests: l.requests, drains: drains, handovers: f.keeperChanges()}
-	r.actions, r.repeated = tries.count()
+	r := &report{requests: l.requests, drains: drains, handovers: f.leaderChanges()}
+	r.actions, r.repeated = attempts.count()
 	return r, nil
 }
 

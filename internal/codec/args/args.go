@@ -2,7 +2,7 @@
 // takes one value, a method of an application behind pawl run takes a list.
 //
 // The sender of a request cannot know which language will run it: its type may have no
-// component yet. So the sender marks the form of its arguments, and the receiver converts
+// worker yet. So the sender marks the form of its arguments, and the receiver converts
 // them for its method ([AsList], [AsValue]).
 //
 //	from Go, or over /v1:    {"n":1}             one value, as the codec wrote it

@@ -46,25 +46,25 @@ func TryAnswer(body []byte) (err error) {
 			err = &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf("the decoder of %v panics: %v", t, v)}
 		}
 	}()
-	if member, err := refusedMember(t.(reflect.Type), p.Answer); err != nil {
-		return &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf("%s%w", member, err)}
+	if field, err := refusedField(t.(reflect.Type), p.Answer); err != nil {
+		return &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf("%s%w", field, err)}
 	}
 	return nil
 }
 
-// refusedMember decodes JSON into a type. After an error it returns the path to the member that has
+// refusedField decodes JSON into a type. After an error it returns the path to the field that has
 // caused it, which the error of a type's own decoder does not tell, with a colon.
-func refusedMember(t reflect.Type, text []byte) (path string, err error) {
+func refusedField(t reflect.Type, text []byte) (path string, err error) {
 	if err = Unmarshal(text, reflect.New(t).Interface()); err == nil {
 		return "", nil
 	}
 	const deepest = 8
 	before, after := "", ""
 	for range deepest {
-		var members map[string]json.RawMessage
-		_ = json.Unmarshal(text, &members) // none unless it is an object
+		var fields map[string]json.RawMessage
+		_ = json.Unmarshal(text, &fields) // none unless it is an object
 		found := false
-		for name, value := range members {
+		for name, value := range fields {
 			key, _ := json.Marshal(name) // a string always encodes
 			alone := Unmarshal(fmt.Appendf(nil, "%s{%s:%s}%s", before, key, value, after), reflect.New(t).Interface())
 			if found = alone != nil && alone.Error() == err.Error(); found {

@@ -92,12 +92,12 @@ func keysDifferInGo126(t reflect.Type) bool {
 	return differ.(bool)
 }
 
-// nameOfKey returns the name of the member that encoding/json writes for a key, or "" if it writes none.
+// nameOfKey returns the name of the field that encoding/json writes for a key, or "" if it writes none.
 func nameOfKey(key reflect.Value) string {
 	if !key.CanInterface() {
 		return ""
 	}
-	if names := membersOf([]byte(keyText(key))).names; len(names) == 1 {
+	if names := fieldsOf([]byte(keyText(key))).names; len(names) == 1 {
 		return names[0]
 	}
 	return ""
@@ -130,7 +130,7 @@ func presentKey(stored string, t reflect.Type) string {
 
 func decodeKey(name string, t reflect.Type) (key reflect.Value, err error) {
 	m := reflect.New(reflect.MapOf(t, reflect.TypeFor[bool]()))
-	if err := json.Unmarshal(enclosed("{", [][]byte{member(name, []byte("true"))}, "}"), m.Interface()); err != nil {
+	if err := json.Unmarshal(enclosed("{", [][]byte{field(name, []byte("true"))}, "}"), m.Interface()); err != nil {
 		return key, err
 	}
 	return m.Elem().MapKeys()[0], nil

@@ -84,7 +84,7 @@ func (c *jsonCheck) tags(t reflect.Type, path string) {
 		}
 		if stored := sameField(&f, coding.fieldsInGo126); f.dropped && stored != nil {
 			c.advise(path+"."+f.Name, fmt.Sprintf("the field would be dropped, since another one has the name %q: give it the tag `json:%q`, "+
-				"which is its name in stored values", f.member, stored.member))
+				"which is its name in stored values", f.field, stored.field))
 		}
 	}
 }

@@ -39,9 +39,9 @@ func fieldsOnPath(t reflect.Type, path string) (owner reflect.Type, names []stri
 	}
 	name, rest, _ := strings.Cut(path, ".")
 	for _, f := range codingOf(t).fields {
-		if !f.dropped && strings.EqualFold(name, f.member) {
+		if !f.dropped && strings.EqualFold(name, f.field) {
 			owner, names, _ = fieldsOnPath(f.Type, rest)
-			return cmp.Or(owner, t), append([]string{f.member}, names...), true
+			return cmp.Or(owner, t), append([]string{f.field}, names...), true
 		}
 	}
 	return nil, nil, false

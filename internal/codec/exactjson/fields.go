@@ -12,7 +12,7 @@ import (
 // jsonField is a field of a struct, or of a struct embedded in it, as encoding/json sees it.
 type jsonField struct {
 	reflect.StructField          // Index leads from the outer struct to the field
-	member              string   // its name in JSON
+	field               string   // its name in JSON
 	tagged              bool     // the tag gives that name
 	was                 []string // its former names: see WithPresentNames
 	omitEmpty, omitZero bool
@@ -21,7 +21,7 @@ type jsonField struct {
 	formatted           bool // it has the option "format", which encoding/json rejects
 	behindPointer       bool // an embedded pointer is on the way to it
 	dropped             bool // it is unexported, or another field has taken its name
-	takesOthers         bool // by the option "embed", it holds all members that have no field
+	takesOthers         bool // by the option "embed", it holds all JSON fields that have no field
 }
 
 // tagRules returns the name in a tag, or "" for none, and the options.
@@ -69,7 +69,7 @@ func fieldsBy(rules tagRules, t reflect.Type) []jsonField {
 	for i, f := range fields {
 		// Of the fields of one name, the least deep counts, then the tagged one; of equals, none.
 		fields[i].dropped = f.dropped || slices.ContainsFunc(exported, func(g jsonField) bool {
-			return g.member == f.member && !slices.Equal(g.Index, f.Index) &&
+			return g.field == f.field && !slices.Equal(g.Index, f.Index) &&
 				(len(g.Index) < len(f.Index) || len(g.Index) == len(f.Index) && (g.tagged || !f.tagged))
 		})
 	}
@@ -100,22 +100,22 @@ func (rules tagRules) appendFields(fields []jsonField, chain []reflect.Type, ind
 		fields = append(fields, jsonField{
 			quotedSinceGo127: slices.Contains(now, "string") && !slices.Contains(then, "string") && isBasic(inner),
 			formatted:        slices.ContainsFunc(options, func(option string) bool { return strings.HasPrefix(option, "format:") }),
-			StructField:      f, member: cmp.Or(name, f.Name), was: formerNames(f.Tag), tagged: name != "", behindPointer: behindPointer,
+			StructField:      f, field: cmp.Or(name, f.Name), was: formerNames(f.Tag), tagged: name != "", behindPointer: behindPointer,
 			omitEmpty: slices.Contains(options, "omitempty"), omitZero: slices.Contains(options, "omitzero"),
 			quoted:  slices.Contains(options, "string") && isBasic(inner),
-			dropped: embedded && name == "" || !embedded && !f.IsExported(), takesOthers: asksToEmbed && takesAnyMember(inner),
+			dropped: embedded && name == "" || !embedded && !f.IsExported(), takesOthers: asksToEmbed && takesAnyField(inner),
 		})
 	}
 	return fields
 }
 
-// hasPlaceForAll reports whether a struct with these fields keeps the members that have no field of their own.
+// hasPlaceForAll reports whether a struct with these fields keeps the JSON fields that have no field of their own.
 func hasPlaceForAll(fields []jsonField) bool {
 	return slices.ContainsFunc(fields, func(f jsonField) bool { return f.takesOthers && !f.dropped })
 }
 
-// takesAnyMember reports whether a field of a type can hold the members that have no field.
-func takesAnyMember(t reflect.Type) bool {
+// takesAnyField reports whether a field of a type can hold the JSON fields that have no field.
+func takesAnyField(t reflect.Type) bool {
 	return t == rawMessageType || t.Kind() == reflect.Map && t.Key().Kind() == reflect.String
 }
 

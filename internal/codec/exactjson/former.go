@@ -21,8 +21,8 @@ func formerNames(tag reflect.StructTag) (names []string) {
 // HasFormerNames reports whether a field of a type, at any depth, declares a former name.
 func HasFormerNames(t reflect.Type) bool { return codingOf(t).renames }
 
-// WithPresentNames returns a JSON value in which each member with a former name of a field of t has the field's present name.
-// If an object has both names, the former one stays as it is, and so becomes a member that t lacks. It includes [FromGo126].
+// WithPresentNames returns a JSON value in which each JSON field with a former name of a field of t has the field's present name.
+// If an object has both names, the former one stays as it is, and so becomes a JSON field that t lacks. It includes [FromGo126].
 func WithPresentNames(value []byte, t reflect.Type) []byte {
 	if value = FromGo126(value, t); !HasFormerNames(t) || !json.Valid(value) {
 		return value
@@ -42,36 +42,36 @@ func renamed(value []byte, t reflect.Type) []byte {
 		}
 		return enclosed("[", elements, "]")
 	case kind == '{' && t.Kind() == reflect.Map:
-		o, members := membersOf(value), [][]byte(nil)
+		o, fields := fieldsOf(value), [][]byte(nil)
 		for _, name := range o.names {
-			members = append(members, member(name, renamed(o.values[name], t.Elem())))
+			fields = append(fields, field(name, renamed(o.values[name], t.Elem())))
 		}
-		return enclosed("{", members, "}")
+		return enclosed("{", fields, "}")
 	case kind == '{' && t.Kind() == reflect.Struct:
-		return renamedStruct(membersOf(value), codingOf(t).fields)
+		return renamedStruct(fieldsOf(value), codingOf(t).fields)
 	}
 	return value
 }
 
 func renamedStruct(o object, fields []jsonField) []byte {
-	var members [][]byte
+	var jsonFields [][]byte
 	for _, name := range o.names {
 		value := o.values[name]
 		if i := slices.IndexFunc(fields, func(f jsonField) bool { return !f.dropped && strings.EqualFold(f.nameIn(o, fields), name) }); i >= 0 {
-			name, value = fields[i].member, renamed(value, fields[i].Type)
+			name, value = fields[i].field, renamed(value, fields[i].Type)
 		}
-		members = append(members, member(name, value))
+		jsonFields = append(jsonFields, field(name, value))
 	}
-	return enclosed("{", members, "}")
+	return enclosed("{", jsonFields, "}")
 }
 
 // nameIn returns the newest of a field's names that an object has, or else its present name. A former name that another of the fields shares does not count.
 func (f *jsonField) nameIn(o object, fields []jsonField) string {
 	applies := func(name string) bool { return o.get(name) != nil && !isShared(name, fields) }
-	if i := slices.IndexFunc(f.was, applies); i >= 0 && o.get(f.member) == nil {
+	if i := slices.IndexFunc(f.was, applies); i >= 0 && o.get(f.field) == nil {
 		return f.was[i]
 	}
-	return f.member
+	return f.field
 }
 
 // IgnoredFormerNames returns the reason and the remedy for each former name in a type that [WithPresentNames] does not apply.
@@ -107,5 +107,5 @@ func isShared(name string, fields []jsonField) bool {
 
 // hasName reports whether a name is the present or a former name of a field, in any case.
 func (f *jsonField) hasName(name string) bool {
-	return strings.EqualFold(f.member, name) || slices.ContainsFunc(f.was, func(was string) bool { return strings.EqualFold(was, name) })
+	return strings.EqualFold(f.field, name) || slices.ContainsFunc(f.was, func(was string) bool { return strings.EqualFold(was, name) })
 }

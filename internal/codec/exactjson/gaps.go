@@ -37,15 +37,15 @@ func (g *gaps) find(path string, value []byte, t reflect.Type) {
 			g.find(path+"[]", part, t.Elem())
 		}
 	case kindOf(value) == '{':
-		g.findInStruct(path, membersOf(value), t)
+		g.findInStruct(path, fieldsOf(value), t)
 	}
 }
 
 func (g *gaps) findInStruct(path string, o object, t reflect.Type) {
 	for _, f := range jsonFields(t) {
-		member, mayBeAbsent := o.get(f.member), f.behindPointer || f.takesOthers
-		if !f.dropped && (member != nil || !mayBeAbsent) {
-			g.find(path+"."+f.member, member, f.Type)
+		field, mayBeAbsent := o.get(f.field), f.behindPointer || f.takesOthers
+		if !f.dropped && (field != nil || !mayBeAbsent) {
+			g.find(path+"."+f.field, field, f.Type)
 		}
 	}
 }

@@ -15,7 +15,7 @@ import (
 // This file converts between the two forms. Values are always written in the present form.
 
 // FromGo126 returns a stored value of a type in the present form. A field that is stored in both forms has the value of the present
-// one, unless that is empty. The other member then stays as it is, and so becomes a member that t lacks.
+// one, unless that is empty. The other JSON field then stays as it is, and so becomes a JSON field that t lacks.
 func FromGo126(value []byte, t reflect.Type) []byte {
 	if !codingOf(t).differsInGo126 || !json.Valid(value) {
 		return value
@@ -23,7 +23,7 @@ func FromGo126(value []byte, t reflect.Type) []byte {
 	return conversion{}.of(value, t, reflect.Value{})
 }
 
-// AsGo126 returns what Go 1.26 wrote for v, whose present encoding is value, apart from the order of members. It returns nil if
+// AsGo126 returns what Go 1.26 wrote for v, whose present encoding is value, apart from the order of fields. It returns nil if
 // the type of no part of v has another form there.
 func AsGo126(value []byte, v any) []byte {
 	x := reflect.ValueOf(v)
@@ -73,9 +73,9 @@ func (c conversion) of(value []byte, t reflect.Type, v reflect.Value) []byte {
 	case kind == '[' && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array):
 		return c.ofList(elementsOf(value), t, v)
 	case kind == '{' && t.Kind() == reflect.Map:
-		return c.ofMap(membersOf(value), t, v).text()
+		return c.ofMap(fieldsOf(value), t, v).text()
 	case kind == '{' && t.Kind() == reflect.Struct:
-		return c.ofStruct(membersOf(value), t, v).text()
+		return c.ofStruct(fieldsOf(value), t, v).text()
 	}
 	return value
 }

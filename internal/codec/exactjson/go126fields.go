@@ -7,14 +7,14 @@ import (
 	"strings"
 )
 
-// This file has the part of a conversion (go126.go) that moves the members of a struct.
+// This file has the part of a conversion (go126.go) that moves the fields of a struct.
 
 // fieldsInGo126 returns the fields of a struct by the rules of Go 1.26, or nil if they are the present ones.
 func fieldsInGo126(t reflect.Type, present []jsonField) []jsonField {
 	fields := fieldsBy(tagInGo126, t)
 	isSameField := func(f, g jsonField) bool {
-		isSameMember := f.member == g.member && f.takesOthers == g.takesOthers && !g.quotedSinceGo127
-		return isSameMember && f.dropped == g.dropped && slices.Equal(f.Index, g.Index)
+		isSameJSONField := f.field == g.field && f.takesOthers == g.takesOthers && !g.quotedSinceGo127
+		return isSameJSONField && f.dropped == g.dropped && slices.Equal(f.Index, g.Index)
 	}
 	if slices.EqualFunc(fields, present, isSameField) {
 		return nil
@@ -30,9 +30,9 @@ func fieldOf(v reflect.Value, index []int) (field reflect.Value) {
 	return field
 }
 
-// move is the members of one field, before and after a conversion.
+// move is the JSON fields of one field, before and after a conversion.
 type move struct {
-	field    *jsonField // has the members in at least one form
+	field    *jsonField // has the fields in at least one form
 	from, to object
 }
 
@@ -50,7 +50,7 @@ func (c conversion) ofStruct(o object, t reflect.Type, v reflect.Value) (out obj
 		value := o.values[name]
 		switch source, target := c.ownerOf(name, value, from, to); {
 		case source != nil:
-			moves = withMember(moves, outermost(source, to), name, value)
+			moves = withField(moves, outermost(source, to), name, value)
 		case target != nil:
 			out.set(name, c.ofField(value, target, fieldOf(v, target.Index)))
 		default:
@@ -69,7 +69,7 @@ func (c conversion) ofStruct(o object, t reflect.Type, v reflect.Value) (out obj
 	return out
 }
 
-// ownerOf returns the field of a member: a source if the member has to move, and a target if it is in its place.
+// ownerOf returns the field of a JSON field: a source if the JSON field has to move, and a target if it is in its place.
 func (c conversion) ownerOf(name string, value []byte, from, to []jsonField) (source, target *jsonField) {
 	if c.toGo126 {
 		if source = fieldNamed(from, name, isSame); source == nil {
@@ -89,16 +89,16 @@ func (c conversion) ownerOf(name string, value []byte, from, to []jsonField) (so
 	return nil, nil
 }
 
-// convert sets m.to. In each form the field has either one member, or is spread over the members of the struct around it.
+// convert sets m.to. In each form the field has either one JSON field, or is spread over the JSON fields of the struct around it.
 func (c conversion) convert(m *move, from, to []jsonField, v reflect.Value) {
 	value := m.from.text()
 	if !isSpread(m.field, from) {
 		value = m.from.values[m.from.names[len(m.from.names)-1]]
 	}
 	if target := sameField(m.field, to); target != nil {
-		m.to.set(target.member, c.ofField(value, target, v))
+		m.to.set(target.field, c.ofField(value, target, v))
 	} else if value = c.of(value, m.field.Type, v); isSpread(m.field, to) && kindOf(value) == '{' {
-		m.to = membersOf(value)
+		m.to = fieldsOf(value)
 	} else if kindOf(value) != 'n' { // the other form has no place for the field
 		m.to = m.from
 	}
@@ -120,7 +120,7 @@ func (c conversion) ofField(value []byte, target *jsonField, v reflect.Value) []
 	return value
 }
 
-func withMember(moves []*move, f *jsonField, name string, value []byte) []*move {
+func withField(moves []*move, f *jsonField, name string, value []byte) []*move {
 	i := slices.IndexFunc(moves, func(m *move) bool { return m.field == f })
 	if i < 0 {
 		i, moves = len(moves), append(moves, &move{field: f})
@@ -142,10 +142,10 @@ func findField(fields []jsonField, fits func(*jsonField) bool) *jsonField {
 }
 
 func fieldNamed(fields []jsonField, name string, same func(x, y string) bool) *jsonField {
-	return findField(fields, func(f *jsonField) bool { return !f.takesOthers && same(f.member, name) })
+	return findField(fields, func(f *jsonField) bool { return !f.takesOthers && same(f.field, name) })
 }
 
-// sameField returns f as it is in a form, if it has one member there.
+// sameField returns f as it is in a form, if it has one field there.
 func sameField(f *jsonField, form []jsonField) *jsonField {
 	return findField(form, func(g *jsonField) bool { return !g.takesOthers && slices.Equal(g.Index, f.Index) })
 }
@@ -158,7 +158,7 @@ func outermost(f *jsonField, form []jsonField) *jsonField {
 	return f
 }
 
-// isSpread reports whether the members of f stand among those of the struct around it.
+// isSpread reports whether the fields of f stand among those of the struct around it.
 func isSpread(f *jsonField, form []jsonField) bool {
 	return findField(form, func(g *jsonField) bool { return isInside(g, f) || g.takesOthers && slices.Equal(g.Index, f.Index) }) != nil
 }

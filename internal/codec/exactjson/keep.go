@@ -11,10 +11,10 @@ import (
 // ErrElementsChanged is the error of [Keep] for an array whose elements it cannot tell apart.
 var ErrElementsChanged = errors.New("several neighboring elements of a list have changed, so it is unknown which element the field belongs to")
 
-// Keep returns next with the members of recorded that a type lacks. known is recorded after it was
+// Keep returns next with the fields of recorded that a type lacks. known is recorded after it was
 // decoded into that type and encoded again, and next is a later value of the type. All are valid JSON.
 //
-// A member stays with its object, and goes when that is removed. An element of an array is recognized
+// A field stays with its object, and goes when that is removed. An element of an array is recognized
 // if it is unchanged, or if it is the only changed one between unchanged ones.
 func Keep(recorded, known, next []byte) ([]byte, error) {
 	if bytes.Equal(recorded, known) {
@@ -24,7 +24,7 @@ func Keep(recorded, known, next []byte) ([]byte, error) {
 	case kind != kindOf(known) || kind != kindOf(next):
 		return next, nil
 	case kind == '{':
-		return keepMembers(membersOf(recorded), membersOf(known), membersOf(next))
+		return keepFields(fieldsOf(recorded), fieldsOf(known), fieldsOf(next))
 	case kind == '[':
 		return keepElements(elementsOf(recorded), elementsOf(known), elementsOf(next))
 	}
@@ -38,14 +38,14 @@ func kindOf(text []byte) byte {
 	return text[0]
 }
 
-// object holds the members of a JSON object in their order.
+// object holds the fields of a JSON object in their order.
 type object struct {
 	names  []string
 	values map[string]json.RawMessage
 	folded map[string]json.RawMessage // by names in lower case
 }
 
-func membersOf(text []byte) object {
+func fieldsOf(text []byte) object {
 	var o object
 	d := json.NewDecoder(bytes.NewReader(text))
 	_, _ = d.Token() // the opening brace
@@ -61,7 +61,7 @@ func membersOf(text []byte) object {
 	return o
 }
 
-// set adds a member, or replaces its value.
+// set adds a field, or replaces its value.
 func (o *object) set(name string, value []byte) {
 	if o.values == nil {
 		o.values, o.folded = map[string]json.RawMessage{}, map[string]json.RawMessage{}
@@ -73,14 +73,14 @@ func (o *object) set(name string, value []byte) {
 }
 
 func (o object) text() []byte {
-	members := make([][]byte, len(o.names))
+	fields := make([][]byte, len(o.names))
 	for i, name := range o.names {
-		members[i] = member(name, o.values[name])
+		fields[i] = field(name, o.values[name])
 	}
-	return enclosed("{", members, "}")
+	return enclosed("{", fields, "}")
 }
 
-// get returns the value of a member, or nil. Like encoding/json, it falls back to a name in another case.
+// get returns the value of a field, or nil. Like encoding/json, it falls back to a name in another case.
 func (o object) get(name string) []byte {
 	if value, exact := o.values[name]; exact {
 		return value
@@ -88,21 +88,21 @@ func (o object) get(name string) []byte {
 	return o.folded[strings.ToLower(name)]
 }
 
-func keepMembers(recorded, known, next object) ([]byte, error) {
-	var members [][]byte
+func keepFields(recorded, known, next object) ([]byte, error) {
+	var fields [][]byte
 	for _, name := range next.names {
 		value, err := Keep(recorded.get(name), known.values[name], next.values[name])
 		if err != nil {
 			return nil, err
 		}
-		members = append(members, member(name, value))
+		fields = append(fields, field(name, value))
 	}
 	for _, name := range recorded.names {
 		if known.get(name) == nil && next.get(name) == nil {
-			members = append(members, member(name, recorded.values[name]))
+			fields = append(fields, field(name, recorded.values[name]))
 		}
 	}
-	return enclosed("{", members, "}"), nil
+	return enclosed("{", fields, "}"), nil
 }
 
 func elementsOf(text []byte) [][]byte {
@@ -153,12 +153,12 @@ func keepElements(recorded, known, next [][]byte) ([]byte, error) {
 	return enclosed("[", next, "]"), nil
 }
 
-// lacks reports whether recorded has a member, at any depth, that known has not.
+// lacks reports whether recorded has a field, at any depth, that known has not.
 func lacks(recorded, known []byte) bool {
 	switch kind := kindOf(recorded); {
 	case kind != kindOf(known):
 	case kind == '{':
-		r, k := membersOf(recorded), membersOf(known)
+		r, k := fieldsOf(recorded), fieldsOf(known)
 		return slices.ContainsFunc(r.names, func(name string) bool { return k.get(name) == nil || lacks(r.values[name], k.get(name)) })
 	case kind == '[':
 		r, k := elementsOf(recorded), elementsOf(known)
@@ -171,7 +171,7 @@ func lacks(recorded, known []byte) bool {
 	return false
 }
 
-func member(name string, value []byte) []byte {
+func field(name string, value []byte) []byte {
 	key, _ := json.Marshal(name) // a string always encodes
 	return slices.Concat(key, []byte(":"), value)
 }

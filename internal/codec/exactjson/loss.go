@@ -119,7 +119,7 @@ func lossOfFields(v reflect.Value, fields []jsonField, r Reader) *loss {
 
 func (f *jsonField) whyDropped() *loss {
 	if f.IsExported() {
-		return lost("the field would be dropped, since another one has the name %q", f.member)
+		return lost("the field would be dropped, since another one has the name %q", f.field)
 	}
 	return lost("the unexported field would be dropped: export it, or tag it `json:\"-\"`")
 }

@@ -46,7 +46,7 @@ type indexed struct {
 func (x indexed) MarshalJSON() ([]byte, error)  { return json.Marshal(x.Words) }
 func (x *indexed) UnmarshalJSON(b []byte) error { return json.Unmarshal(b, &x.Words) }
 
-// forDisplay has an encoder that its decoder does not read, and that no cell has ever called.
+// forDisplay has an encoder that its decoder does not read, and that no durable field has ever called.
 type forDisplay struct{ N int }
 
 func (*forDisplay) MarshalJSON() ([]byte, error) { return []byte(`"shown"`), nil }

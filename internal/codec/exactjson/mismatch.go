@@ -6,11 +6,11 @@ import (
 	"strings"
 )
 
-// Mismatch says how the members of some JSON values differ from the fields of a type.
+// Mismatch says how the JSON fields of some JSON values differ from the fields of a type.
 type Mismatch struct {
-	// Lost has the paths of the members that are not empty, and for which the type has no field. A path has no indexes and no keys of maps.
+	// Lost has the paths of the JSON fields that are not empty, and for which the type has no field. A path has no indexes and no keys of maps.
 	Lost []string
-	// Partial is true if the type has a field for which a value has no member.
+	// Partial is true if the type has a field for which a value has no JSON field.
 	Partial bool
 }
 
@@ -30,9 +30,9 @@ func (m *Mismatch) add(path string, value []byte, t reflect.Type) {
 	if kindOf(value) != '{' {
 		return
 	}
-	o, fields, found := membersOf(value), jsonFields(t), 0
+	o, fields, found := fieldsOf(value), jsonFields(t), 0
 	for _, name := range o.names {
-		i := slices.IndexFunc(fields, func(f jsonField) bool { return !f.dropped && strings.EqualFold(f.member, name) })
+		i := slices.IndexFunc(fields, func(f jsonField) bool { return !f.dropped && strings.EqualFold(f.field, name) })
 		if i < 0 && !isEmptyValue(o.values[name]) && !hasPlaceForAll(fields) {
 			m.Lost = append(m.Lost, path+name)
 		} else if i >= 0 {
@@ -65,7 +65,7 @@ func partsOf(value []byte, t reflect.Type) (parts [][]byte) {
 	case kind == '[' && (t.Kind() == reflect.Slice || t.Kind() == reflect.Array):
 		return elementsOf(value)
 	case kind == '{' && t.Kind() == reflect.Map:
-		o := membersOf(value)
+		o := fieldsOf(value)
 		for _, name := range o.names {
 			parts = append(parts, o.values[name])
 		}
@@ -73,22 +73,22 @@ func partsOf(value []byte, t reflect.Type) (parts [][]byte) {
 	return parts
 }
 
-// LostMember returns the name of a member of a JSON value, at any depth, that is not empty and for which t has no field; "" for none.
-func LostMember(value []byte, t reflect.Type) string {
-	return LostMemberExcept(value, t, false, func(string) bool { return false })
+// LostField returns the name of a field of a JSON value, at any depth, that is not empty and for which t has no field; "" for none.
+func LostField(value []byte, t reflect.Type) string {
+	return LostFieldExcept(value, t, false, func(string) bool { return false })
 }
 
-// LostMemberExcept is LostMember for the members whose names are not accepted.
-// With onlyRenamed a member counts only if its struct also has a field for which the value has no member.
-func LostMemberExcept(value []byte, t reflect.Type, onlyRenamed bool, accepted func(name string) bool) string {
+// LostFieldExcept is LostField for the JSON fields whose names are not accepted.
+// With onlyRenamed a JSON field counts only if its struct also has a field for which the value has no JSON field.
+func LostFieldExcept(value []byte, t reflect.Type, onlyRenamed bool, accepted func(name string) bool) string {
 	if ownUnmarshaler(t) {
 		return ""
 	}
 	if kindOf(value) == '{' && t.Kind() == reflect.Struct {
-		return lostOfStruct(membersOf(value), t, onlyRenamed, accepted)
+		return lostOfStruct(fieldsOf(value), t, onlyRenamed, accepted)
 	}
 	for _, part := range partsOf(value, t) {
-		if name := LostMemberExcept(part, t.Elem(), onlyRenamed, accepted); name != "" {
+		if name := LostFieldExcept(part, t.Elem(), onlyRenamed, accepted); name != "" {
 			return name
 		}
 	}
@@ -98,23 +98,23 @@ func LostMemberExcept(value []byte, t reflect.Type, onlyRenamed bool, accepted f
 // emptyValues are the zero values of Go's types, of times and of UUIDs.
 var emptyValues = []string{"null", "false", "0", "0.0", `""`, "[]", `"0001-01-01T00:00:00Z"`, `"00000000-0000-0000-0000-000000000000"`}
 
-// isEmptyValue is also true for an object whose members are all empty.
+// isEmptyValue is also true for an object whose fields are all empty.
 func isEmptyValue(value []byte) bool {
 	if kindOf(value) != '{' {
 		return slices.Contains(emptyValues, string(value))
 	}
-	o := membersOf(value)
+	o := fieldsOf(value)
 	return !slices.ContainsFunc(o.names, func(name string) bool { return !isEmptyValue(o.values[name]) })
 }
 
 func lostOfStruct(o object, t reflect.Type, onlyRenamed bool, accepted func(string) bool) string {
 	fields := slices.DeleteFunc(slices.Clone(jsonFields(t)), func(f jsonField) bool { return f.dropped })
-	counts := !onlyRenamed || slices.ContainsFunc(fields, func(f jsonField) bool { return o.get(f.member) == nil })
+	counts := !onlyRenamed || slices.ContainsFunc(fields, func(f jsonField) bool { return o.get(f.field) == nil })
 	counts = counts && !hasPlaceForAll(fields)
 	for _, name := range o.names {
-		i := slices.IndexFunc(fields, func(f jsonField) bool { return strings.EqualFold(f.member, name) })
+		i := slices.IndexFunc(fields, func(f jsonField) bool { return strings.EqualFold(f.field, name) })
 		if i >= 0 {
-			if lost := LostMemberExcept(o.values[name], fields[i].Type, onlyRenamed, accepted); lost != "" {
+			if lost := LostFieldExcept(o.values[name], fields[i].Type, onlyRenamed, accepted); lost != "" {
 				return lost
 			}
 		} else if counts && !isEmptyValue(o.values[name]) && !accepted(name) {

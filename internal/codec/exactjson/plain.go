@@ -55,7 +55,7 @@ func UnmarshalPlain(b []byte, v any) (ok bool) {
 	return ok
 }
 
-// unmarshalFlat reports whether it has decoded b into the struct to which v points. The members
+// unmarshalFlat reports whether it has decoded b into the struct to which v points. The JSON fields
 // must be plain, in the order of the fields, and without spaces. If it returns false, it may have
 // set some fields to the values that encoding/json gives them too.
 func unmarshalFlat(b []byte, v any) bool {
@@ -69,7 +69,7 @@ func unmarshalFlat(b []byte, v any) bool {
 		if !found {
 			continue
 		}
-		rest, more, ok := cutMember(rest, p.Elem().Field(i).Addr().Interface())
+		rest, more, ok := cutField(rest, p.Elem().Field(i).Addr().Interface())
 		if !ok || !more {
 			return ok
 		}
@@ -78,8 +78,8 @@ func unmarshalFlat(b []byte, v any) bool {
 	return false
 }
 
-// cutMember decodes the plain value at the beginning of b into v. More is true if a comma follows, and rest is what follows that comma.
-func cutMember(b []byte, v any) (rest []byte, more, ok bool) {
+// cutField decodes the plain value at the beginning of b into v. More is true if a comma follows, and rest is what follows that comma.
+func cutField(b []byte, v any) (rest []byte, more, ok bool) {
 	text, isText := v.(*string)
 	if !isText {
 		value, rest, more := bytes.Cut(b, []byte{','})

@@ -12,11 +12,11 @@ import (
 )
 
 // Schema returns the JSON Schema of the texts that encoding/json decodes into a type without an
-// error. If the type is a struct, a text needs one of its members, unless all are optional. opaque reports that only decoding can tell.
+// error. If the type is a struct, a text needs one of its fields, unless all are optional. opaque reports that only decoding can tell.
 func Schema(t reflect.Type) (text []byte, opaque bool) {
 	m := shapeMaker{names: map[reflect.Type]string{}, made: schema{}}
 	root := m.inline(t)
-	if needsMember(t) {
+	if needsField(t) {
 		root["minProperties"] = 1
 	}
 	if len(m.made) > 0 {
@@ -113,8 +113,8 @@ func scalarShape(t reflect.Type) schema {
 	}
 }
 
-// needsMember reports whether a type is a struct, or points to one, with a field that is not optional.
-func needsMember(t reflect.Type) bool {
+// needsField reports whether a type is a struct, or points to one, with a field that is not optional.
+func needsField(t reflect.Type) bool {
 	if t.Kind() == reflect.Pointer {
 		t = t.Elem()
 	}
@@ -129,7 +129,7 @@ func (f *jsonField) optional() bool {
 	return mayBeOmitted || k == reflect.Pointer || k == reflect.Interface
 }
 
-// object returns the schema of a struct. Each member may be absent. It may also be null, unless that
+// object returns the schema of a struct. Each JSON field may be absent. It may also be null, unless that
 // would become false or 0 in a field that is not optional.
 func (m *shapeMaker) object(t reflect.Type) schema {
 	properties := schema{}
@@ -148,7 +148,7 @@ func (m *shapeMaker) object(t reflect.Type) schema {
 		} else if s["$ref"] != nil || s["type"] == "object" {
 			s = schema{"anyOf": []schema{s, {"type": "null"}}}
 		}
-		properties[f.member] = s
+		properties[f.field] = s
 	}
 	if len(properties) == 0 {
 		return schema{"type": "object"}

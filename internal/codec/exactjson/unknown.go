@@ -6,16 +6,16 @@ import (
 	"strings"
 )
 
-// Unknown is a member of a JSON value that is not empty, and for which a type has no field.
+// Unknown is a field of a JSON value that is not empty, and for which a type has no field.
 type Unknown struct {
-	Member string
-	// Field is a field of the same struct to which the member may belong, or "". The object has no value for that field,
-	// unless Both is true: then the member has a former name of the field, whose own value hides it.
+	Name string
+	// Field is a field of the same struct to which the JSON field may belong, or "". The object has no value for that field,
+	// unless Both is true: then the JSON field has a former name of the field, whose own value hides it.
 	Field string
 	Both  bool
 }
 
-// FindUnknown returns an unknown member at any depth of a value with present names, or the zero Unknown. It prefers a member with a Field.
+// FindUnknown returns an unknown field at any depth of a value with present names, or the zero Unknown. It prefers a field with a Field.
 func FindUnknown(value []byte, t reflect.Type) (found Unknown) {
 	found.search(value, t)
 	return found
@@ -29,7 +29,7 @@ func (u *Unknown) search(value []byte, t reflect.Type) {
 			u.search(part, t.Elem())
 		}
 	case kindOf(value) == '{':
-		u.searchStruct(membersOf(value), codingOf(t).fields)
+		u.searchStruct(fieldsOf(value), codingOf(t).fields)
 	}
 }
 
@@ -37,24 +37,24 @@ func (u *Unknown) searchStruct(o object, fields []jsonField) {
 	for _, name := range o.names {
 		owner := slices.IndexFunc(fields, func(f jsonField) bool { return !f.dropped && f.hasName(name) })
 		switch {
-		case owner >= 0 && strings.EqualFold(fields[owner].member, name):
+		case owner >= 0 && strings.EqualFold(fields[owner].field, name):
 			u.search(o.values[name], fields[owner].Type)
 		case u.Field != "" || isEmptyValue(o.values[name]):
 		case owner >= 0:
-			*u = Unknown{Member: name, Field: fields[owner].member, Both: true}
+			*u = Unknown{Name: name, Field: fields[owner].field, Both: true}
 		case !hasPlaceForAll(fields):
-			*u = Unknown{Member: name, Field: fieldWithoutValue(o, fields)}
+			*u = Unknown{Name: name, Field: fieldWithoutValue(o, fields)}
 		}
 	}
 }
 
-// fieldWithoutValue returns the name of a field for which an object has no member, or "". A field that may be omitted is the last choice.
+// fieldWithoutValue returns the name of a field for which an object has no JSON field, or "". A field that may be omitted is the last choice.
 func fieldWithoutValue(o object, fields []jsonField) (name string) {
 	for _, f := range fields {
-		if f.dropped || o.get(f.member) != nil {
+		if f.dropped || o.get(f.field) != nil {
 			continue
 		}
-		if name = f.member; !f.optional() {
+		if name = f.field; !f.optional() {
 			break
 		}
 	}

@@ -50,14 +50,14 @@ func (s *shard) Lookup(_ context.Context, _ engine.Actor, k engine.Key) ([]byte,
 	return s.state[k], s.state[k] != nil, nil
 }
 
-func (s *shard) Scan(_ context.Context, _ engine.Actor, cell, from string, limit int) (cells []engine.Cell, _ error) {
+func (s *shard) Scan(_ context.Context, _ engine.Actor, field, from string, limit int) (fields []engine.Field, _ error) {
 	for k, v := range s.state {
-		if k.Cell == cell && k.Entry >= from {
-			cells = append(cells, engine.Cell{Key: k, Value: v})
+		if k.Field == field && k.Entry >= from {
+			fields = append(fields, engine.Field{Key: k, Value: v})
 		}
 	}
-	slices.SortFunc(cells, func(a, b engine.Cell) int { return strings.Compare(a.Entry, b.Entry) })
-	return cells[:min(limit, len(cells))], nil
+	slices.SortFunc(fields, func(a, b engine.Field) int { return strings.Compare(a.Entry, b.Entry) })
+	return fields[:min(limit, len(fields))], nil
 }
 
 type sharded struct {
@@ -177,8 +177,8 @@ func TestForgetKeepsTheActsWithoutTheID(t *testing.T) {
 	}
 	for _, x := range s.all {
 		err := Expire(noon.AddDate(1, 0, 0),
-			func(cell, from string, limit int) ([]engine.Cell, error) {
-				return x.Scan(t.Context(), engine.Actor{}, cell, from, limit)
+			func(field, from string, limit int) ([]engine.Field, error) {
+				return x.Scan(t.Context(), engine.Actor{}, field, from, limit)
 			},
 			func(writes []engine.Write) error { return x.Operator().Write(t.Context(), engine.Actor{}, writes) })
 		if err != nil || len(x.state) > 0 {

@@ -106,15 +106,15 @@ type reader struct {
 
 // fill reads pages until one has an act, or none is left.
 func (r *reader) fill(ctx context.Context) error {
-	cell := actsMap
+	field := actsMap
 	if r.digest != "" {
-		cell = indexMap
+		field = indexMap
 	}
 	for len(r.page) == 0 && !r.ended {
 		if err := context.Cause(ctx); err != nil {
 			return err
 		}
-		entries, err := r.session.Scan(ctx, r.actor, cell, r.digest+r.from, pageSize)
+		entries, err := r.session.Scan(ctx, r.actor, field, r.digest+r.from, pageSize)
 		if err != nil {
 			return err
 		}

@@ -94,14 +94,14 @@ func (a *Act) Writes() []engine.Write {
 	return writes
 }
 
-func actKey(id string) engine.Key { return engine.Key{Cell: actsMap, Entry: id, InMap: true} }
+func actKey(id string) engine.Key { return engine.Key{Field: actsMap, Entry: id, InMap: true} }
 
 func (a *Act) indexKeys() (keys []engine.Key) {
 	seen := map[string]bool{"": true}
 	for _, o := range a.Objects {
 		if digest := o.digest(); !seen[digest] {
 			seen[digest] = true
-			keys = append(keys, engine.Key{Cell: indexMap, Entry: digest + a.ID, InMap: true})
+			keys = append(keys, engine.Key{Field: indexMap, Entry: digest + a.ID, InMap: true})
 		}
 	}
 	return keys
@@ -117,7 +117,7 @@ func decode(id string, value []byte) *Act {
 }
 
 // Expire removes the acts up to a time from an [Actor], whose maps scan reads and whose state write changes.
-func Expire(upto time.Time, scan func(cell, from string, limit int) ([]engine.Cell, error), write func([]engine.Write) error) error {
+func Expire(upto time.Time, scan func(field, from string, limit int) ([]engine.Field, error), write func([]engine.Write) error) error {
 	for from := firstID(upto); ; {
 		page, err := scan(actsMap, from, pageSize)
 		if err != nil {

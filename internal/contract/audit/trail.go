@@ -36,9 +36,9 @@ func (w *Writer) Write(ctx context.Context, s engine.Session, a *Act) error {
 		waits := false
 		for i := range shards {
 			shard := (first + i) % len(shards)
-			try, cancel := context.WithTimeout(ctx, patience)
-			err = shards[shard].Operator().Write(try, Actor(shard, len(shards)), writes)
-			waits = waits || try.Err() != nil
+			attempt, cancel := context.WithTimeout(ctx, patience)
+			err = shards[shard].Operator().Write(attempt, Actor(shard, len(shards)), writes)
+			waits = waits || attempt.Err() != nil
 			cancel()
 			if err == nil {
 				w.shard.Store(int32(shard))

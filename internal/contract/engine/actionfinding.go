@@ -15,7 +15,7 @@ type ActionFinding struct {
 	Made    time.Time
 	// Corrects is true if the action has a value from an earlier settlement.
 	Corrects bool `json:",omitempty"`
-	// Seen and Stopped are those of the Doubt. They hold for a correction too, since no try follows a finding.
+	// Seen and Stopped are those of the Doubt. They hold for a correction too, since no attempt follows a finding.
 	Seen    string
 	Stopped time.Time
 }

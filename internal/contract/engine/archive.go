@@ -14,7 +14,7 @@ import (
 type Archive interface {
 	Exporter
 
-	// Import fills an engine that has never had a component. No component can join
+	// Import fills an engine that has never had a worker. No worker can join
 	// until it returns nil, and then the engine must be opened again. An engine whose
 	// import was interrupted cannot be opened: delete its data. Shards read the records several times.
 	Import(ctx context.Context, records iter.Seq2[[]byte, error]) error

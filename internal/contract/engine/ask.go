@@ -125,16 +125,16 @@ func (a *Ask) Check(answer []byte) error {
 }
 
 // shaped reports whether a JSON value has the type of an example. An object may have further
-// members, as the bodies of webhooks do, but needs one of the example's.
+// fields, as the bodies of webhooks do, but needs one of the example's.
 func shaped(example, got any) bool {
 	want, _ := example.(map[string]any)
 	if len(want) == 0 {
 		return example == nil || reflect.TypeOf(example) == reflect.TypeOf(got)
 	}
-	members, _ := got.(map[string]any)
+	fields, _ := got.(map[string]any)
 	known := false
 	for name, w := range want {
-		for other, g := range members {
+		for other, g := range fields {
 			if !strings.EqualFold(name, other) {
 				continue
 			}

@@ -9,11 +9,11 @@ import (
 	"time"
 )
 
-// InquiryAnswer names the Question by which a component is asked whether it can decode an answer.
+// InquiryAnswer names the Question by which a worker is asked whether it can decode an answer.
 // The body is the JSON of a [ProposedAnswer], and a refusal is ErrBadPayload.
 const InquiryAnswer = "answer"
 
-// DecoderKeyword is the member of a shape that names a type with a decoder of its own. Only the
+// DecoderKeyword is the field of a shape that names a type with a decoder of its own. Only the
 // asker's code knows the texts that this takes.
 const DecoderKeyword = "decoder"
 
@@ -24,7 +24,7 @@ type ProposedAnswer struct{ Shape, Answer []byte }
 const askerPatience = 2 * time.Second
 
 // Answering returns the operator of a session. If the shape of a question has a DecoderKeyword,
-// its Reply first lets a component that hosts the asker decode the answer.
+// its Reply first lets a worker that hosts the asker decode the answer.
 func Answering(s Session) Operator { return answering{s.Operator(), s} }
 
 type answering struct {
@@ -57,7 +57,7 @@ func (o answering) tryOnAsker(ctx context.Context, a *Ask, answer []byte) error 
 		if !slices.ContainsFunc(m.Types, func(t Type) bool { return t.Name == a.Actor.Type }) {
 			continue
 		}
-		_, err := o.s.Ask(ctx, &Question{Component: m.Name, Name: InquiryAnswer, Body: body})
+		_, err := o.s.Ask(ctx, &Question{Worker: m.Name, Name: InquiryAnswer, Body: body})
 		if errors.Is(err, ErrBadPayload) {
 			return fmt.Errorf("the answer to %q: %w", a.Name, err)
 		}

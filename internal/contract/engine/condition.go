@@ -17,7 +17,7 @@ type Condition struct {
 // Identity returns an opaque text that differs between the invocations which have one id, such as before and after a purge.
 func (in *Info) Identity() string { return strconv.FormatUint(in.Request.Generation, 36) + "." }
 
-// State returns an opaque text that changes when the invocation continues. A further failed try does not change it.
+// State returns an opaque text that changes when the invocation continues. A further failed attempt does not change it.
 func (in *Info) State() string {
 	parts := []string{string(in.Status), strconv.Itoa(int(in.Request.Step))}
 	switch in.Status {

@@ -2,16 +2,16 @@ package engine
 
 import "time"
 
-// Key names one piece of an actor's durable state: a flat cell, or an entry
-// of a map cell. The two never collide. Every byte string is legal.
+// Key names one piece of an actor's durable state: a flat durable field, or an entry
+// of a map field. The two never collide. Every byte string is legal.
 type Key struct {
-	Cell  string
+	Field string `json:"Cell"`
 	Entry string
-	InMap bool // an entry of the map named Cell
+	InMap bool // an entry of the map named Field
 }
 
-// Cell is a recorded piece of state. Value is read-only and may be shared.
-type Cell struct {
+// Field is a recorded piece of state. Value is read-only and may be shared.
+type Field struct {
 	Key
 	Value []byte
 }
@@ -23,7 +23,7 @@ type WriteOp uint8
 const (
 	Put    WriteOp = iota // set Key to Value
 	Delete                // remove Key
-	Clear                 // remove every entry of the map Key.Cell
+	Clear                 // remove every entry of the map Key.Field
 )
 
 // Write is a change of an actor's state. The value is owned by the write.
@@ -82,7 +82,7 @@ type Outcome struct {
 	Tail    *Request // made by Request.Tail
 }
 
-// Response is the final outcome of an invocation, sent to a component that waits for
+// Response is the final outcome of an invocation, sent to a worker that waits for
 // it.
 type Response struct {
 	ID      ID

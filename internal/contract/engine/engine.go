@@ -15,26 +15,26 @@ type Position uint64
 
 // Engine keeps the flow and the state of one application.
 type Engine interface {
-	// Join makes a component a member and begins to deliver requests to its handler:
+	// Join makes a worker a member and begins to deliver requests to its handler:
 	// first those that already wait for its types, in flow order. Deliveries may begin
 	// before Join returns. Join returns ErrUnavailable if the engine cannot be reached
 	// or has failed. It is safe for concurrent use.
-	Join(ctx context.Context, c Component, h Handler) (Session, error)
+	Join(ctx context.Context, c Worker, h Handler) (Session, error)
 
 	// Close closes the engine for this process. Sessions that have not left are fenced.
 	Close() error
 }
 
-// Component describes a component that joins.
-type Component struct {
+// Worker describes a worker that joins. A client joins as a worker that hosts no types.
+type Worker struct {
 	Name  string // unique among the living members
 	Types []Type // types that it hosts
 	// Version names its build, and may be empty. An actor that has run on a version is not placed
-	// on one that first joined earlier, while the former has a living component with the method.
+	// on one that first joined earlier, while the former has a living worker with the method.
 	Version string
 }
 
-// Type describes an actor type that a component hosts.
+// Type describes an actor type that a worker hosts.
 type Type struct {
 	Name    string
 	Methods []Method // sorted by name; if empty, the methods are not known, and calls of any are accepted
@@ -75,7 +75,7 @@ func (m Method) Present() string { return cmp.Or(m.Runs, m.Name) }
 // users: its name begins with a zero byte.
 func (m Method) Internal() bool { return strings.HasPrefix(m.Name, "\x00") }
 
-// Session is a component's membership. All methods are safe for concurrent
+// Session is a worker's membership. All methods are safe for concurrent
 // use. After the session is fenced they fail with ErrFenced and record
 // nothing.
 type Session interface {
@@ -113,7 +113,7 @@ type Session interface {
 
 	// Finish records e and the outcome o in one record: the rules end, tail-other and
 	// tail-self. Before it returns, it delivers the requests of e and the tail call,
-	// and answers the components that wait. It returns ErrFenced if the attempt is no
+	// and answers the workers that wait. It returns ErrFenced if the attempt is no
 	// longer the current one (another step, an attempt that has ended, an actor that
 	// has moved). If an operator has ended the invocation meanwhile, Finish records the
 	// operator's outcome and nothing of e, and returns ErrCanceled. It may keep the same
@@ -156,30 +156,30 @@ type Session interface {
 	// Detach ends a wait for id that Attach or Send began, from outside of methods.
 	Detach(id ID)
 
-	// Read runs a read-only method on recorded state, at a component that has the
+	// Read runs a read-only method on recorded state, at a worker that has the
 	// method as read-only. It returns the outcome and the position that it reflects.
-	// While no component hosts the type, it waits for up to MissingTimeout; if no host
+	// While no worker hosts the type, it waits for up to MissingTimeout; if no host
 	// has the method, it returns ErrNoMethod.
 	Read(ctx context.Context, r *Request) (*Outcome, Position, error)
 
-	// Load returns the recorded cells of an actor, without the entries of maps, in byte
+	// Load returns the recorded durable fields of an actor, without the entries of maps, in byte
 	// order.
-	Load(ctx context.Context, a Actor) ([]Cell, error)
+	Load(ctx context.Context, a Actor) ([]Field, error)
 	// Lookup returns one recorded value; ok is false if there is none.
 	Lookup(ctx context.Context, a Actor, k Key) (value []byte, ok bool, err error)
 	// Scan returns up to limit recorded entries of a map whose names are >= from, in
 	// byte order.
-	Scan(ctx context.Context, a Actor, cell, from string, limit int) ([]Cell, error)
+	Scan(ctx context.Context, a Actor, field, from string, limit int) ([]Field, error)
 	// Reminders returns the recorded reminders of an actor, by name.
 	Reminders(ctx context.Context, a Actor) ([]Reminder, error)
 
-	// Release ends the placement of actors of which the component has no instances any
-	// more, so that they can be placed elsewhere. A call from a component on which the
+	// Release ends the placement of actors of which the worker has no instances any
+	// more, so that they can be placed elsewhere. A call from a worker on which the
 	// actor is not placed has no effect.
 	Release(as ...Actor)
 
 	// GiveBack ends the placement of an actor here, although requests wait for it: the
-	// component lacks the method of the next one, or follows Handler.Move. The actor must have no running code
+	// worker lacks the method of the next one, or follows Handler.Move. The actor must have no running code
 	// and no instance here. The engine places it again, under a higher token, and
 	// delivers all its requests there, also those that were delivered here. Deliveries
 	// under the old token are void.
@@ -203,55 +203,55 @@ type Session interface {
 	// has seen. It may also return without a difference. Nothing is queued for a reader between two calls.
 	Changes(ctx context.Context, seen *Seen) (*Present, error)
 
-	// Members returns the living components, from memory: the engine updates its
+	// Members returns the living workers, from memory: the engine updates its
 	// sessions when they change. In another process than the engine's, a change is
 	// visible as soon as its message has arrived; changes after the end of the session
 	// are not.
 	Members() *Members
 
-	// Ask puts a question to a living component, which may be this one, and returns the
-	// answer. Nothing is recorded. It fails with ErrNotFound if there is no component of
-	// that name, and with ErrNoMethod if the component does not answer the question.
+	// Ask puts a question to a living worker, which may be this one, and returns the
+	// answer. Nothing is recorded. It fails with ErrNotFound if there is no worker of
+	// that name, and with ErrNoMethod if the worker does not answer the question.
 	Ask(ctx context.Context, q *Question) ([]byte, error)
 
 	// Operator returns the operator's interface to the engine.
 	Operator() Operator
 
-	// Fenced is closed when this component was declared failed. Its later actions have
+	// Fenced is closed when this worker was declared failed. Its later actions have
 	// no effect.
 	Fenced() <-chan struct{}
 
-	// Drain says that the component begins no further work, and will leave. The engine then places an actor here only if no other
-	// component can host it, and asks for the others with Handler.Move. Nothing is recorded. A session that continues at
+	// Drain says that the worker begins no further work, and will leave. The engine then places an actor here only if no other
+	// worker can host it, and asks for the others with Handler.Move. Nothing is recorded. A session that continues at
 	// another engine says it there again.
 	Drain()
 
 	// Leave ends the membership: its actors may be placed elsewhere at once. The
-	// dispatcher must have drained. Pending requests go to other components.
+	// dispatcher must have drained. Pending requests go to other workers.
 	Leave(ctx context.Context) error
 }
 
-// Question is a question of one component to another.
+// Question is a question of one worker to another.
 type Question struct {
-	Component string // the name of the component that answers
-	Name      string // of the question: the components agree on them
-	Body      []byte
+	Worker string `json:"Component"` // the name of the worker that answers
+	Name   string // of the question: the workers agree on them
+	Body   []byte
 }
 
-// Distant is implemented by a [Handler] whose component is in another process than the engine.
+// Distant is implemented by a [Handler] whose worker is in another process than the engine.
 type Distant interface {
 	// Sync returns a channel that can be received from when Begun reports every attempt that
 	// had begun when Sync was called, or when the session has ended. An engine waits for it
 	// before it does what an operator asks for.
 	Sync() <-chan struct{}
 
-	// Missing reports that r, for whose outcome the component waits, cannot begin,
-	// since no living component has an actor type ("Order") or a method
+	// Missing reports that r, for whose outcome the worker waits, cannot begin,
+	// since no living worker has an actor type ("Order") or a method
 	// ("Order.GiveUp").
 	Missing(r *Request, what string)
 }
 
-// Delivery is a request that an engine hands to the component on which its
+// Delivery is a request that an engine hands to the worker on which its
 // actor is placed.
 type Delivery struct {
 	Request *Request
@@ -261,7 +261,7 @@ type Delivery struct {
 	// Attempts is the number of attempts that have begun before, as recorded or
 	// presumed. The next one is Attempts+1.
 	Attempts uint32
-	// Lost is the number of those attempts that ended by the death of their component, since the step has last made progress.
+	// Lost is the number of those attempts that ended by the death of their worker, since the step has last made progress.
 	Lost uint32
 	// Await holds the callees of earlier attempts that are still in the flow: the next
 	// attempt begins when Respond was called for each.
@@ -279,23 +279,23 @@ type Delivery struct {
 	Undos bool
 	// UndoDigests has those of a run.
 	UndoDigests []UndoDigest
-	// FromNewer is true for a run or an undo whose Request.Release hosts the type, and is newer than the component's.
+	// FromNewer is true for a run or an undo whose Request.Release hosts the type, and is newer than the worker's.
 	FromNewer bool
-	// FromOther is the same for any other release than the component's.
+	// FromOther is the same for any other release than the worker's.
 	FromOther bool
-	// NewerReleases has, for a run with undos, the releases of its workflow that are newer than the component's.
+	// NewerReleases has, for a run with undos, the releases of its workflow that are newer than the worker's.
 	NewerReleases []string
 	// Crowded is true for a new run if many others have recorded nothing yet. The run then announces its first action too
-	// (Effects.Announces), since the engine cannot otherwise tell a slow action from a component that lags.
+	// (Effects.Announces), since the engine cannot otherwise tell a slow action from a worker that lags.
 	Crowded bool
-	// RecordsBegin is true if a component has promised to record the first attempt (Effects.Announces), and has given the actor back.
+	// RecordsBegin is true if a worker has promised to record the first attempt (Effects.Announces), and has given the actor back.
 	RecordsBegin bool
 	// Moves is true if Handler.Move follows. The request then does not begin in between.
 	Moves bool
 	// Paused is true if an operator has paused the actor: begin no request until
 	// Pause(false).
 	Paused bool
-	// Placed is true if the actor has been placed on the component for this request, and has no other requests.
+	// Placed is true if the actor has been placed on the worker for this request, and has no other requests.
 	Placed bool
 	// Rests is the number of the earlier attempts that count for no bound: see [Idle].
 	Rests uint32
@@ -321,17 +321,19 @@ type Delivery struct {
 	State *State
 }
 
-// State holds the flat cells of an actor, as Session.Load returns them.
-type State struct{ Cells []Cell }
+// State holds the flat durable fields of an actor, as Session.Load returns them.
+type State struct {
+	Fields []Field `json:"Cells"`
+}
 
-// Made is a call made once, an action or a question, identified by its newest try (see ID.Again).
+// Made is a call made once, an action or a question, identified by its newest attempt (see ID.Again).
 type Made struct {
-	ID     ID
-	Failed bool      // it has ended with an error
-	Result *Outcome  // the outcome of an action; in a run also that of a note, a question or a join, and perhaps the value of a call
-	Doubt  bool      // see Result.Doubt
-	Tries  uint32    // see Result.Tries
-	Next   time.Time // when the next try is due
+	ID       ID
+	Failed   bool      // it has ended with an error
+	Result   *Outcome  // the outcome of an action; in a run also that of a note, a question or a join, and perhaps the value of a call
+	Doubt    bool      // see Result.Doubt
+	Attempts uint32    `json:"Tries"` // see Result.Attempts
+	Next     time.Time // when the next attempt is due
 
 	NamedWaits uint32 `cbor:",omitempty"`                   // see Result.NamedWaits
 	Unexpected uint32 `cbor:",omitempty" json:",omitempty"` // see Result.Unexpected
@@ -368,7 +370,7 @@ type Handler interface {
 	// the step before it, if that is still there.
 	Deliver(d Delivery)
 
-	// Respond delivers an outcome for which this component waits: in a method, in a
+	// Respond delivers an outcome for which this worker waits: in a method, in a
 	// client, or in a retry that must wait for a callee of its earlier attempt.
 	Respond(r Response)
 
@@ -395,15 +397,15 @@ type Handler interface {
 	CallerGone(r *Request)
 
 	// TryNow ends the waits that an operator has ended on record, unless they are over already. Waits lists sleeps of a run, or is r.ID
-	// for the waits of r for its next attempt and for the next tries of its actions.
+	// for the waits of r for its next attempt and for the next attempts of its actions.
 	// Further ids are the keys of actions whose saved progress the operator has cleared.
 	TryNow(r *Request, waits []ID)
 
 	// Pause prevents, or allows again, that requests begin on the actor.
 	Pause(a Actor, on bool)
 
-	// Move asks the component to give the actor back (Session.GiveBack) as soon as that cuts off no code, since
-	// another release is to get its requests, or the component drains. It may be repeated, and holds until the actor has no requests.
+	// Move asks the worker to give the actor back (Session.GiveBack) as soon as that cuts off no code, since
+	// another release is to get its requests, or the worker drains. It may be repeated, and holds until the actor has no requests.
 	Move(a Actor)
 
 	// Forget drops the actor's instance as soon as none of its methods runs: its state
@@ -417,6 +419,6 @@ type Handler interface {
 	// calls it without locks held.
 	Read(ctx context.Context, r *Request) (*Outcome, error)
 
-	// Ask answers a question of a component. It is called without locks held.
+	// Ask answers a question of a worker. It is called without locks held.
 	Ask(ctx context.Context, q *Question) ([]byte, error)
 }

@@ -75,11 +75,11 @@ func OnceID(caller ID, step uint32, name string) ID {
 	return deriveInStep("once", caller, step, name)
 }
 
-// Again returns the id of the next try of a call made once: the caller has received the
+// Again returns the id of the next action attempt of a call made once: the caller has received the
 // error of this one, and has asked for another attempt.
 func (id ID) Again() ID { return ID{Hi: id.Hi, Lo: id.Lo + 1} }
 
-// SameCall reports whether two ids are tries of one call made once.
+// SameCall reports whether two ids are attempts of one call made once.
 func (id ID) SameCall(other ID) bool { return id.Hi == other.Hi }
 
 var idText = base32.NewEncoding("0123456789abcdefghjkmnpqrstvwxyz").WithPadding(base32.NoPadding)

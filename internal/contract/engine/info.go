@@ -43,17 +43,17 @@ type Info struct {
 	Why string
 
 	Attempts    uint32    // of the step, including the running one
-	Lost        uint32    // number of attempts that ended by the death of their component
+	Lost        uint32    // number of attempts that ended by the death of their worker
 	LastError   *Failure  // of the newest failed attempt, without its detail
 	NextAttempt time.Time // when the next attempt is due, after a failed one
-	// Action is the action that has failed and is tried again, and Tries the number of its failed tries.
-	// LastError and NextAttempt are then those of its tries.
-	Action  string
-	Tries   uint32
-	Began   time.Time     // when the newest attempt began; zero if none has, or if it is not known
-	Ran     time.Duration // duration of that attempt, until now if it is running
-	Ended   time.Time
-	Outcome *Outcome // once it has ended or is parked
+	// Action is the action that has failed and is tried again, and Tries the number of its failed action attempts.
+	// LastError and NextAttempt are then those of its action attempts.
+	Action         string
+	ActionAttempts uint32        `json:"Tries"`
+	Began          time.Time     // when the newest attempt began; zero if none has, or if it is not known
+	Ran            time.Duration // duration of that attempt, until now if it is running
+	Ended          time.Time
+	Outcome        *Outcome // once it has ended or is parked
 	// GivenUp is true for a parked invocation that has not ended, and false for a tell
 	// that ended with an error.
 	GivenUp bool
@@ -63,21 +63,21 @@ type Info struct {
 	// Place orders the parked invocations of a shard as they have first stood in the flow, however often they were resumed.
 	Place uint64 `cbor:",omitempty"`
 
-	Component string // the one on which its actor is placed
-	Callees   []ID   // callees in the flow now, the newest 100 at most
-	WaitsFor  []ID   // requests that hold its actor, at most 100
-	Before    int    // number of requests before it on its actor, counted up to 100
-	Paused    bool   // an operator has paused its actor
+	Worker   string `json:"Component"` // the one on which its actor is placed
+	Callees  []ID   // callees in the flow now, the newest 100 at most
+	WaitsFor []ID   // requests that hold its actor, at most 100
+	Before   int    // number of requests before it on its actor, counted up to 100
+	Paused   bool   // an operator has paused its actor
 	// Missing is the actor type ("Order") or the method ("Order.GiveUp") for which the
-	// invocation waits because no living component has it. If Host is set, that
-	// component lacks the method, and cannot give the actor back before its running
+	// invocation waits because no living worker has it. If Host is set, that
+	// worker lacks the method, and cannot give the actor back before its running
 	// code has ended.
 	Missing string
 	// Limit describes the limit for which the method or one of its actions waits:
 	// "bank: 10 of 10 run, 143 queued".
 	Limit string
 	// Behind is a call ("Order/17.Ship") that waits for this invocation, which has run
-	// for over a second in a component that itself waits for that call. The method may
+	// for over a second in a worker that itself waits for that call. The method may
 	// have made the call with another context than its own, and then waits for itself.
 	Behind string
 	// HeldBy is the last invocation in the chain of those for which this one waits; nil
@@ -92,13 +92,13 @@ type Info struct {
 	Stalled  string  `cbor:",omitempty"` // see Stay
 	Doubts   []Doubt `cbor:",omitempty"` // of a parked invocation, and any that are Unaccepted. Only Operator.Invocation sets it
 	Cursor   Cursor
-	// KeysInUse has the keys of the actions in doubt that may have a further try at any time. Only Operator.Invocation sets it.
+	// KeysInUse has the keys of the actions in doubt that may have a further attempt at any time. Only Operator.Invocation sets it.
 	KeysInUse []ID `cbor:",omitempty"`
 
 	// The remaining fields belong to the runs of workflows.
 
 	Labels  Labels `cbor:",omitempty"` // that the run has set
-	Release string `cbor:",omitempty"` // the version of the component that has begun the run, or its present tail call
+	Release string `cbor:",omitempty"` // the version of the worker that has begun the run, or its present tail call
 	// At names the first 20 steps that have begun and not ended. A parked or failed run is at the step that has stopped it.
 	At      []string  `cbor:",omitempty"`
 	AtSince time.Time `cbor:",omitzero"`  // the beginning of the first of them

@@ -18,7 +18,7 @@ type Reset string
 
 // The reasons.
 const (
-	ResetRetry   Reset = "retry"   // a try or an attempt has failed
+	ResetRetry   Reset = "retry"   // an action attempt or an attempt has failed
 	ResetEnded   Reset = "ended"   // the step has ended
 	ResetResumed Reset = "resumed" // the engine does not know the earlier preview
 )

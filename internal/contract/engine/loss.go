@@ -6,7 +6,7 @@ import (
 )
 
 // Loss records that an engine has continued without work that it had acknowledged. The engine stores it with its
-// data, and reports it in [Keeper.Losses], from which pawl doctor and the metrics take it.
+// data, and reports it in [Leader.Losses], from which pawl doctor and the metrics take it.
 type Loss struct {
 	At    time.Time `json:"at"`    // when the engine continued
 	Cause string    `json:"cause"` // with the amount, if that is known

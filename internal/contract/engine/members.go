@@ -9,14 +9,14 @@ import (
 	"time"
 )
 
-// Member is a living component.
+// Member is a living worker.
 type Member struct {
-	Component
+	Worker
 	Session uint64
 	Joined  time.Time
 }
 
-// Members are the living components at one moment. A value never changes; a change
+// Members are the living workers at one moment. A value never changes; a change
 // makes a new one. The zero value is empty. All methods are safe for concurrent use.
 type Members struct {
 	list    []Member // by name
@@ -43,7 +43,7 @@ func (m *Members) Hosting(typ string) []*Type {
 	return m.hosting[typ]
 }
 
-// Changed returns a channel that is closed when a component joins or ends, and when an operator chooses or bars a release.
+// Changed returns a channel that is closed when a worker joins or ends, and when an operator chooses or bars a release.
 func (m *Members) Changed() <-chan struct{} { return m.changed }
 
 // Since returns the members that are not in before, and the sessions of before that

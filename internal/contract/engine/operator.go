@@ -52,12 +52,12 @@ type Operator interface {
 	// Redo lets the run of a workflow, which waits, is parked or has failed, repeat its steps from the one with a name. Without a name
 	// the run is replayed, and continues where it is. Unless digest is empty, Redo refuses a plan with another RedoPlan.Digest.
 	Redo(ctx context.Context, id ID, from, digest string) error
-	// TryNow makes the next attempt of an invocation due, or the next tries of its actions. It returns
-	// ErrNotFound unless an attempt or a try of its step has failed, and another one is to follow.
-	// For a run without a failed try it ends the sleep that is due first.
+	// TryNow makes the next attempt of an invocation due, or the next attempts of its actions. It returns
+	// ErrNotFound unless an attempt or an action attempt of its step has failed, and another one is to follow.
+	// For a run without a failed action attempt it ends the sleep that is due first.
 	TryNow(ctx context.Context, id ID) error
 	// Settle ends the doubt of an action of a parked invocation, and resumes that invocation. It renews nothing else. With the zero
-	// Settlement it has an invocation that retries an action parked, once no try runs any more, and does not wait for that.
+	// Settlement it has an invocation that retries an action parked, once no attempt runs any more, and does not wait for that.
 	Settle(ctx context.Context, id ID, s Settlement) error
 	// Skip drops a parked step and releases the actor that it may hold.
 	Skip(ctx context.Context, id ID) error
@@ -78,8 +78,8 @@ type Operator interface {
 	// SetLimit replaces the override of a limit; the zero Override removes it. Code that runs
 	// continues.
 	SetLimit(ctx context.Context, name string, o Override) error
-	// Bar keeps the components of a release from getting work, or lets them get work again. Work that is in memory there usually leaves at its
-	// next wait. Bar returns ErrNotFound unless a component with that version has hosted actors.
+	// Bar keeps the workers of a release from getting work, or lets them get work again. Work that is in memory there usually leaves at its
+	// next wait. Bar returns ErrNotFound unless a worker with that version has hosted actors.
 	Bar(ctx context.Context, version string, on bool) error
 	// UseRelease makes a release current, and ends its bar. The other releases with one of its types get only the work that needs them.
 	// Work moves as after Bar, which also has the same error.
@@ -95,7 +95,7 @@ type Operator interface {
 	// that have not ended, including scheduled and parked ones. It returns an error
 	// while the actor has running code, or an attempt there waits for a callee, unless
 	// that was canceled by force. Code canceled by force keeps the actor locked until it
-	// returns or its component fails. A pause remains.
+	// returns or its worker fails. A pause remains.
 	Purge(ctx context.Context, a Actor) error
 	// Write changes recorded state from outside, in one record. A live instance is
 	// dropped, even if writes is empty.

@@ -7,7 +7,7 @@ import (
 	"time"
 )
 
-// Limit bounds the methods and actions that run under its name, over all components. A zero
+// Limit bounds the methods and actions that run under its name, over all workers. A zero
 // field does not limit.
 type Limit struct {
 	Name   string        `json:"name"`
@@ -82,7 +82,7 @@ type Permit struct {
 	Share    string // the value of the label Limit.Share
 	Priority Priority
 	// Held is true if an earlier opening of the engine has granted the permit. It then counts at
-	// once. A component that resumes acquires these before its listing.
+	// once. A worker that resumes acquires these before its listing.
 	Held bool
 	// Cost is the number of permits as which it counts for the rates; 0 is 1.
 	Cost int
@@ -96,7 +96,7 @@ type Permit struct {
 	Elsewhere bool `cbor:",omitempty"`
 }
 
-// Crowd reports the invocations that wait in a component since all of its slots are taken.
+// Crowd reports the invocations that wait in a worker since all of its slots are taken.
 type Crowd struct {
 	Waiting int  // is their number
 	First   []ID // names those that have waited longest
@@ -154,7 +154,7 @@ func (l *Limit) Permit(invocation ID, labels Labels) Permit {
 	return p
 }
 
-// Grant is the answer of [Session.Acquire]. It tells a component in another process how it may
+// Grant is the answer of [Session.Acquire]. It tells a worker in another process how it may
 // save round trips during the next milliseconds.
 type Grant uint8
 

@@ -5,7 +5,7 @@ package engine
 // actor can run meanwhile.
 //
 // The next request then depends on an outcome that may still be refused, so no result
-// of it may leave the component: before an attempt calls any method of the session
+// of it may leave the worker: before an attempt calls any method of the session
 // except Post, all posted outcomes of its actor must have been answered.
 //
 // After the engine has refused an outcome, or has called Handler.Forget, it treats

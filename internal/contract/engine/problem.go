@@ -23,7 +23,7 @@ func ProblemOf(r *Request, f *Failure, passed Passed) (name string, isOutage boo
 // urlPath matches the path of a URL, in which the charges and the refunds of one provider differ.
 var urlPath = regexp.MustCompile(`(://[^/\s]+|url: )/\S*`)
 
-// errorOfAction returns the error of the last try, if f says that an action has run out of tries; else "". It reads the messages of
+// errorOfAction returns the error of the last attempt, if f says that an action has run out of attempts; else "". It reads the messages of
 // package dispatch, since only the text passes through the callers in all languages.
 func errorOfAction(f *Failure) string {
 	if f == nil {

@@ -77,43 +77,43 @@ const (
 	OpenLimit     = 32      // open questions of a step, which its end withdraws at once
 )
 
-// Result is the end of one try of an action. The engine keeps the outcome while the
+// Result is the end of one attempt of an action. The engine keeps the outcome while the
 // invocation is at its step (Delivery.Made).
 type Result struct {
 	ID      ID // of ActionID
 	Name    string
 	Outcome Outcome // a value or a failure
 	Ran     time.Duration
-	// Next is the time of another try. If it is set, the failure is no outcome, and the action is in doubt.
+	// Next is the time of another attempt. If it is set, the failure is no outcome, and the action is in doubt.
 	Next time.Time
-	// Tries is the number of tries that have ended without an answer, if this is one of them. With Doubt
+	// Attempts is the number of attempts that have ended without an answer, if this is one of them. With Doubt
 	// it is the last one, and its failure is the outcome.
-	Tries uint32
-	// NamedWaits is the number of those tries after which the provider has named the wait.
+	Attempts uint32 `json:"Tries"`
+	// NamedWaits is the number of those attempts after which the provider has named the wait.
 	NamedWaits uint32
-	// Unexpected is the number of those tries that have ended with an error that nobody has declared.
+	// Unexpected is the number of those attempts that have ended with an error that nobody has declared.
 	Unexpected uint32 `cbor:",omitempty"`
-	// Streak is the number of those tries since the action's last progress or requested wait.
+	// Streak is the number of those attempts since the action's last progress or requested wait.
 	Streak uint32 `cbor:",omitempty"`
 	// OnRelease is true if a new release may bring Next forward.
 	OnRelease bool `cbor:",omitempty"`
-	// Since is the earliest possible use of the key, if an earlier try may have sent it.
+	// Since is the earliest possible use of the key, if an earlier attempt may have sent it.
 	Since time.Time `cbor:",omitzero"`
-	// Doubt is true if a try without an answer may have happened, so that the action keeps its undo
-	// and its key. The outcome is the refusal of a later try, or empty. Next is set too, for engines
-	// that do not know Doubt. If that refusal is not Failure.InDoubt, no try has happened, and the action only keeps its undo and its key.
+	// Doubt is true if an attempt without an answer may have happened, so that the action keeps its undo
+	// and its key. The outcome is the refusal of a later attempt, or empty. Next is set too, for engines
+	// that do not know Doubt. If that refusal is not Failure.InDoubt, no attempt has happened, and the action only keeps its undo and its key.
 	//
 	// An action is announced as a result in doubt without an outcome, which its answer replaces. An announcement with a
 	// value saves the progress of the action, which lasts as long as the action may run again under this key.
 	Doubt bool
-	// Withdrawn takes that announcement back: the try has not begun after all. Next is set too.
+	// Withdrawn takes that announcement back: the attempt has not begun after all. Next is set too.
 	Withdrawn bool
-	// NotDone is true, with a failed try, if no try has had an effect. The action keeps its key, and is not in doubt.
+	// NotDone is true, with a failed attempt, if no attempt has had an effect. The action keeps its key, and is not in doubt.
 	NotDone bool `cbor:",omitempty"`
 	// AtMostOnce is true in the announcement of such an action. The step keeps that mark, whatever a later release declares.
 	AtMostOnce bool `cbor:",omitempty"`
-	// Unreplied is set while a try of an action in doubt has received no reply, if its undo could overtake that request. It is the end of that
-	// try, or of its time-out. The engine reports such an action when it sends the undo.
+	// Unreplied is set while an attempt of an action in doubt has received no reply, if its undo could overtake that request. It is the end of that
+	// attempt, or of its time-out. The engine reports such an action when it sends the undo.
 	Unreplied time.Time `cbor:",omitzero"`
 	// KeyLife is the time for which the provider remembers the key, or -1 for the usual time. Zero keeps the recorded life, if there is one.
 	KeyLife time.Duration `cbor:"L,omitempty"` // a short name, since each announcement has the field
@@ -166,7 +166,7 @@ func ActionID(of ID, step uint32, name string) ID {
 // Undo marks an invocation that takes back an action, or a call made once.
 //
 // No other request comes between the error and the undo where that could be observed. An undo for
-// the failed step's own actor takes that step's place in the line. If a component ends the failed
+// the failed step's own actor takes that step's place in the line. If a worker ends the failed
 // invocation, an undo for an actor on which a caller above waits is nested in that caller. All other
 // undos go to the end of the flow.
 type Undo struct {

@@ -81,7 +81,7 @@ type RedoStep struct {
 	Missing bool `json:"missing,omitempty"`
 	// Overtaken is true for a parked call that continues although later requests to its actor have passed it.
 	Overtaken bool `json:"overtaken,omitempty"`
-	// AtMostOnce is true, with RedoSameKey, for an action that happens at most once. It keeps its key, and gets no further try.
+	// AtMostOnce is true, with RedoSameKey, for an action that happens at most once. It keeps its key, and gets no further attempt.
 	AtMostOnce bool `json:"at_most_once,omitempty"`
 	// Below lists what happens again within a call or a delegate.
 	Below []RedoStep `json:"below,omitempty"`

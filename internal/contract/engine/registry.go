@@ -22,12 +22,12 @@ type Options struct {
 	Pending        int              // maximum number of requests that wait in the application; default 1,000,000
 	PendingBytes   int              // maximum total size of their arguments; default 256 MiB, or less under a limit of memory
 	NoWait         bool             // return an error at once if the engine's server is not reachable, instead of waiting for it
-	Guest          bool             // for a short visit to an engine that processes take over from each other: create nothing, never become its keeper
+	Guest          bool             // for a short visit to an engine that processes take over from each other: create nothing, never become its leader
 	Temporary      bool             // the data need not survive a power cut, as in a test: the embedded engine flushes nothing
 	Now            func() time.Time // the wall clock; default time.Now
 	Random         func() uint64    // source of random bits for ids; default [Random]
 	Trace          trace.Recorder   // records all events, for checks and timelines; nil: off
-	Shard          Shard            // which log of an application with shards is opened; package keeper sets it
+	Shard          Shard            // which log of an application with shards is opened; package leader sets it
 	Process        uint64           // is set by a simulation, to tell its processes apart; 0: the process of the operating system
 }
 

@@ -6,7 +6,7 @@ import (
 	"strconv"
 )
 
-// A release is a version of the application's code (Component.Version). The release that has first joined later is the newer one. A
+// A release is a version of the application's code (Worker.Version). The release that has first joined later is the newer one. A
 // run whose replay differs from its record on one release is offered to the others.
 
 // CodeReplayDiffers is the code of a cause of the failure with which a run is parked before its frontier. Its message names the step.

@@ -55,7 +55,7 @@ type Reminder struct {
 	Cron, Zone string
 	// Within is the time from each firing to its deadline; 0 for none.
 	Within time.Duration `cbor:",omitempty"`
-	// Release is the version of the component that has set the input of a workflow's reminder: see Request.Release.
+	// Release is the version of the worker that has set the input of a workflow's reminder: see Request.Release.
 	Release string `cbor:",omitempty"`
 
 	// Declared is a digest of the reminder as the application's code has set it; 0 for none. To set
@@ -71,9 +71,9 @@ type Reminder struct {
 }
 
 // Replacement remembers the former declarations of a reminder. While the release By or a newer one is up and not barred, the engine
-// ignores these declarations from the components of older releases that have joined after the change. It is never changed.
+// ignores these declarations from the workers of older releases that have joined after the change. It is never changed.
 type Replacement struct {
-	By       string   // the version of the component that has made the last change
+	By       string   // the version of the worker that has made the last change
 	Session  uint64   // the newest session at that time
 	Declared []uint64 // the last few values of Reminder.Declared
 	// Restorable is the number of the last of those since which only the starts of releases have changed the reminder.

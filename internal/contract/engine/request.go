@@ -146,7 +146,7 @@ type Request struct {
 
 	Reminder string // the name of the reminder, in the first step of a firing
 
-	// Release is the version of the component that has started a run, or has made its tail call.
+	// Release is the version of the worker that has started a run, or has made its tail call.
 	Release string `cbor:",omitempty"`
 	// StartToken is equal in all repetitions of a start, and stays with the run that the start has begun, so it tells the runs of an id apart.
 	// It is 0 for other requests, and for some starts of format 46 or older.

@@ -6,7 +6,7 @@ import (
 )
 
 // Resumer is an engine whose sessions can outlive its process. A server uses it for the
-// components that connect to it.
+// workers that connect to it.
 //
 // An engine that opens with such sessions on record gathers them first: until each has
 // resumed or is given up, it places no actor and takes no call, and Join waits.
@@ -25,17 +25,17 @@ type Resumer interface {
 	Resume(ctx context.Context, c Claim, h Handler) (Lasting, error)
 }
 
-// Claim identifies a component that joins or resumes. A component that joins sets only
-// Component, Secret and Home.
+// Claim identifies a worker that joins or resumes. A worker that joins sets only
+// Worker, Secret and Home.
 type Claim struct {
 	Member
 	Secret []byte // proves the session; nil: it ends with its server
-	// Home is true if the component is in the engine's process. It usually dies with that
+	// Home is true if the worker is in the engine's process. It usually dies with that
 	// process, so an opening in another process does not wait for it.
 	Home bool
 
 	Epoch    uint64   // of the last opening that has welcomed the session
-	Heard    Position // the newest record that the component has heard of
+	Heard    Position // the newest record that the worker has heard of
 	Recorded uint64   // the number of its newest posted outcome that it knows as recorded
 }
 
@@ -46,17 +46,17 @@ type Lasting interface {
 	// Epoch returns the number of this opening of the engine.
 	Epoch() uint64
 
-	// List reports the actors that a resumed component has. It returns when all sessions
+	// List reports the actors that a resumed worker has. It returns when all sessions
 	// are gathered, and the handler has been told everything that it has missed but
 	// outcomes. It returns ErrFenced if the listing is too late.
 	List(ctx context.Context, actors []ListedActor) error
 
-	// Await continues the waits of a resumed component, after its calls were sent again.
+	// Await continues the waits of a resumed worker, after its calls were sent again.
 	// It ignores unknown ids: their requests were refused, or are still to come.
 	Await(waits []ListedWait) error
 
 	// Numbered returns the session for one call or operator's act: if that succeeds with a
-	// record, the record contains n. The component sends no call below settled again.
+	// record, the record contains n. The worker sends no call below settled again.
 	Numbered(n, settled uint64) Session
 
 	// Recorded reports whether the call with number n has succeeded with a record.
@@ -66,19 +66,19 @@ type Lasting interface {
 	// session then say nothing about its calls: the next opening decides.
 	Interrupted() bool
 
-	// Suspend reports that the session's server has ended. The component is declared
+	// Suspend reports that the session's server has ended. The worker is declared
 	// failed after d, unless the engine closes before.
 	Suspend(d time.Duration)
 }
 
 // Lister is implemented by a [Handler] whose session can be resumed.
 type Lister interface {
-	// List calls take with the actors and the waits of the component. They do not change
+	// List calls take with the actors and the waits of the worker. They do not change
 	// until take returns; take must not block or call the handler.
 	List(take func([]ListedActor, []ListedWait))
 }
 
-// ListedActor is an actor of which a component has an instance or a request.
+// ListedActor is an actor of which a worker has an instance or a request.
 type ListedActor struct {
 	Actor    Actor
 	Token    uint64
@@ -86,16 +86,16 @@ type ListedActor struct {
 	Requests []ListedRequest
 }
 
-// ListedRequest is a request that was delivered to a component and has not left it.
+// ListedRequest is a request that was delivered to a worker and has not left it.
 type ListedRequest struct {
 	ID         ID
 	Step       uint32
 	At         Position // Delivery.At
 	Running    bool     // an attempt has begun, and has no outcome yet
-	Postponing bool     // the component has asked for another delivery
+	Postponing bool     // the worker has asked for another delivery
 }
 
-// ListedWait is an invocation for whose outcome a component waits.
+// ListedWait is an invocation for whose outcome a worker waits.
 type ListedWait struct {
 	ID     ID
 	Nested bool // its caller waits, or a retry of its caller

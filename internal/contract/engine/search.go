@@ -13,11 +13,11 @@ const (
 )
 
 // Index declares that the actors of a type can be found by a value of their state, if that is
-// a scalar of JSON. An engine keeps the index from the join of a component that declares it,
-// until a component joins with the type while no living one declares it.
+// a scalar of JSON. An engine keeps the index from the join of a worker that declares it,
+// until a worker joins with the type while no living one declares it.
 type Index struct {
-	Name  string
-	Cells []string // an actor's value is that of the first of these cells that it has
+	Name   string
+	Fields []string `json:"Cells"` // an actor's value is that of the first of these durable fields that it has
 }
 
 // Search selects entries of an index. Its values are scalars of JSON; an empty one is no

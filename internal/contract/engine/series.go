@@ -74,5 +74,5 @@ func (o Origin) HasKey(id ID, key string) bool {
 	return id.Derived() && id.Lo&keyBits == o.Derive("key", key).Lo&keyBits
 }
 
-// ErrOtherData is matched when a component refuses an engine, since its origin is not the one that the component has known.
+// ErrOtherData is matched when a worker refuses an engine, since its origin is not the one that the worker has known.
 var ErrOtherData = errors.New("the engine has different data than this process worked with before")

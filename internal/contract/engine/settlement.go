@@ -12,7 +12,7 @@ import (
 type Settlement struct {
 	// Step is the name of the action. Without it, Operator.Settle only parks an invocation that retries.
 	Step string
-	// Seen is Doubt.Seen as the operator has seen it. A settlement is refused if the action may have had a try since.
+	// Seen is Doubt.Seen as the operator has seen it. A settlement is refused if the action may have had an attempt since.
 	Seen string
 	// Outcome is the value with which the action has happened, or its refusal. Nil says that the action has not happened, and is
 	// to be tried with a new key.
@@ -29,7 +29,7 @@ type Doubt struct {
 	Key   string    `json:"key"`
 	Since time.Time `json:"since,omitzero"` // the key's earliest possible use, if that is known
 	Seen  string    `json:"seen"`
-	// Stopped is a time since which the action has had no try.
+	// Stopped is a time since which the action has had no attempt.
 	Stopped time.Time `json:"stopped,omitzero"`
 	// Unaccepted is true if the action has an ActionFinding that does not count yet. Rejected says why the code has rejected that finding, if it has.
 	Unaccepted bool   `json:"unaccepted,omitempty"`
@@ -40,10 +40,10 @@ type Doubt struct {
 	AtMostOnce bool `json:"at_most_once,omitempty"`
 }
 
-// The values of Result.Unexpected after which an action has no further try, and parks its invocation. Only a resume drops them.
+// The values of Result.Unexpected after which an action has no further attempt, and parks its invocation. Only a resume drops them.
 const (
-	NoTryLeft     = math.MaxInt32
-	HeldForSettle = NoTryLeft - 1
+	NoAttemptLeft = math.MaxInt32
+	HeldForSettle = NoAttemptLeft - 1
 )
 
 // HoldOf returns the id that says, among the waits of Handler.TryNow, that an action has become HeldForSettle.

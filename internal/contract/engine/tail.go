@@ -12,10 +12,10 @@ type EventKind string
 // The kinds of events. Each is about the invocation ID, unless its comment names
 // another subject.
 const (
-	EventEpoch    EventKind = "epoch"    // the engine was opened: all components of the former epoch have ended
-	EventJoin     EventKind = "join"     // a component (Component, Session) has joined, and hosts Types
-	EventLeave    EventKind = "leave"    // a component has left after a drain
-	EventLost     EventKind = "lost"     // a component has failed
+	EventEpoch    EventKind = "epoch"    // the engine was opened: all workers of the former epoch have ended
+	EventJoin     EventKind = "join"     // a worker (Worker, Session) has joined, and hosts Types
+	EventLeave    EventKind = "leave"    // a worker has left after a drain
+	EventLost     EventKind = "lost"     // a worker has failed
 	EventSend     EventKind = "send"     // requested; with Due, it waits for that time
 	EventDue      EventKind = "due"      // the time of a delayed tell has come
 	EventBegin    EventKind = "begin"    // attempt number Attempt begins; most first attempts have no such event
@@ -40,7 +40,7 @@ const (
 	EventUnpause  EventKind = "unpause"  // requests begin on Actor again
 	EventPurge    EventKind = "purge"    // state and reminders of Actor are dropped
 	EventAction   EventKind = "action"   // the action Name has ended after Ran, perhaps with Failure; with Due, it is tried again then
-	EventTryNow   EventKind = "try_now"  // an operator has made the next attempt or try due, or has ended a sleep
+	EventTryNow   EventKind = "try_now"  // an operator has made the next attempt due, or has ended a sleep
 	EventAsk      EventKind = "ask"      // the question Name is open; with Due, until then
 	EventAnswer   EventKind = "answer"   // the question Name is answered, or has expired with Failure
 	EventSleep    EventKind = "sleep"    // the run of a workflow has begun the sleep Name, until Due
@@ -67,7 +67,7 @@ type Event struct {
 
 	ID      ID
 	Step    uint32
-	Attempt uint32        // of an outcome: the number of attempts of the step; of an action that is repeated: its try
+	Attempt uint32        // of an outcome: the number of attempts of the step; of an action that is repeated: its action attempt
 	Ran     time.Duration // of an outcome or a retry: duration of the last attempt; 0: not known
 	Actor   Actor         // of the step; zero if it is no longer known
 	Method  string
@@ -81,11 +81,11 @@ type Event struct {
 	Operator bool     // of the end of an invocation: caused by an operator
 	Kept     bool     // of a failure: a tell, which is kept for an operator
 
-	Component string // empty if only its session is known
-	Session   uint64
-	Types     []string
-	Version   string // of a component that joins
-	Epoch     uint64
+	Worker  string `json:"Component"` // empty if only its session is known
+	Session uint64
+	Types   []string
+	Version string // of a worker that joins
+	Epoch   uint64
 
 	Name   string // also NameUndo of a send, and NameAnswer of a tail
 	Due    time.Time
@@ -144,7 +144,7 @@ func (e *Event) Status() Status {
 }
 
 // EventFilter selects events; zero fields select all. If Type, ID, Method or Invocation
-// is set, it selects no events of components.
+// is set, it selects no events of workers.
 type EventFilter struct {
 	Type, ID, Method string
 	Invocation       ID

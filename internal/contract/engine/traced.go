@@ -76,20 +76,20 @@ func (f *Failure) tracedMessage() string {
 	return f.Message
 }
 
-// TraceCells returns recorded state in the form of package trace.
-func TraceCells(cells []Cell) []trace.Cell {
-	list := make([]trace.Cell, 0, len(cells))
-	for i := range cells {
-		c := cells[i].traced()
-		c.Hash = trace.Hash(cells[i].Value)
+// TraceFields returns recorded state in the form of package trace.
+func TraceFields(fields []Field) []trace.Field {
+	list := make([]trace.Field, 0, len(fields))
+	for i := range fields {
+		c := fields[i].traced()
+		c.Hash = trace.Hash(fields[i].Value)
 		list = append(list, c)
 	}
 	return list
 }
 
 // TraceWrites returns writes in the form of package trace.
-func TraceWrites(ws []Write) []trace.Cell {
-	list := make([]trace.Cell, 0, len(ws))
+func TraceWrites(ws []Write) []trace.Field {
+	list := make([]trace.Field, 0, len(ws))
 	for i := range ws {
 		c := ws[i].traced()
 		switch ws[i].Op {
@@ -103,9 +103,9 @@ func TraceWrites(ws []Write) []trace.Cell {
 	return list
 }
 
-// Traced returns the key in the form of package trace: a cell without a hash.
-func (k Key) Traced() trace.Cell { return k.traced() }
+// Traced returns the key in the form of package trace: a durable field without a hash.
+func (k Key) Traced() trace.Field { return k.traced() }
 
-func (k *Key) traced() trace.Cell {
-	return trace.Cell{Cell: trace.Text(k.Cell), Entry: trace.Text(k.Entry), InMap: k.InMap}
+func (k *Key) traced() trace.Field {
+	return trace.Field{Field: trace.Text(k.Field), Entry: trace.Text(k.Entry), InMap: k.InMap}
 }

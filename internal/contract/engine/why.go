@@ -110,7 +110,7 @@ const mostBefore = 100
 // tries describes the last failed attempt, and the one after it.
 func (in *Info) tries(now time.Time) string {
 	text := in.LastError.Text()
-	next := cmp.Or(in.Tries, in.Attempts) + 1
+	next := cmp.Or(in.ActionAttempts, in.Attempts) + 1
 	switch {
 	case in.NextAttempt.After(now):
 		return fmt.Sprintf("attempt %d at %s: %s", next, clock(in.NextAttempt, now), text)

@@ -94,7 +94,7 @@ type Stay struct {
 	Stalled string // the explanation for operators; beside Awaits only in a wait for another run
 }
 
-// Wait is one of the things for which a run waits, apart from the next try of an action.
+// Wait is one of the things for which a run waits, apart from the next attempt of an action.
 type Wait struct {
 	Name  string    // of a sleep or a question; empty for delegates
 	Sleep bool      // it is a sleep

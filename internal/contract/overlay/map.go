@@ -150,7 +150,7 @@ func (m *Map) Voids() iter.Seq2[string, string] {
 }
 
 // AppendWrites appends the overlay as writes to the part of an actor's state that it lies
-// over: the map that the key names, or, for the zero Key, the flat cells, which are not
+// over: the map that the key names, or, for the zero Key, the flat durable fields, which are not
 // cleared as a whole.
 func (m *Map) AppendWrites(dst []engine.Write, part engine.Key) []engine.Write {
 	if m.Cleared() {
@@ -170,7 +170,7 @@ func KeyIn(part engine.Key, name string) engine.Key {
 	if part.InMap {
 		part.Entry = name
 	} else {
-		part.Cell = name
+		part.Field = name
 	}
 	return part
 }
@@ -180,7 +180,7 @@ func Name(k *engine.Key) string {
 	if k.InMap {
 		return k.Entry
 	}
-	return k.Cell
+	return k.Field
 }
 
 // Snapshot returns an overlay that says the same and may be used beside the original. It

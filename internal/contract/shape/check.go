@@ -14,7 +14,7 @@ import (
 	"unicode/utf8"
 )
 
-// Check returns an error that names the member, if a JSON text does not have the shape.
+// Check returns an error that names the field, if a JSON text does not have the shape.
 func (s *Shape) Check(text []byte) error {
 	v, err := parseValue(text)
 	if err != nil {

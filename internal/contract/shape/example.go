@@ -2,7 +2,7 @@ package shape
 
 import "bytes"
 
-// Example returns an empty value with all members, for a form to begin with. It need not fit.
+// Example returns an empty value with all fields, for a form to begin with. It need not fit.
 func (s *Shape) Example() []byte {
 	var b bytes.Buffer
 	s.example(&b, map[*Shape]bool{})

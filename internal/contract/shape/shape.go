@@ -2,7 +2,7 @@
 //
 // A shape is a JSON Schema, of which docs/reference/protocol.md lists the keywords that count. The
 // check differs from a validator where the decoders of programs do: an integer has no fraction
-// and no exponent, a member occurs once, and a member that resembles an absent one is a typing
+// and no exponent, a field occurs once, and a field that resembles an absent one is a typing
 // mistake. The package is pure, and a [Shape] is safe for concurrent use.
 package shape
 

@@ -29,12 +29,12 @@ var nouns = map[string]string{
 	kindString: "a string", kindArray: "an array", kindObject: "an object",
 }
 
-// value is a JSON value with its numbers as they are written, and all members in their order.
+// value is a JSON value with its numbers as they are written, and all fields in their order.
 type value struct {
 	kind  string
 	text  string   // of a string, or the JSON of another scalar
-	names []string // of an object's members
-	parts []*value // the elements, or the values of the members
+	names []string // of an object's fields
+	parts []*value // the elements, or the values of the fields
 }
 
 func parseValue(b []byte) (*value, error) {

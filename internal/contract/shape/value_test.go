@@ -23,11 +23,11 @@ func (v *value) decoded() any {
 		}
 		return list
 	case kindObject:
-		members := map[string]any{}
+		fields := map[string]any{}
 		for i, name := range v.names {
-			members[name] = v.parts[i].decoded()
+			fields[name] = v.parts[i].decoded()
 		}
-		return members
+		return fields
 	}
 	return json.Number(v.text)
 }

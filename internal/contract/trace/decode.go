@@ -10,7 +10,7 @@ import (
 	"os"
 )
 
-// maxLine is the maximum length of a line in bytes: an instance may be loaded with many cells.
+// maxLine is the maximum length of a line in bytes: an instance may be loaded with many durable fields.
 const maxLine = 64 << 20
 
 // CorruptError reports the place from which a trace cannot be read. The events

@@ -25,7 +25,7 @@
 // order within a record is: writes, reminders, requests, then begun or outcome.
 //
 //	epoch     an opening begins an epoch (Epoch): every session before it is over, unless Kept
-//	join      a component (Name) with Types is the session Session
+//	join      a worker (Name) with Types is the session Session
 //	continue  the session Session, of an earlier epoch, has resumed
 //	fail      the session Session has ended by failure; counted and cancel of the same record are the effects
 //	leave     the session Session has left after a drain
@@ -78,12 +78,12 @@
 //
 //	begin     an attempt begins: it has the turn, the records that it must wait for are committed, begun is recorded; its
 //	          code has not run, and no instance was made for it. Fresh: there is no instance, a load follows. Under is the attempt on
-//	          the same actor that it re-enters. Cells are the writes in the instance that no record holds. Elsewhere
+//	          the same actor that it re-enters. Fields are the writes in the instance that no record holds. Elsewhere
 //	          says that it was in another process, which may not have heard of the newest records. AtOnce: the type touches the
 //	          outside world only in actions, so a first attempt waits for no commit
-//	load      the attempt's new instance has the cells Cells, all of Actor's except the entries of maps: the state as of a record
+//	load      the attempt's new instance has the durable fields Fields, all of Actor's except the entries of maps: the state as of a record
 //	          between At and the newest of the trace. With Op "read" the attempt is a read-only method on a copy
-//	read      the attempt has read Cells (a Hash "" : nothing there) as recorded; the same for At
+//	read      the attempt has read Fields (a Hash "" : nothing there) as recorded; the same for At
 //	wait      the attempt gives its turn up and waits for the outcome of Callee; without Callee it is at its end and
 //	          waits for all its nested calls (joined). Recorded with the turn
 //	return    the attempt continues with the outcome (Hash, Code) of Callee. Recorded with the turn. Without a wait
@@ -93,7 +93,7 @@
 //	retry     the attempt's code has returned and asked for another attempt; its writes are dropped. Recorded with the
 //	          turn. The next begin on the instance is Fresh
 //	rest      as retry, for an attempt that has ended while its actions wait; the next one finds their errors
-//	gone      the code of an attempt has returned, but it has no effect: its Finish was refused, or its component has ended
+//	gone      the code of an attempt has returned, but it has no effect: its Finish was refused, or its worker has ended
 //	release   a result leaves the process; no crash may undo it, so it was committed before: Op is answer (a client
 //	          gets the outcome of the invocation: Hash, Code), ack (a client's request or reminder is accepted), read (the answer of a
 //	          read-only method), sync (Sync returns to the method) or operator (an operator's act returns). At is the

@@ -56,7 +56,7 @@ func (e *Event) Append(b []byte) []byte {
 	b = putBool(b, "kept", e.Kept)
 	b = putString(b, "hash", e.Hash)
 	b = putString(b, "code", e.Code)
-	b = putCells(b, e.Cells)
+	b = putFields(b, e.Fields)
 	b = putBool(b, "fresh", e.Fresh)
 	b = putBool(b, "elsewhere", e.Elsewhere)
 	b = putString(b, "op", e.Op)
@@ -112,18 +112,18 @@ func putNested(b []byte, name string, a Attempt) []byte {
 	return append(putAttempt(append(putName(b, name), '{'), a), '}')
 }
 
-func putCells(b []byte, cells []Cell) []byte {
-	if len(cells) == 0 {
+func putFields(b []byte, fields []Field) []byte {
+	if len(fields) == 0 {
 		return b
 	}
 	b = append(putName(b, "cells"), '[')
-	for i := range cells {
-		c := &cells[i]
+	for i := range fields {
+		c := &fields[i]
 		if i > 0 {
 			b = append(b, ',')
 		}
 		b = append(b, '{')
-		b = putString(b, "cell", c.Cell)
+		b = putString(b, "cell", c.Field)
 		b = putString(b, "entry", c.Entry)
 		b = putBool(b, "map", c.InMap)
 		b = putBool(b, "clear", c.Clear)

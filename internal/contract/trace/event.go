@@ -123,13 +123,13 @@ type Attempt struct {
 // String returns "id.step#n", for messages.
 func (a Attempt) String() string { return fmt.Sprintf("%s.%d#%d", a.ID, a.Step, a.N) }
 
-// Cell is a piece of an actor's state. Hash is the hash of its value, or "" for
+// Field is a piece of an actor's state. Hash is the hash of its value, or "" for
 // none: a deletion in a write, nothing found in a read.
-type Cell struct {
-	Cell  string `json:"cell,omitempty"`
+type Field struct {
+	Field string `json:"cell,omitempty"`
 	Entry string `json:"entry,omitempty"`
-	InMap bool   `json:"map,omitempty"`   // an entry of the map Cell
-	Clear bool   `json:"clear,omitempty"` // in a write: every entry of the map Cell is removed
+	InMap bool   `json:"map,omitempty"`   // an entry of the map Field
+	Clear bool   `json:"clear,omitempty"` // in a write: every entry of the map Field is removed
 	Hash  string `json:"hash,omitempty"`
 }
 
@@ -178,9 +178,9 @@ type Event struct {
 	Hash string `json:"hash,omitempty"`
 	Code string `json:"code,omitempty"`
 
-	Cells     []Cell `json:"cells,omitempty"`
-	Fresh     bool   `json:"fresh,omitempty"`
-	Elsewhere bool   `json:"elsewhere,omitempty"` // of begin: in another process than the engine
+	Fields    []Field `json:"cells,omitempty"`
+	Fresh     bool    `json:"fresh,omitempty"`
+	Elsewhere bool    `json:"elsewhere,omitempty"` // of begin: in another process than the engine
 
 	Op      string   `json:"op,omitempty"`
 	Name    string   `json:"name,omitempty"`

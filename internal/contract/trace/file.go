@@ -27,7 +27,7 @@ type Writer struct {
 // Create opens a file for recording, and creates it if it is missing. An existing
 // trace is continued: an incomplete event or record at its end is dropped. Create
 // returns a *CorruptError for a file that is not a trace. If another Writer still
-// has the file open, as a deposed keeper may, Create continues in a copy, and the
+// has the file open, as a deposed leader may, Create continues in a copy, and the
 // later events of that Writer are dropped. On Windows that case is not supported.
 func Create(path string) (*Writer, error) {
 	f, err := os.OpenFile(path, os.O_RDWR|os.O_CREATE, 0o600)

@@ -217,9 +217,9 @@ func (p *parser) event(e *Event, name []byte) {
 		e.Code = p.text()
 	case "cells":
 		p.list(func() {
-			var c Cell
-			p.object(func(name []byte) { p.cell(&c, name) })
-			e.Cells = append(e.Cells, c)
+			var c Field
+			p.object(func(name []byte) { p.field(&c, name) })
+			e.Fields = append(e.Fields, c)
 		})
 	case "form", "caller", "waiter", "once", "keyed", "scheduled":
 		p.send(e, name)
@@ -243,10 +243,10 @@ func (p *parser) attempt(a *Attempt, name []byte) {
 	}
 }
 
-func (p *parser) cell(c *Cell, name []byte) {
+func (p *parser) field(c *Field, name []byte) {
 	switch string(name) {
 	case "cell":
-		c.Cell = p.text()
+		c.Field = p.text()
 	case "entry":
 		c.Entry = p.text()
 	case "map":

@@ -85,10 +85,10 @@ func Of(in *engine.Info) Invocation {
 	r := in.Request
 	out := Invocation{
 		ID: r.ID.String(), Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method, Status: in.Status, Why: in.Why,
-		Attempts: int(in.Attempts), Lost: int(in.Lost), NextAttempt: in.NextAttempt, Action: in.Action, Tries: int(in.Tries),
+		Attempts: int(in.Attempts), Lost: int(in.Lost), NextAttempt: in.NextAttempt, Action: in.Action, Tries: int(in.ActionAttempts),
 		Created: r.Created, Due: r.NotBefore, Deadline: r.Deadline(), Began: in.Began, Ran: in.Ran, Ended: in.Ended,
 		Before: in.Before, WaitsFor: texts(in.WaitsFor), Callees: texts(in.Callees), Paused: in.Paused, Missing: in.Missing,
-		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Component, Input: JSON(r.Payload),
+		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Worker, Input: JSON(r.Payload),
 		Release: in.Release, At: in.At, Steps: in.Steps,
 	}
 	if labels := LabelsOf(in); len(labels) > 0 {

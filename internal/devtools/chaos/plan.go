@@ -70,7 +70,7 @@ type Series struct {
 type Signs struct {
 	Detected string `yaml:"detected,omitempty"` // the first such line
 	Agreed   string `yaml:"agreed,omitempty"`   // the last such line
-	Keeper   string `yaml:"keeper,omitempty"`   // the node of such a line has the keeper
+	Leader   string `yaml:"keeper,omitempty"`   // the node of such a line has the leader
 }
 
 const mostFailures = 100_000
@@ -94,7 +94,7 @@ func Parse(text []byte, lookup func(name string) (string, bool)) (*Plan, error) 
 	// The tested program may have an earlier release of Pawl, so the patterns also match its words.
 	s.Detected = cmp.Or(s.Detected, `a (worker|component has) failed|this host is elected|this process (tries to become the leader|claims the engine)`)   // stored text: logs of earlier releases
 	s.Agreed = cmp.Or(s.Agreed, "the failure of a (worker|component) is recorded|has not resumed its session|keeps the engine|resumes at another server") // stored text: logs of earlier releases
-	s.Keeper = cmp.Or(s.Keeper, "this process keeps the engine")
+	s.Leader = cmp.Or(s.Leader, "this process keeps the engine")
 	if err := cmp.Or(p.expand(lookup), p.checkNodes(), p.checkSeries(), p.checkRest()); err != nil {
 		return nil, err
 	}
@@ -168,7 +168,7 @@ func (p *Plan) checkSeries() error {
 }
 
 func (p *Plan) checkRest() error {
-	for _, sign := range []string{p.Signs.Detected, p.Signs.Agreed, p.Signs.Keeper} {
+	for _, sign := range []string{p.Signs.Detected, p.Signs.Agreed, p.Signs.Leader} {
 		if _, err := regexp.Compile(sign); err != nil {
 			return fmt.Errorf("signs: %w", err)
 		}

@@ -60,7 +60,7 @@ const (
 type Failure struct {
 	Kind                           Kind
 	Nodes                          string // with "+" between them; empty for all
-	Keeper                         bool   // one of them had the keeper
+	Leader                         bool   `json:"Keeper"` // one of them had the leader
 	Detection, Agreement, Recovery int
 	Highest, Waited, InFlight      int // as in Findings
 }
@@ -72,7 +72,7 @@ const Columns = "kind nodes keeper detection_ms agreement_ms recovery_ms highest
 func (f Failure) Outage() int { return f.Detection + f.Agreement + f.Recovery }
 
 func (f *Failure) row() []any {
-	return []any{&f.Kind, &f.Nodes, &f.Keeper, &f.Detection, &f.Agreement, &f.Recovery, &f.Highest, &f.Waited, &f.InFlight}
+	return []any{&f.Kind, &f.Nodes, &f.Leader, &f.Detection, &f.Agreement, &f.Recovery, &f.Highest, &f.Waited, &f.InFlight}
 }
 
 // MarshalJSON implements json.Marshaler.

@@ -44,7 +44,7 @@ type run struct {
 	cluster
 	result Result
 	// recoveries are the last times from detection to the end of an outage, with and without
-	// the keeper. The second kill of a pair aims at them.
+	// the leader. The second kill of a pair aims at them.
 	recoveries map[bool]time.Duration
 }
 

@@ -10,8 +10,8 @@ import (
 const (
 	// lead is the longest time between the event Coming and the failure.
 	lead = 20 * time.Millisecond
-	// pairTries bounds the attempts to hit a recovery with a second kill.
-	pairTries = 8
+	// pairAttempts bounds the attempts to hit a recovery with a second kill.
+	pairAttempts = 8
 )
 
 var errMissed = errors.New("the application always works before the second node is killed: let the probe works depend on every node")
@@ -20,7 +20,7 @@ var errMissed = errors.New("the application always works before the second node 
 // kill is inside the outage; otherwise it is repeated with an earlier second kill.
 func (r *run) strike(ctx context.Context, b Blow) error {
 	latest := r.Timeout
-	for range pairTries {
+	for range pairAttempts {
 		f := Failure{Kind: b.Kind}
 		if b.Kind != All {
 			f.Nodes = strings.Join(b.Nodes, "+")
@@ -79,7 +79,7 @@ func (r *run) outage(ctx context.Context, b Blow, latest time.Duration, f *Failu
 	}
 	r.watch.end(time.Now(), f)
 	if f.Kind == One && f.Detection > 0 {
-		r.recoveries[f.Keeper] = time.Duration(f.Agreement+f.Recovery) * time.Millisecond
+		r.recoveries[f.Leader] = time.Duration(f.Agreement+f.Recovery) * time.Millisecond
 	}
 	r.announce(ctx, Event{Phase: Works, Kind: b.Kind, Nodes: b.Nodes})
 	return nil
@@ -87,7 +87,7 @@ func (r *run) outage(ctx context.Context, b Blow, latest time.Duration, f *Failu
 
 // hit kills or stops nodes.
 func (r *run) hit(ctx context.Context, kind Kind, nodes []string, f *Failure) (err error) {
-	f.Keeper = f.Keeper || r.watch.hasKeeper(nodes)
+	f.Leader = f.Leader || r.watch.hasLeader(nodes)
 	at := time.Now()
 	if kind == Stop {
 		err = r.pause(r.of(nodes), true)
@@ -114,7 +114,7 @@ func (r *run) second(ctx context.Context, b Blow, detected <-chan struct{}, late
 	}()
 	select {
 	case <-detected:
-		_ = sleep(outage, share(r.recoveries[f.Keeper], b.second)) // checked below
+		_ = sleep(outage, share(r.recoveries[f.Leader], b.second)) // checked below
 	case <-time.After(latest):
 	case <-outage.Done():
 	}

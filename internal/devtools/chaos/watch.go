@@ -12,7 +12,7 @@ type watch struct {
 	detected, agreed, keeps *regexp.Regexp
 
 	mu     sync.Mutex
-	keeper string // its node
+	leader string // its node
 	outage *outage
 }
 
@@ -24,14 +24,14 @@ type outage struct {
 }
 
 func newWatch(s Signs) *watch {
-	return &watch{detected: regexp.MustCompile(s.Detected), agreed: regexp.MustCompile(s.Agreed), keeps: regexp.MustCompile(s.Keeper)}
+	return &watch{detected: regexp.MustCompile(s.Detected), agreed: regexp.MustCompile(s.Agreed), keeps: regexp.MustCompile(s.Leader)}
 }
 
 func (w *watch) hear(node, line string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.keeps.MatchString(line) {
-		w.keeper = node
+		w.leader = node
 	}
 	o := w.outage
 	if o == nil {
@@ -47,10 +47,10 @@ func (w *watch) hear(node, line string) {
 	}
 }
 
-func (w *watch) hasKeeper(nodes []string) bool {
+func (w *watch) hasLeader(nodes []string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return slices.Contains(nodes, w.keeper)
+	return slices.Contains(nodes, w.leader)
 }
 
 // begin begins an outage, and returns a channel that is closed when it is detected.

@@ -17,12 +17,12 @@ type askedSession struct {
 func (s *askedSession) Members() *engine.Members { return s.members }
 
 func (s *askedSession) Ask(_ context.Context, q *engine.Question) ([]byte, error) {
-	s.asked = append(s.asked, q.Component+" "+q.Name+" "+string(q.Body))
+	s.asked = append(s.asked, q.Worker+" "+q.Name+" "+string(q.Body))
 	return nil, nil
 }
 
 func TestOnlyJavaIsDrained(t *testing.T) {
-	member := func(name string) engine.Member { return engine.Member{Component: engine.Component{Name: name}} }
+	member := func(name string) engine.Member { return engine.Member{Worker: engine.Worker{Name: name}} }
 	var roster engine.Roster
 	roster.Change([]engine.Member{member("java-1"), member("python-1")})
 	s := &askedSession{members: roster.Members()}

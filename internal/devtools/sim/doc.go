@@ -9,7 +9,7 @@
 //	eng, err = sim.Open(disk, ...)                              // the next life
 //
 // [Watch] tells of each [Point] in the goroutine concerned, which continues when the function
-// returns: it may hold it up, and an error of it is the death of the component. [Gates]
+// returns: it may hold it up, and an error of it is the death of the worker. [Gates]
 // hold everybody up and let one continue at a time. In a bubble of testing/synctest nothing
 // waits for real time, and a test that opens the gates by a seed, when all others are
 // blocked, gets the same run every time: package program does so with random programs.

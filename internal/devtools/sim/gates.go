@@ -87,10 +87,10 @@ func (g *Gates) Close(err error) {
 	g.mu.held = nil
 }
 
-// compare orders points: by component, by attempt, by step.
+// compare orders points: by worker, by attempt, by step.
 func (p *Point) compare(o *Point) int {
 	return cmp.Or(
-		cmp.Compare(p.Component, o.Component),
+		cmp.Compare(p.Worker, o.Worker),
 		p.Attempt.ID.Compare(o.Attempt.ID),
 		cmp.Compare(p.Attempt.Step, o.Attempt.Step),
 		cmp.Compare(p.Attempt.N, o.Attempt.N),

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// handler is a component's dispatcher as the engine sees it. One that is dead hears nothing.
+// handler is a worker's dispatcher as the engine sees it. One that is dead hears nothing.
 type handler struct {
 	engine.Handler
 	s *Session
@@ -69,7 +69,7 @@ func (h *handler) CallerGone(r *engine.Request) {
 	}
 }
 
-// Read runs the method on a goroutine of its own, which ends with the component. The one that
+// Read runs the method on a goroutine of its own, which ends with the worker. The one that
 // asked continues.
 func (h *handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, error) {
 	type result struct {
@@ -85,6 +85,6 @@ func (h *handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome,
 	case res := <-got:
 		return res.o, res.err
 	case <-h.s.died:
-		return nil, &engine.Error{Code: engine.ErrUnavailable, Err: errors.New("the component has died")}
+		return nil, &engine.Error{Code: engine.ErrUnavailable, Err: errors.New("the worker has died")}
 	}
 }

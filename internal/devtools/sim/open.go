@@ -27,7 +27,7 @@ type Options struct {
 	Settings []string
 }
 
-// Open opens the engine whose data are on the disk, and lets [Fail] end its components. The
+// Open opens the engine whose data are on the disk, and lets [Fail] end its workers. The
 // caller closes it, also after a crash: a goroutine that still runs then would keep a
 // bubble from ending.
 func Open(d *Disk, o Options) (engine.Engine, error) {
@@ -42,7 +42,7 @@ func Open(d *Disk, o Options) (engine.Engine, error) {
 // directory.
 type opened struct{ engine.Engine }
 
-// failer is an engine that can declare a component failed.
+// failer is an engine that can declare a worker failed.
 type failer interface{ Fail(s engine.Session) error }
 
 func (o *opened) Fail(s engine.Session) error { return Fail(o.Engine, s) }
@@ -50,13 +50,13 @@ func (o *opened) Fail(s engine.Session) error { return Fail(o.Engine, s) }
 // Trace implements trace.Source.
 func (o *opened) Trace() trace.Recorder { return trace.Of(o.Engine) }
 
-// Fail declares the component of a session failed, as if its process had died: its actors
+// Fail declares the worker of a session failed, as if its process had died: its actors
 // are placed anew, and its later records are rejected. The session is one that eng gave, or
 // that an engine wrapped by [Watch] gave.
 func Fail(eng engine.Engine, s engine.Session) error {
 	f, ok := eng.(failer)
 	if !ok {
-		return fmt.Errorf("fail session %d: the engine cannot fail a component", s.Number())
+		return fmt.Errorf("fail session %d: the engine cannot fail a worker", s.Number())
 	}
 	return f.Fail(s)
 }

@@ -21,18 +21,18 @@ const (
 	Park     Kind = "park"     // Session.Park
 	Postpone Kind = "postpone" // Session.Postpone
 	Commit   Kind = "commit"   // Session.Wait: for a record to count
-	Gone     Kind = "gone"     // a dead component uses its session: asked before that is refused
-	Fenced   Kind = "fenced"   // the component learns that it was declared failed: asked before
+	Gone     Kind = "gone"     // a dead worker uses its session: asked before that is refused
+	Fenced   Kind = "fenced"   // the worker learns that it was declared failed: asked before
 )
 
 // Point is a place before or after a step. Its text is the same whenever a
 // program is run with the same choices.
 type Point struct {
-	Kind      Kind
-	After     bool
-	Component string
-	Session   uint64
-	// Attempt is whose step it is; zero for a client outside and for the component
+	Kind    Kind
+	After   bool
+	Worker  string
+	Session uint64
+	// Attempt is whose step it is; zero for a client outside and for the worker
 	// itself. Actor and Method are those of the attempt, or else of Request.
 	Attempt engine.Attempt
 	Actor   engine.Actor
@@ -60,7 +60,7 @@ func (p Point) String() string {
 	if p.Client != "" {
 		b.WriteString(" by " + p.Client)
 	}
-	b.WriteString(" at " + p.Component)
+	b.WriteString(" at " + p.Worker)
 	if r := p.Request; r != nil && r.Actor != p.Actor {
 		b.WriteString(" of " + r.Actor.String() + "." + r.Method)
 	}
@@ -77,9 +77,9 @@ func AsClient(ctx context.Context, name string) context.Context {
 
 // whose fills in the client or attempt that acts with ctx.
 func (p *Point) whose(ctx context.Context) {
-	if try := dispatch.From(ctx); try != nil {
-		p.Attempt = engine.Attempt{ID: try.ID(), Step: try.Step(), N: uint32(try.Number())}
-		p.Actor, p.Method = try.Self(), try.Method()
+	if attempt := dispatch.From(ctx); attempt != nil {
+		p.Attempt = engine.Attempt{ID: attempt.ID(), Step: attempt.Step(), N: uint32(attempt.Number())}
+		p.Actor, p.Method = attempt.Self(), attempt.Method()
 		return
 	}
 	p.Client, _ = ctx.Value(clientKey{}).(string)

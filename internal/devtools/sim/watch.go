@@ -12,13 +12,13 @@ import (
 
 // Watch wraps an engine so that at is called before and after every step that
 // can fail, in the goroutine concerned, with no lock held: it may block. When it
-// returns an error the component is dead from there on: the step returns the
+// returns an error the worker is dead from there on: the step returns the
 // error (a step after which it was returned has been done), and every later one
 // of the session returns ErrFenced. The engine does not know of it: declare it
 // failed with [Fail], when the failure is to be noticed.
 //
-// A component learns that it was fenced when at has returned for a point of kind Fenced;
-// until then it continues as a zombie. The trace omits later actions of a component that is
+// A worker learns that it was fenced when at has returned for a point of kind Fenced;
+// until then it continues as a zombie. The trace omits later actions of a worker that is
 // dead or knows of its fencing: it ends all at once.
 func Watch(inner engine.Engine, at func(Point) error) engine.Engine {
 	return &watched{Engine: inner, at: at, trace: trace.Of(inner)}
@@ -32,8 +32,8 @@ type watched struct {
 }
 
 // Join implements engine.Engine.
-func (w *watched) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
-	s := &Session{w: w, component: c.Name, died: make(chan struct{}), fenced: make(chan struct{})}
+func (w *watched) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
+	s := &Session{w: w, worker: c.Name, died: make(chan struct{}), fenced: make(chan struct{})}
 	s.mu.requests = map[engine.ID]*engine.Request{}
 	inner, err := w.Engine.Join(ctx, c, &handler{Handler: h, s: s})
 	if err != nil {
@@ -44,7 +44,7 @@ func (w *watched) Join(ctx context.Context, c engine.Component, h engine.Handler
 	return s, nil
 }
 
-// Fail declares the component of a session failed.
+// Fail declares the worker of a session failed.
 func (w *watched) Fail(s engine.Session) error {
 	if own, ok := s.(*Session); ok && own.w == w {
 		return own.Fail()
@@ -75,14 +75,14 @@ func (s survivors) Record(events ...trace.Event) {
 	s.Recorder.Record(events...)
 }
 
-// Session is the session of a watched component.
+// Session is the session of a watched worker.
 type Session struct {
 	engine.Session
-	w         *watched
-	component string
-	dead      atomic.Bool
-	died      chan struct{} // closed when dead is set
-	fenced    chan struct{}
+	w      *watched
+	worker string
+	dead   atomic.Bool
+	died   chan struct{} // closed when dead is set
+	fenced chan struct{}
 
 	mu struct {
 		sync.Mutex
@@ -90,7 +90,7 @@ type Session struct {
 	}
 }
 
-// Kill lets the component die: from now on nothing that it does counts, and the engine does not
+// Kill lets the worker die: from now on nothing that it does counts, and the engine does not
 // reach it.
 func (s *Session) Kill() {
 	if !s.dead.Swap(true) {
@@ -99,7 +99,7 @@ func (s *Session) Kill() {
 	}
 }
 
-// Fail declares the component failed; see [Fail].
+// Fail declares the worker failed; see [Fail].
 func (s *Session) Fail() error { return Fail(s.w.Engine, s.Session) }
 
 // Request returns the request of an attempt that runs here, or nil.
@@ -112,7 +112,7 @@ func (s *Session) Request(by engine.Attempt) *engine.Request {
 	return nil
 }
 
-// follow tells the component that it was fenced. It ends with the session.
+// follow tells the worker that it was fenced. It ends with the session.
 func (s *Session) follow() {
 	select {
 	case <-s.Session.Fenced():
@@ -127,7 +127,7 @@ func (s *Session) follow() {
 func (s *Session) Fenced() <-chan struct{} { return s.fenced }
 
 func (s *Session) point(k Kind) Point {
-	return Point{Kind: k, Component: s.component, Session: s.Number()}
+	return Point{Kind: k, Worker: s.worker, Session: s.Number()}
 }
 
 // by is a point of an attempt.
@@ -140,7 +140,7 @@ func (s *Session) by(k Kind, by engine.Attempt) Point {
 	return p
 }
 
-// alive returns an error if the component is dead, for the goroutine that would continue.
+// alive returns an error if the worker is dead, for the goroutine that would continue.
 func (s *Session) alive() error {
 	if !s.dead.Load() {
 		return nil
@@ -150,10 +150,10 @@ func (s *Session) alive() error {
 }
 
 func (s *Session) refusal() error {
-	return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("component %q is dead", s.component)}
+	return &engine.Error{Code: engine.ErrFenced, Err: fmt.Errorf("worker %q is dead", s.worker)}
 }
 
-// pass is at a point: on an error the component is dead.
+// pass is at a point: on an error the worker is dead.
 func (s *Session) pass(p Point) error {
 	if err := s.alive(); err != nil {
 		return err
@@ -233,7 +233,7 @@ func (s *Session) Postpone(by engine.Attempt) (engine.Position, error) {
 	return s.step(s.by(Postpone, by), func() (engine.Position, error) { return s.Session.Postpone(by) })
 }
 
-// forget forgets the request, which may be nil, of a step that has ended, unless the component tries its record again, as on a full disk.
+// forget forgets the request, which may be nil, of a step that has ended, unless the worker tries its record again, as on a full disk.
 // The next run with that id may have been delivered meanwhile.
 func (s *Session) forget(r *engine.Request, err error) {
 	s.mu.Lock()
@@ -274,7 +274,7 @@ func (s *Session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome,
 }
 
 // Load implements engine.Session.
-func (s *Session) Load(ctx context.Context, a engine.Actor) ([]engine.Cell, error) {
+func (s *Session) Load(ctx context.Context, a engine.Actor) ([]engine.Field, error) {
 	if err := s.alive(); err != nil {
 		return nil, err
 	}
@@ -290,11 +290,11 @@ func (s *Session) Lookup(ctx context.Context, a engine.Actor, k engine.Key) ([]b
 }
 
 // Scan implements engine.Session.
-func (s *Session) Scan(ctx context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
+func (s *Session) Scan(ctx context.Context, a engine.Actor, field, from string, limit int) ([]engine.Field, error) {
 	if err := s.alive(); err != nil {
 		return nil, err
 	}
-	return s.Session.Scan(ctx, a, cell, from, limit)
+	return s.Session.Scan(ctx, a, field, from, limit)
 }
 
 // Reminders implements engine.Session.
@@ -314,14 +314,14 @@ func (s *Session) Leave(ctx context.Context) error {
 	return s.Session.Leave(ctx)
 }
 
-// GiveBack implements engine.Session. A dead component gives nothing back, since the engine lacks its last records.
+// GiveBack implements engine.Session. A dead worker gives nothing back, since the engine lacks its last records.
 func (s *Session) GiveBack(a engine.Actor, token uint64) {
 	if !s.dead.Load() {
 		s.Session.GiveBack(a, token)
 	}
 }
 
-// Retry implements engine.Session. The engine must not hear of a dead component's retry, since it lacks the records before it.
+// Retry implements engine.Session. The engine must not hear of a dead worker's retry, since it lacks the records before it.
 func (s *Session) Retry(by engine.Attempt, setback engine.Setback) {
 	if !s.dead.Load() {
 		s.Session.Retry(by, setback)

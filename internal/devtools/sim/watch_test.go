@@ -71,11 +71,11 @@ func TestConformanceWhenWatched(t *testing.T) {
 	}
 }
 
-// doomed is a watcher that lets a component die at the n-th of its points.
+// doomed is a watcher that lets a worker die at the n-th of its points.
 type doomed struct {
-	component string
-	die       int
-	died      chan struct{}
+	worker string
+	die    int
+	died   chan struct{}
 
 	mu     sync.Mutex
 	points []string
@@ -84,7 +84,7 @@ type doomed struct {
 var errKilled = errors.New("killed")
 
 func (d *doomed) at(p sim.Point) error {
-	if p.Component != d.component || p.Kind == sim.Fenced {
+	if p.Worker != d.worker || p.Kind == sim.Fenced {
 		return nil
 	}
 	d.mu.Lock()
@@ -97,10 +97,10 @@ func (d *doomed) at(p sim.Point) error {
 	return nil
 }
 
-// run has Main/m call Task/t, which tells Log/l, on component node2; it dies
+// run has Main/m call Task/t, which tells Log/l, on worker node2; it dies
 // at its die-th point and comes back as node3.
 func (d *doomed) run(t *testing.T, durability queue.Durability) {
-	d.component, d.died = "node2", make(chan struct{})
+	d.worker, d.died = "node2", make(chan struct{})
 	w := enginetest.NewWorld(t, &harness{durability: durability, at: d.at})
 	w.On("Main.main", func(s *enginetest.Scene) dispatch.Result {
 		s.Set("n", s.Get("n")+"1")
@@ -129,7 +129,7 @@ func (d *doomed) run(t *testing.T, durability queue.Durability) {
 	w.Hear("logged")
 }
 
-// TestDeathAtEveryPoint: whatever the point at which a component dies, its work
+// TestDeathAtEveryPoint: whatever the point at which a worker dies, its work
 // is done by another, and what it wrote counts once.
 func TestDeathAtEveryPoint(t *testing.T) {
 	for _, durability := range []queue.Durability{queue.Process, queue.Disk} {

@@ -36,7 +36,7 @@ func (p *Panic) InQuery(name string) error {
 type Fatal struct {
 	*Panic
 	During string // the request or the work, and the record if there is one
-	// Session and Call are the numbers of that request if a component would send it to the next server, and else 0.
+	// Session and Call are the numbers of that request if a worker would send it to the next server, and else 0.
 	Session, Call uint64
 }
 

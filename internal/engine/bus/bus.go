@@ -31,7 +31,7 @@ type Bus interface {
 	// Server is equal for buses that can share a connection. It may contain a password.
 	Server() string
 	// Connect opens a connection that listens at an address of lower-case letters, digits and underscores. With leaveRoom it
-	// fails if the server would have too few connections left for the next keeper.
+	// fails if the server would have too few connections left for the next leader.
 	Connect(ctx context.Context, address string, leaveRoom bool, receive Receiver) (Conn, error)
 
 	// Bell returns the address at which the processes that read the log listen, without a connection of Connect.

@@ -111,16 +111,16 @@ func TestKeyStreamHasRandomAccess(t *testing.T) {
 
 func TestRotation(t *testing.T) {
 	file := oldKey
-	keeper, stale := keysOf(&file), keysOf(&oldKey)
-	key := must(keeper.NewDataKey())
+	leader, stale := keysOf(&file), keysOf(&oldKey)
+	key := must(leader.NewDataKey())
 	first, staleKey := key.Wrapped(), must(stale.Unwrap(key.Wrapped()))
 
 	file = newKey
-	if isRotated, err := keeper.Rewrap(key); isRotated || !isKeyError(err, key.WrappedBy()) {
+	if isRotated, err := leader.Rewrap(key); isRotated || !isKeyError(err, key.WrappedBy()) {
 		t.Errorf("without the old key: %t, %v", isRotated, err)
 	}
 	file = newKey + "\n" + oldKey
-	if !must(keeper.Rewrap(key)) || must(keeper.Rewrap(key)) || !must(keeper.IsFirst(key)) {
+	if !must(leader.Rewrap(key)) || must(leader.Rewrap(key)) || !must(leader.IsFirst(key)) {
 		t.Error("the key is not rotated exactly once")
 	}
 	if _, err := keysOf(&oldKey).Unwrap(key.Wrapped()); !isKeyError(err, "a different key") {

@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/queue/replica"
 )
 
-// The pace of the hosts. The lease of a keeper is over before another host takes its place.
+// The pace of the hosts. The lease of a leader is over before another host takes its place.
 const (
 	heartbeat = 250 * time.Millisecond
 	timeout   = time.Second
@@ -26,9 +26,9 @@ const (
 
 // Config describes a host.
 type Config struct {
-	Hosts []string // HOST:PORT of each, in the same order on all of them; the first is the first keeper
+	Hosts []string // HOST:PORT of each, in the same order on all of them; the first is the first leader
 	Self  int      // index of this host in Hosts
-	// Token is known to all hosts and components. Without one, the caller must pass on only
+	// Token is known to all hosts and workers. Without one, the caller must pass on only
 	// connections that it trusts: those of the loopback, or with mutual TLS.
 	Token string
 	TLS   *tls.Config // for connections to the hosts; nil: none

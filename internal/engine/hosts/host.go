@@ -29,7 +29,7 @@ func New(cfg Config) *Host {
 	return h
 }
 
-// Run is a standby and the keeper in turn, until ctx ends. It returns an error if the host
+// Run is a standby and the leader in turn, until ctx ends. It returns an error if the host
 // cannot continue, as when its disk has failed. It is called once.
 func (h *Host) Run(ctx context.Context) error {
 	for {
@@ -48,7 +48,7 @@ func (h *Host) Run(ctx context.Context) error {
 	}
 }
 
-// turn waits until this host is the keeper, and serves the engine until its tenure or ctx ends.
+// turn waits until this host is the leader, and serves the engine until its tenure or ctx ends.
 func (h *Host) turn(ctx context.Context) error {
 	peers := inlet.New(peer{&h.cfg, h.cfg.Hosts[h.cfg.Self]})
 	defer peers.Close()
@@ -85,7 +85,7 @@ func (h *Host) ReceiveHost(c net.Conn) {
 	_ = c.Close() // the other host connects again
 }
 
-// SendState takes a connection from a host that asks for the keeper's state. It may block, but not beyond the end of ctx.
+// SendState takes a connection from a host that asks for the leader's state. It may block, but not beyond the end of ctx.
 func (h *Host) SendState(ctx context.Context, c net.Conn) {
 	if eng := h.kept.Load(); eng != nil {
 		eng.SendState(ctx, c)
@@ -94,11 +94,11 @@ func (h *Host) SendState(ctx context.Context, c net.Conn) {
 	_ = c.Close() // the other host asks again
 }
 
-// ReceiveComponent takes a connection from a component. It may block, but not beyond the end of ctx.
-func (h *Host) ReceiveComponent(ctx context.Context, c net.Conn) { h.lobby.Receive(ctx, c) }
+// ReceiveWorker takes a connection from a worker. It may block, but not beyond the end of ctx.
+func (h *Host) ReceiveWorker(ctx context.Context, c net.Conn) { h.lobby.Receive(ctx, c) }
 
-// Connect opens the engine for components in this process, whichever host is the keeper. It
-// waits for a keeper until ctx ends.
+// Connect opens the engine for workers in this process, whichever host is the leader. It
+// waits for a leader until ctx ends.
 func (h *Host) Connect(ctx context.Context) (engine.Engine, error) {
 	var all []remote.Dialer
 	for _, addr := range h.cfg.Hosts {
@@ -117,10 +117,10 @@ type client struct {
 	host *Host
 }
 
-// Keepers implements engine.Kept.
-func (c client) Keepers(ctx context.Context) []engine.Keeper {
+// Leaders implements engine.Kept.
+func (c client) Leaders(ctx context.Context) []engine.Leader {
 	if eng := c.host.kept.Load(); eng != nil {
-		return eng.Keepers(ctx)
+		return eng.Leaders(ctx)
 	}
 	return nil
 }

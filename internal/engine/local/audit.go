@@ -36,7 +36,7 @@ func (e *Engine) keepExpiringActs() {
 func (e *Engine) expireActs() error {
 	trail := e.trailActor()
 	return audit.Expire(e.set.Now().Add(-e.set.audit),
-		func(cell, from string, limit int) ([]engine.Cell, error) { return e.scan(trail, cell, from, limit) },
+		func(field, from string, limit int) ([]engine.Field, error) { return e.scan(trail, field, from, limit) },
 		func(writes []engine.Write) error { return operator{e: e}.Write(context.Background(), trail, writes) })
 }
 

@@ -35,7 +35,7 @@ func (e *Engine) roomFor(requests []*engine.Request) error {
 // that it cannot have begun. A call back into the actor is not first, and waits for none of them.
 // The function looks only at requests that a loss concerns. mu is held, and may be released meanwhile.
 func (e *Engine) behindBacklog(p *flow.Pending, lost func(*flow.Pending) bool) (behind bool, err error) {
-	if p.Status != flow.InFlow || p.Attempts > 0 || p.Component != nil || e.mu.flow.Ledger.Backlog.AtMost(p.Request.Actor) == 0 ||
+	if p.Status != flow.InFlow || p.Attempts > 0 || p.Worker != nil || e.mu.flow.Ledger.Backlog.AtMost(p.Request.Actor) == 0 ||
 		!p.Actor.Line.Holds(p) || p.Actor.Line.At(0) != p || !lost(p) && !p.Orphaned(lost) {
 		return false, nil
 	}
@@ -45,5 +45,5 @@ func (e *Engine) behindBacklog(p *flow.Pending, lost func(*flow.Pending) bool) (
 		behind = len(first) > 0 && first[0].Place < place
 		return err
 	})
-	return behind && p.Component == nil, err
+	return behind && p.Worker == nil, err
 }

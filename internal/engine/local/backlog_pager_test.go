@@ -132,7 +132,7 @@ func (d *drainer) step(rnd *rand.Rand) {
 	case n < 190 && len(d.lines[actor]) > 0:
 		i := rnd.IntN(len(d.lines[actor]))
 		d.must(d.client.Operator().Cancel(bg, d.lines[actor][i], "", true))
-		if d.end(actor, i); d.worker != nil { // its tomb stays until the component has gone
+		if d.end(actor, i); d.worker != nil { // its tomb stays until the worker has gone
 			d.must(d.e.Fail(d.worker))
 			d.worker = nil
 		}
@@ -280,7 +280,7 @@ func TestCrashCountsTheAttemptOfACallBackAheadOfTheBacklog(t *testing.T) {
 	}
 }
 
-// A component must get the callers of a call back before that call, also while the engine looks for the actor's tells on disk.
+// A worker must get the callers of a call back before that call, also while the engine looks for the actor's tells on disk.
 func TestATailCallInACallBackIsDeliveredBehindItsCaller(t *testing.T) {
 	t.Parallel()
 	d := newDrainer(t, "in_memory=1")

@@ -132,7 +132,7 @@ func TestHalfACopyIsNoData(t *testing.T) {
 		if err := half.e.Import(t.Context(), listed(records[:n])); err == nil {
 			t.Errorf("%d of %d records are taken for a copy", n, len(records))
 		}
-		if _, err := half.h.Join(t.Context(), engine.Component{Name: "c"}, newProbe()); !errors.Is(err, engine.ErrUnavailable) {
+		if _, err := half.h.Join(t.Context(), engine.Worker{Name: "c"}, newProbe()); !errors.Is(err, engine.ErrUnavailable) {
 			t.Errorf("a component joined half a copy: %v", err)
 		}
 		if err := half.h.Close(); err != nil {
@@ -185,12 +185,12 @@ func TestCopyIsOfOneMoment(t *testing.T) {
 		if err := c.e.Import(t.Context(), listed(w.export())); err != nil {
 			t.Fatal(err)
 		}
-		cells, err := c.e.load(a)
+		fields, err := c.e.load(a)
 		entries, err2 := c.e.scan(a, "m", "", 10)
-		if err != nil || err2 != nil || len(cells) != 2 || len(entries) != 1 {
-			t.Fatal(cells, entries, err, err2)
+		if err != nil || err2 != nil || len(fields) != 2 || len(entries) != 1 {
+			t.Fatal(fields, entries, err, err2)
 		}
-		x, y, e := string(cells[0].Value), string(cells[1].Value), string(entries[0].Value)
+		x, y, e := string(fields[0].Value), string(fields[1].Value), string(entries[0].Value)
 		if x != y || x != e {
 			t.Errorf("a copy of several moments: %s %s %s", x, y, e)
 		}

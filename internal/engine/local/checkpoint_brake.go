@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/memory"
 )
 
-// brake keeps writers from outrunning the checkpoints of a shared engine, since the next keeper has to read all of the journal that
+// brake keeps writers from outrunning the checkpoints of a shared engine, since the next leader has to read all of the journal that
 // is not saved. An engine on a directory has a brake if its memory is limited, since the unsaved changes are in memory. Above a threshold each writer waits in proportion to the size of its record, and the wait
 // doubles with each step of further journal. So the rate falls to that of the shelf, whatever that is, and small records
 // are slowed least. A nil brake never waits.

@@ -31,7 +31,7 @@ func TestNewerDataAreRefused(t *testing.T) {
 		running.Lock()
 		delete(running.engines, w.e.set.dir)
 		running.Unlock()
-		for range 2 { // the first try must not put the data aside
+		for range 2 { // the first attempt must not put the data aside
 			_, err := engine.Open(t.Context(), w.url, w.opts)
 			refused(t, err, by)
 		}

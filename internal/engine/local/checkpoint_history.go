@@ -18,7 +18,7 @@ const historyName = "history"
 type pastOutage struct {
 	err     error
 	waiting int64     // bytes of journal that are kept for the history
-	retry   time.Time // a try delays a checkpoint, so tries take a fifth of the time at most
+	retry   time.Time // an attempt delays a checkpoint, so attempts take a fifth of the time at most
 }
 
 // keepPast adds the cycles but the last to the history. It returns the number of the first that the journal must keep.

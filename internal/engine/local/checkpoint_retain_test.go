@@ -218,7 +218,7 @@ func BenchmarkManyKeys(b *testing.B) {
 				b.Error(err)
 				return
 			}
-			if _, err := s.Finish(attempt(r, 1), &engine.Effects{Writes: []engine.Write{{Key: engine.Key{Cell: "n"}, Value: value}}}, out); err != nil {
+			if _, err := s.Finish(attempt(r, 1), &engine.Effects{Writes: []engine.Write{{Key: engine.Key{Field: "n"}, Value: value}}}, out); err != nil {
 				b.Error(err)
 				return
 			}

@@ -100,7 +100,7 @@ func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
 	if err := e.writeAhead(b.Batch, c, ofLedger); err != nil {
 		return err
 	}
-	if err := e.showCells(b.Batch); err != nil {
+	if err := e.showFields(b.Batch); err != nil {
 		return err
 	}
 	return e.st.Commit(b)

@@ -29,7 +29,7 @@ func (e *Engine) fire(w *record.Encoder, r *flow.Reminder, now time.Time) error 
 	return err
 }
 
-// lastFiringWaits reports whether the last firing of r has not begun, or waits for a component.
+// lastFiringWaits reports whether the last firing of r has not begun, or waits for a worker.
 // It then stands for the later ones too. mu is held.
 func (e *Engine) lastFiringWaits(r *flow.Reminder) bool {
 	p := e.mu.flow.Requests[r.FiringID(r.Last, e.origin)]

@@ -49,7 +49,7 @@
 // # The packages below this one
 //
 // This package has the mutex, the journal, the sessions and the goroutines. The rest is in the packages below, which cannot import
-// this one. The comment of package flow explains the code's names, such as component, question and offer.
+// this one. The comment of package flow explains the code's names, such as worker, question and offer.
 //
 //	internal/flow     the rules: the effect of each record, placement and deliveries; no goroutine and no I/O
 //	internal/ledger   the work that waits outside of memory: questions, offers, joins, failed tells, the backlog
@@ -58,7 +58,7 @@
 //	internal/export   the records of a backup
 //	internal/store    the files of checkpoints and indexes, and the value log
 //	internal/divide   the restore of a copy into shards
-//	internal/parcels  which records the components of a shard may learn of
+//	internal/parcels  which records the workers of a shard may learn of
 //	internal/record   the format of the journal
 //
 // # The files
@@ -75,12 +75,12 @@
 //   - The store and its damaged files, and loading one invocation from it: store.go, store_damage.go, stored.go.
 //   - Traces: trace.go.
 //
-// A component (a worker or a client), through its session:
+// A worker or client, through its session:
 //   - Joining, resuming and leaving: session.go, session_join.go, session_resume.go, session_leave.go.
 //   - Duplicates, deadlocks, cancellations and read-only methods: session_dedup.go, session_deadlock.go, session_cancel.go,
 //     session_readonly.go.
 //   - The results of actions, and the end of an invocation: session_results.go, session_compress.go, session_unused.go,
-//     releasetries.go.
+//     releaseattempts.go.
 //   - Starts of runs, events and children: session_starts.go, session_startreplies.go, session_backfill.go, session_match.go,
 //     session_renew.go.
 //   - Runs that wake, receive events, make requests or lose their id: workflow.go, workflow_events.go, request_senders.go,
@@ -132,7 +132,7 @@
 //	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go
 //
 //	Load, Lookup, Scan: recorded changes laid over the store               state_read.go, state_walk.go
-//	Find: actors by the value of a cell                                    index.go
+//	Find: actors by the value of a durable field                                    index.go
 //
 // The engine only ever waits for the journal (package queue). It appends a record, applies it and delivers its messages under one
 // mutex, so records take effect and are delivered in the order of the journal. A handler is called with the mutex held, so it must
@@ -168,7 +168,7 @@
 //
 // # Guarantees
 //
-//   - The guarantees of the semantics hold for all components in this process.
+//   - The guarantees of the semantics hold for all workers in this process.
 //   - After kill -9, nothing that was acknowledged is lost. With the durability "disk" that also holds after a power cut, while
 //     "process" may lose up to a second.
 //   - On a full disk the engine rejects new requests, and recovers when there is space again.

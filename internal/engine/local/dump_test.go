@@ -38,13 +38,13 @@ func (e *Engine) dumpState(b *strings.Builder) {
 			fmt.Fprintf(b, "actors: %v\n", err)
 		}
 		for _, a := range as {
-			cells, err := e.load(a)
-			if names, _ := e.maps(a, 1); len(cells)+len(names) == 0 && e.buried(a) {
+			fields, err := e.load(a)
+			if names, _ := e.maps(a, 1); len(fields)+len(names) == 0 && e.buried(a) {
 				continue
 			}
 			fmt.Fprintf(b, "state %s:", a)
-			for _, c := range cells {
-				fmt.Fprintf(b, " %s=%q", c.Cell, c.Value)
+			for _, c := range fields {
+				fmt.Fprintf(b, " %s=%q", c.Field, c.Value)
 			}
 			for _, m := range testMaps {
 				entries, err2 := e.scan(a, m, "", 1000)

@@ -82,10 +82,10 @@ type Engine struct {
 	trace *tracer
 	// again logs the warnings that may repeat, but not each time.
 	again *slog.Logger
-	// origin identifies the data. It is set before any component joins.
+	// origin identifies the data. It is set before any worker joins.
 	origin engine.Origin
 
-	// border decides what the components may learn while parcels are under way. It is nil without other shards.
+	// border decides what the workers may learn while parcels are under way. It is nil without other shards.
 	border *border
 
 	// examineServer returns the findings of the server that offers this engine; nil without a server.
@@ -100,7 +100,7 @@ type Engine struct {
 	eraser eraser
 	// faults lists the conditions of the engine that need an operator.
 	faults faultList
-	// strangers lists the components that refuse this engine, since they have known other data.
+	// strangers lists the workers that refuse this engine, since they have known other data.
 	strangers strangers
 
 	// last is the newest applied record. It is stored under mu and read without.
@@ -119,7 +119,7 @@ type Engine struct {
 
 	// mu guards the flow and the members.
 	mu guarded
-	// roster has the same components as mu.members, for readers without mu.
+	// roster has the same workers as mu.members, for readers without mu.
 	roster engine.Roster
 
 	// alarm wakes the clock. One slot is enough, since the clock then looks at everything.

@@ -19,7 +19,7 @@ import (
 // inspect_bug.go has the panics of queries.
 
 // confirming is a shared journal that can keep a record in the process until the end of its hold, as tape.Log does. A record that causes
-// a panic then does not reach the next keeper.
+// a panic then does not reach the next leader.
 type confirming interface {
 	Journal
 	AppendTentative(parts ...[]byte) (queue.Index, error)
@@ -75,7 +75,7 @@ func (e *Engine) endSoon(p *bug.Panic) {
 	time.AfterFunc(namingWait, func() { _ = e.endBy(p, "its own work", nil) })
 }
 
-// endBy takes the steps that are left, and returns the error of the request. Call is nil unless a component may send that request again.
+// endBy takes the steps that are left, and returns the error of the request. Call is nil unless a worker may send that request again.
 func (e *Engine) endBy(p *bug.Panic, during string, call *record.SessionOp) error {
 	e.mu.lockAhead()
 	defer e.mu.endRead()

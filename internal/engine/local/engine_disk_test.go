@@ -119,7 +119,7 @@ func TestFullDiskRefusesAndRecovers(t *testing.T) {
 	w.crash()
 }
 
-// A component that fails while the disk is full does nothing from then on, and its actors
+// A worker that fails while the disk is full does nothing from then on, and its actors
 // go to others when there is room again.
 func TestFailureOnAFullDisk(t *testing.T) {
 	w, f := newFaulty(t, "durability=process&cycle=64KiB&checkpoint=1GiB")
@@ -224,7 +224,7 @@ func TestFailedStoreFailsTheEngine(t *testing.T) {
 		t.Fatal("a checkpoint without a manifest")
 	}
 	<-s.Fenced()
-	if _, err := w.h.Join(t.Context(), engine.Component{Name: "d"}, newProbe()); engine.CodeOf(err) != engine.ErrUnavailable {
+	if _, err := w.h.Join(t.Context(), engine.Worker{Name: "d"}, newProbe()); engine.CodeOf(err) != engine.ErrUnavailable {
 		t.Errorf("join: %v", err)
 	}
 	f.store.Store(nil)
@@ -245,12 +245,12 @@ func TestClosingOnAFailingDisk(t *testing.T) {
 				w, f := newFaulty(t, "durability=process&cycle=64KiB&checkpoint=1GiB")
 				s, _ := w.join("c", "A")
 				w.send(s, engine.Attempt{}, call(s, "A", "1"))
-				answers, tries := make(chan struct{}), atomic.Int32{}
+				answers, attempts := make(chan struct{}), atomic.Int32{}
 				fails := func(op errorfs.Op) error {
 					if op.Kind.ReadOrWrite() != errorfs.OpIsWrite {
 						return nil
 					}
-					tries.Add(1)
+					attempts.Add(1)
 					if errno != 0 {
 						return errno
 					}
@@ -266,8 +266,8 @@ func TestClosingOnAFailingDisk(t *testing.T) {
 				if errno == 0 && (err == nil || !strings.Contains(err.Error(), "does not answer")) {
 					t.Errorf("close: %v", err)
 				}
-				if n := strings.Count(w.logs.String(), "\n"); n > 10 || tries.Load() == 0 && errno != 0 {
-					t.Errorf("%d lines in the log, %d writes:\n%s", n, tries.Load(), w.logs)
+				if n := strings.Count(w.logs.String(), "\n"); n > 10 || attempts.Load() == 0 && errno != 0 {
+					t.Errorf("%d lines in the log, %d writes:\n%s", n, attempts.Load(), w.logs)
 				}
 				if close(answers); errno == 0 {
 					w.awaitLateClose()
@@ -302,7 +302,7 @@ func TestStateIsGone(t *testing.T) {
 		t.Fatal(err)
 	}
 	<-s.Fenced()
-	if _, err := w.h.Join(t.Context(), engine.Component{Name: "d"}, newProbe()); !errors.Is(err, queue.ErrGone) {
+	if _, err := w.h.Join(t.Context(), engine.Worker{Name: "d"}, newProbe()); !errors.Is(err, queue.ErrGone) {
 		t.Errorf("join: %v", err)
 	}
 }

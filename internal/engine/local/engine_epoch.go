@@ -65,31 +65,31 @@ func (e *Engine) beginEpoch() (engine.Position, error) {
 	return at, nil
 }
 
-// The origin of the data is the identity of an application. A component that has known another origin
-// waits for its data, and asks again at least once a second. The engine reports such components to operators.
+// The origin of the data is the identity of an application. A worker that has known another origin
+// waits for its data, and asks again at least once a second. The engine reports such workers to operators.
 
 const (
-	strangerFor   = 5 * time.Second // after its last try, a component is reported for so long
+	strangerFor   = 5 * time.Second // after its last attempt, a worker is reported for so long
 	mostStrangers = 100
 )
 
 const otherDataAdvice = "if a disk is not mounted, or the directory or database is the wrong one, stop the servers and start them on the right data. " +
 	"Work that they acknowledge until then will be missing there. If you gave up the earlier data on purpose, restart the workers"
 
-// strangers are the components that have known other data, with the time of their last try.
+// strangers are the workers that have known other data, with the time of their last attempt.
 type strangers struct {
 	mu   sync.Mutex
 	last map[string]time.Time
 }
 
-// present forgets the components that have stopped trying, and returns the others. mu is held.
+// present forgets the workers that have stopped trying, and returns the others. mu is held.
 func (s *strangers) present(now time.Time) []string {
 	maps.DeleteFunc(s.last, func(_ string, last time.Time) bool { return now.Sub(last) > strangerFor })
 	return slices.Sorted(maps.Keys(s.last))
 }
 
 // Recognizes implements remote.Identified.
-func (e *Engine) Recognizes(component string, known engine.Origin) bool {
+func (e *Engine) Recognizes(worker string, known engine.Origin) bool {
 	if known == e.origin {
 		return true
 	}
@@ -98,15 +98,15 @@ func (e *Engine) Recognizes(component string, known engine.Origin) bool {
 	defer s.mu.Unlock()
 	if len(s.present(now)) == 0 {
 		s.last = map[string]time.Time{}
-		e.set.Logger.Error("a worker refuses this engine, because it worked with different data before: "+otherDataAdvice, "component", component)
+		e.set.Logger.Error("a worker refuses this engine, because it worked with different data before: "+otherDataAdvice, "component", worker)
 	}
-	if _, listed := s.last[component]; listed || len(s.last) < mostStrangers {
-		s.last[component] = now
+	if _, listed := s.last[worker]; listed || len(s.last) < mostStrangers {
+		s.last[worker] = now
 	}
 	return false
 }
 
-// examineIdentity reports the components that refuse this engine.
+// examineIdentity reports the workers that refuse this engine.
 func (e *Engine) examineIdentity() []engine.Finding {
 	e.strangers.mu.Lock()
 	defer e.strangers.mu.Unlock()

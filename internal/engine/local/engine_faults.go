@@ -51,7 +51,7 @@ func (e *Engine) listFaults() []report.Fault {
 	return list
 }
 
-// listCheckpointFault notes the result of a checkpoint. The keeper reports a shelf that takes no write.
+// listCheckpointFault notes the result of a checkpoint. The leader reports a shelf that takes no write.
 func (e *Engine) listCheckpointFault(err error) {
 	const cause = "checkpoints_fail"
 	if err == nil {

@@ -15,7 +15,7 @@ import (
 )
 
 // gathering is the wait of an opening for the sessions that have outlived the last one.
-// Only the components know where actors are placed and which requests have begun, so the
+// Only the workers know where actors are placed and which requests have begun, so the
 // flow is not live until each has sent its listing or is given up.
 type gathering struct {
 	begin    sync.Once
@@ -61,7 +61,7 @@ func (e *Engine) Gather(d time.Duration) {
 	}
 }
 
-// GatherLonger sets a function that says, when the time of Gather is over, how much more time the components get to connect. It is called before Gather.
+// GatherLonger sets a function that says, when the time of Gather is over, how much more time the workers get to connect. It is called before Gather.
 func (s *Shared) GatherLonger(more func() time.Duration) {
 	if g := s.gathering; g != nil {
 		g.longer = more
@@ -89,7 +89,7 @@ func (e *Engine) gathered(ctx context.Context) error {
 	return nil
 }
 
-// listingFactor is how many times longer the engine waits for a component that has connected
+// listingFactor is how many times longer the engine waits for a worker that has connected
 // and lives: the listing of a million actors takes seconds.
 const listingFactor = 10
 
@@ -97,7 +97,7 @@ const listingFactor = 10
 const waitSlices = 20
 
 // awaitListings waits for the listings, at most for d. It does not count time without a lease, since the
-// components probably cannot reach this process then. A pause of the process uses up only one part of the wait.
+// workers probably cannot reach this process then. A pause of the process uses up only one part of the wait.
 func (e *Engine) awaitListings(g *gathering, d time.Duration) {
 	for left := waitSlices; left > 0 && d > 0; {
 		select {
@@ -201,11 +201,11 @@ func (e *Engine) recordAbsent() error {
 	if len(l.Sessions) == 0 {
 		return nil
 	}
-	_, _, err := e.recordLosses(l, func(p *flow.Pending) bool { return p.Actor.Component == nil && hosted[p.Request.Actor.Type] })
+	_, _, err := e.recordLosses(l, func(p *flow.Pending) bool { return p.Actor.Worker == nil && hosted[p.Request.Actor.Type] })
 	return err
 }
 
-// reconcile makes the flow live with the listings of the components that have resumed, and
+// reconcile makes the flow live with the listings of the workers that have resumed, and
 // sends each the messages that were lost with the last process. No call is taken meanwhile,
 // so these messages precede every reply. mu is held.
 func (e *Engine) reconcile(back []*flow.Returner) error {
@@ -247,7 +247,7 @@ func (e *Engine) reconcile(back []*flow.Returner) error {
 	return nil
 }
 
-// repeatRefusals repeats the decisions that the engine sends to a component without a
+// repeatRefusals repeats the decisions that the engine sends to a worker without a
 // record: for callees of lost or cancelled callers, and for deadlocks. mu is held.
 func (e *Engine) repeatRefusals() {
 	all := slices.Collect(e.requests)
@@ -258,7 +258,7 @@ func (e *Engine) repeatRefusals() {
 			continue
 		}
 		if c := p.Parent; p.Hosted() && p.Nested() && c != nil && c.Attempts > 0 && !c.Begun {
-			p.Component.Handler.CallerGone(p.Request)
+			p.Worker.Handler.CallerGone(p.Request)
 		}
 		if p.Ending != nil {
 			e.cancelCallees(p)

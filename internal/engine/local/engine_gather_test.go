@@ -14,7 +14,7 @@ type leasedFrom struct {
 
 func (l leasedFrom) Leased() bool { return time.Now().After(l.Time) } //nolint:forbidigo // virtual time
 
-// A keeper that is cut off just after it has taken over must not give up the components for that.
+// A leader that is cut off just after it has taken over must not give up the workers for that.
 func TestGatheringCountsOnlyLeasedTime(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		began := time.Now() //nolint:forbidigo // virtual time

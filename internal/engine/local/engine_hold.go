@@ -25,17 +25,17 @@ type guarded struct {
 	fairmutex.Mutex
 	// flow is the result of applying the journal.
 	flow *flow.Flow
-	// members are the living components.
+	// members are the living workers.
 	members []*flow.Member
-	// joined is closed when a component has joined. The first goroutine that waits for that creates the channel.
+	// joined is closed when a worker has joined. The first goroutine that waits for that creates the channel.
 	joined chan struct{}
 	// resumed has the runs that a release has resumed lately.
 	resumed recentActs
 	// idleReview is when retryDiffering looks again at the firings whose actors were busy; zero if there are none.
 	idleReview time.Time
 	skipped    recentActs // the callees that were skipped with their runs
-	// releaseTries has the types whose patient actions are to be tried soon.
-	releaseTries releaseTries
+	// releaseAttempts has the types whose patient actions are to be tried soon.
+	releaseAttempts releaseAttempts
 	// swept is closed when a sweep has ended. The first goroutine that waits for that creates the channel.
 	swept chan struct{}
 	// seen is the wall time at the clock's last look.

@@ -15,7 +15,7 @@ import (
 const many = 3 * flow.PerHold
 
 // crowded is an engine with many of everything: requests that wait for a host, actors that
-// a component hosts, each with a request and with state, paused ones and reminders.
+// a worker hosts, each with a request and with state, paused ones and reminders.
 func crowded(t *testing.T) (w *world, s engine.Session, h *probe, waiting []engine.ID) {
 	w = newWorld(t, "durability=process")
 	s, h = w.join("c", "A")
@@ -148,9 +148,9 @@ func TestLongActsLetOthersIn(t *testing.T) {
 		writes = append(writes, entry("m", fmt.Sprint(i), "v"))
 	}
 	entries := func() int {
-		cells, err := w.e.scan(written, "m", "", math.MaxInt)
+		fields, err := w.e.scan(written, "m", "", math.MaxInt)
 		must(err)
-		return len(cells)
+		return len(fields)
 	}
 	for _, c := range []struct {
 		name string

@@ -93,9 +93,9 @@ type readsAfter struct {
 	do func()
 }
 
-func (r readsAfter) Lookup(cell, key string) ([]byte, error) {
+func (r readsAfter) Lookup(field, key string) ([]byte, error) {
 	r.do()
-	return r.State.Lookup(cell, key)
+	return r.State.Lookup(field, key)
 }
 
 func TestACancelHoldsForAnInvocationThatIsStoredWhileItSpreads(t *testing.T) {

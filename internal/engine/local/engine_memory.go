@@ -13,7 +13,7 @@ import (
 const (
 	ownCache, sharedCache = 8 << 20, 96 << 20 // are the defaults of the parameter cache
 	// ownCheckpoint and sharedCheckpoint are the defaults of the parameter checkpoint. An opening reads 32 MiB in about a quarter of a second.
-	// A shared engine saves more often, since all callers wait while the next keeper reads the journal.
+	// A shared engine saves more often, since all callers wait while the next leader reads the journal.
 	ownCheckpoint, sharedCheckpoint = 32 << 20, 8 << 20
 
 	writeBuffer = 4 << 20
@@ -28,7 +28,7 @@ const (
 // budgetOf returns the budget of an engine that is about to open.
 func budgetOf(o engine.Options) memory.Budget { return memory.Current().WithNext(o.Shard.Count) }
 
-// standardPendingBytes is the default of Options.PendingBytes. A keeper needs more than twice the size
+// standardPendingBytes is the default of Options.PendingBytes. A leader needs more than twice the size
 // of the arguments, so they get a quarter of the heap at most.
 func standardPendingBytes(b memory.Budget) int { return int(max(1, min(256<<20, b.Heap()/4))) }
 

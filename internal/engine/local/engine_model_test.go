@@ -125,7 +125,7 @@ func (m *machine) running(ends bool) (n *node, r *engine.Request, by engine.Atte
 	var ps []*flow.Pending
 	for _, p := range m.e.mu.flow.Requests {
 		callees := slices.Collect(p.Children)
-		if p.Status == flow.InFlow && p.Component != nil && !(ends && len(callees) > 0) {
+		if p.Status == flow.InFlow && p.Worker != nil && !(ends && len(callees) > 0) {
 			ps = append(ps, p)
 		}
 	}
@@ -136,7 +136,7 @@ func (m *machine) running(ends bool) (n *node, r *engine.Request, by engine.Atte
 	}
 	p := ps[rapid.IntRange(0, len(ps)-1).Draw(m.rt, "attempt")]
 	for _, n := range m.nodes {
-		if n.s.(*session).m == p.Component {
+		if n.s.(*session).m == p.Worker {
 			return n, p.Request, engine.Attempt{ID: p.Request.ID, Step: p.Request.Step, N: max(1, p.Attempts)}
 		}
 	}
@@ -187,7 +187,7 @@ func (m *machine) writes() (ws []engine.Write) {
 	for range rapid.IntRange(0, 3).Draw(m.rt, "writes") {
 		w := engine.Write{Op: engine.WriteOp(rapid.IntRange(0, 2).Draw(m.rt, "op"))}
 		w.InMap = w.Op == engine.Clear || rapid.Bool().Draw(m.rt, "map")
-		w.Cell = rapid.SampledFrom(testMaps).Draw(m.rt, "cell")
+		w.Field = rapid.SampledFrom(testMaps).Draw(m.rt, "cell")
 		if w.InMap && w.Op != engine.Clear {
 			w.Entry = rapid.SampledFrom([]string{"", "a", "b\x00", "c"}).Draw(m.rt, "entry")
 		}

@@ -27,7 +27,7 @@ func TestLargeRecordsWaitWithoutTheMutex(t *testing.T) {
 		w.send(s, engine.Attempt{}, tell(s, "A", "quiet"))
 	}}
 	w.e.mu.Unlock()
-	large := []engine.Write{{Key: engine.Key{Cell: "c"}, Value: make([]byte, largeRecord)}}
+	large := []engine.Write{{Key: engine.Key{Field: "c"}, Value: make([]byte, largeRecord)}}
 	for name, record := range map[string]func(by engine.Attempt) (engine.Position, error){
 		"send":  func(by engine.Attempt) (engine.Position, error) { return s.Send(by, &engine.Effects{Writes: large}) },
 		"begin": func(by engine.Attempt) (engine.Position, error) { return s.Begin(by, by, large) },

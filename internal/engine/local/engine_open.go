@@ -301,7 +301,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	return e.replay(marker)
 }
 
-// run begins a new epoch: from here on components can join. A source that nobody hears
+// run begins a new epoch: from here on workers can join. A source that nobody hears
 // waits for the epoch to count, for as long as ctx.
 func (e *Engine) run(ctx context.Context) (err error) {
 	defer e.endOnPanic("its opening", &err)
@@ -329,7 +329,7 @@ func (e *Engine) run(ctx context.Context) (err error) {
 	}
 	e.mu.flow.Wake = e.wakeClock
 	for _, v := range e.mu.flow.Placement.Expiring {
-		v.Since = e.set.Now() // no component could join before
+		v.Since = e.set.Now() // no worker could join before
 	}
 	e.mu.flow.Indexes.Wake = e.indexer.due
 	if len(e.mu.flow.Indexes.ByType) > 0 {
@@ -343,7 +343,7 @@ func (e *Engine) run(ctx context.Context) (err error) {
 		e.spawn(e.watchState)
 	}
 	e.spawnWriter(e.keepTime)
-	e.spawnWriter(func() { e.keepErasing(e.lease.patience, e.eraseAsKeeper) })
+	e.spawnWriter(func() { e.keepErasing(e.lease.patience, e.eraseAsLeader) })
 	e.spawn(e.keepSurveying)
 	if e.gap != nil {
 		e.reportGap(e.gap)

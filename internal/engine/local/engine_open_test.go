@@ -109,7 +109,7 @@ func TestClosedEngineIsUnavailable(t *testing.T) {
 	if _, err := s.Load(t.Context(), engine.Actor{Type: "A"}); engine.CodeOf(err) != engine.ErrUnavailable {
 		t.Errorf("load: %v", err)
 	}
-	if _, err := w.h.Join(t.Context(), engine.Component{Name: "d"}, newProbe()); engine.CodeOf(err) != engine.ErrUnavailable {
+	if _, err := w.h.Join(t.Context(), engine.Worker{Name: "d"}, newProbe()); engine.CodeOf(err) != engine.ErrUnavailable {
 		t.Errorf("join: %v", err)
 	}
 	if err := s.Leave(t.Context()); err != nil {
@@ -117,10 +117,10 @@ func TestClosedEngineIsUnavailable(t *testing.T) {
 	}
 }
 
-func TestTwoComponentsOfOneNameAreRefused(t *testing.T) {
+func TestTwoWorkersOfOneNameAreRefused(t *testing.T) {
 	w := newWorld(t, "cycle=64KiB")
 	s, _ := w.join("c", "A")
-	if _, err := w.h.Join(t.Context(), engine.Component{Name: "c"}, newProbe()); err == nil {
+	if _, err := w.h.Join(t.Context(), engine.Worker{Name: "c"}, newProbe()); err == nil {
 		t.Error("joined twice")
 	}
 	if err := s.Leave(t.Context()); err != nil {

@@ -56,10 +56,10 @@ type settings struct {
 	isEncrypted  bool
 	vault        chronicle.Vault // nil: the history is among the files
 
-	copies copies                   // describes the copies of the journal on other hosts
-	show   func(*shelf.Cells) error // updates a readable copy of the state; nil: there is none
-	shared SharedJournal            // nil: the journal is in dir
-	brake  *brake                   // is set with shared, or under a limit of memory
+	copies copies                    // describes the copies of the journal on other hosts
+	show   func(*shelf.Fields) error // updates a readable copy of the state; nil: there is none
+	shared SharedJournal             // nil: the journal is in dir
+	brake  *brake                    // is set with shared, or under a limit of memory
 
 	budget      memory.Budget                                           // at the opening
 	watchBlocks func(missed func(file string, offset int64, bytes int)) // is set with shared: see shelffs.FS.WatchBlocks

@@ -40,7 +40,7 @@ func (e *Engine) askToMove(time.Time) (time.Duration, error) {
 	}
 	var busy flow.Batches[turn]
 	for a := range f.Actors.All {
-		if p, isBusy := a.Line.Root(); isBusy && a.Component != nil && mayYield(a.Component) {
+		if p, isBusy := a.Line.Root(); isBusy && a.Worker != nil && mayYield(a.Worker) {
 			busy.Add(turn{a, p.Place})
 		}
 		e.shareMutex()
@@ -74,14 +74,14 @@ func (e *Engine) inTurn(waiting flow.Batches[turn], do func(*flow.ActorEntry)) {
 	}
 }
 
-// replace places the actors of a component that is gone anew, and delivers
+// replace places the actors of a worker that is gone anew, and delivers
 // their requests there: everything of an actor, in flow order. mu is held.
 func (e *Engine) replace(m *flow.Member) {
 	f := e.mu.flow
 	var waiting flow.Batches[turn]
 	for a := range f.Actors.All {
 		switch p, busy := a.Line.Root(); {
-		case a.Component != m:
+		case a.Worker != m:
 		case busy:
 			waiting.Add(turn{a, p.Place})
 		default:
@@ -91,14 +91,14 @@ func (e *Engine) replace(m *flow.Member) {
 		e.shareMutex()
 	}
 	e.inTurn(waiting, func(a *flow.ActorEntry) {
-		if a.Component == m {
+		if a.Worker == m {
 			e.placeAnew(a)
 		}
 	})
 }
 
 // placeAnew ends the placement of an actor of which no code runs any more, and delivers its
-// requests to its next component. It returns those that a caller waits for. mu is held, and there
+// requests to its next worker. It returns those that a caller waits for. mu is held, and there
 // is no late work.
 func (e *Engine) placeAnew(a *flow.ActorEntry) (callees flow.Batches[*flow.Pending]) {
 	e.mu.flow.PutOffLine(a).Vacated = &callees
@@ -145,7 +145,7 @@ func (s *settings) inDirectory() string {
 	return " (the engine is the directory " + s.dir + ")"
 }
 
-// tellCallers tells the components that have waited for long enough for a missing type or
+// tellCallers tells the workers that have waited for long enough for a missing type or
 // method, each of them once. It returns the time until the next check. mu is held.
 func (e *Engine) tellCallers(now time.Time) (time.Duration, error) {
 	f := e.mu.flow

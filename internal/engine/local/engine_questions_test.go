@@ -149,11 +149,11 @@ func TestQuestionsEndInShortHolds(t *testing.T) {
 
 func (e *Engine) dumpLedger(b *strings.Builder) {
 	sizes := map[string]int{}
-	for _, cell := range []string{"o", "a", "r", "d", "s", "l", "f", "bq", "bd", "br", "bt"} {
-		entries, err := e.scan(ledger.Actor, cell, "", math.MaxInt)
-		sizes[cell] = len(entries)
+	for _, field := range []string{"o", "a", "r", "d", "s", "l", "f", "bq", "bd", "br", "bt"} {
+		entries, err := e.scan(ledger.Actor, field, "", math.MaxInt)
+		sizes[field] = len(entries)
 		for _, c := range entries {
-			fmt.Fprintf(b, "ledger %s %x %x %v\n", cell, c.Entry, c.Value, err)
+			fmt.Fprintf(b, "ledger %s %x %x %v\n", field, c.Entry, c.Value, err)
 		}
 	}
 	e.mu.Lock()

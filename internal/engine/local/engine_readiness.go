@@ -26,7 +26,7 @@ type prover struct {
 	newest *proof
 }
 
-// proof is one try to record. Its other fields are set when done is closed.
+// proof is one attempt to record. Its other fields are set when done is closed.
 type proof struct {
 	done chan struct{}
 	at   time.Time

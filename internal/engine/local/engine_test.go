@@ -33,13 +33,13 @@ func TestCallIsDeliveredAnsweredAndRecorded(t *testing.T) {
 			}
 			w.reopen()
 			s, p = w.join("c", "A")
-			cells, err := s.Load(t.Context(), r.Actor)
-			if err != nil || len(cells) != 1 || cells[0].Cell != "n" || string(cells[0].Value) != "1" {
-				t.Fatalf("load: %v %v", cells, err)
+			fields, err := s.Load(t.Context(), r.Actor)
+			if err != nil || len(fields) != 1 || fields[0].Field != "n" || string(fields[0].Value) != "1" {
+				t.Fatalf("load: %v %v", fields, err)
 			}
-			cells, err = s.Scan(t.Context(), r.Actor, "m", "", 10)
-			if err != nil || len(cells) != 1 || cells[0].Entry != "a" || string(cells[0].Value) != "x" {
-				t.Fatalf("scan: %v %v", cells, err)
+			fields, err = s.Scan(t.Context(), r.Actor, "m", "", 10)
+			if err != nil || len(fields) != 1 || fields[0].Entry != "a" || string(fields[0].Value) != "x" {
+				t.Fatalf("scan: %v %v", fields, err)
 			}
 			if err := s.Attach(r.ID); err != nil {
 				t.Fatal(err)

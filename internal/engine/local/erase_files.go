@@ -50,9 +50,9 @@ func (e *Engine) keepErasing(ctx context.Context, round func(context.Context) er
 	}
 }
 
-// eraseAsKeeper is one round. It ends the cycle of the newest erasure, so that its retention begins. It removes the marks when no
+// eraseAsLeader is one round. It ends the cycle of the newest erasure, so that its retention begins. It removes the marks when no
 // journal and no history has their records any more.
-func (e *Engine) eraseAsKeeper(ctx context.Context) error {
+func (e *Engine) eraseAsLeader(ctx context.Context) error {
 	last := e.erased.Newest()
 	if last > e.eraser.compacted {
 		if err := e.endCycle(last); err != nil {

@@ -119,7 +119,7 @@ func TestLostAttemptsAreCountedOnce(t *testing.T) {
 	}
 }
 
-// A request for a type without a component cannot have begun.
+// A request for a type without a worker cannot have begun.
 func TestUnhostedDoesNotCountAsBegun(t *testing.T) {
 	w := newWorld(t, "durability=process&cycle=64KiB")
 	s, _ := w.join("c", "A")

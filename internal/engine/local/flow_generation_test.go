@@ -84,7 +84,7 @@ func KeysAtRest(t *testing.T, opened engine.Engine) map[string]int {
 	defer it.Close()
 	counts := map[string]int{}
 	for it.First(); it.Valid(); it.Next() {
-		if _, key, _ := keys.CutState(it.Key()); key.Cell == "g" {
+		if _, key, _ := keys.CutState(it.Key()); key.Field == "g" {
 			continue
 		}
 		counts[strconv.Quote(string(it.Key()[:min(len(it.Key()), 22)]))]++

@@ -188,12 +188,12 @@ func TestLateTellsKeepTheirPlaces(t *testing.T) {
 func TestOtherActorsGoAheadOfLateTells(t *testing.T) {
 	w := newWorld(t, "durability=process")
 	s, _ := w.join("c", "A")
-	for try := range 10 { // a goroutine of the engine may take the mutex, and enter the tells
-		sender, quiet := call(s, "A", fmt.Sprint("sender", try)), call(s, "A", fmt.Sprint("quiet", try))
+	for actionAttempt := range 10 { // a goroutine of the engine may take the mutex, and enter the tells
+		sender, quiet := call(s, "A", fmt.Sprint("sender", actionAttempt)), call(s, "A", fmt.Sprint("quiet", actionAttempt))
 		w.send(s, engine.Attempt{}, sender)
-		w.holds(func() {}) // enters those of the last try
+		w.holds(func() {}) // enters those of the last attempt
 		w.finishLate(s, sender, manyTells(s), value(""))
-		w.send(s, engine.Attempt{}, quiet, keyedTell(s, "A", "keyed", fmt.Sprint(try)))
+		w.send(s, engine.Attempt{}, quiet, keyedTell(s, "A", "keyed", fmt.Sprint(actionAttempt)))
 		if _, err := s.Load(bg, quiet.Actor); err != nil {
 			t.Fatal(err)
 		}

@@ -18,7 +18,7 @@ func TestAnOpaqueMethodIsNeverPartlyDone(t *testing.T) {
 			w := newWorld(t, "durability=process")
 			join := func() (engine.Session, *probe) {
 				p := newProbe()
-				s, err := w.h.Join(bg, engine.Component{Name: "worker", Types: []engine.Type{{Name: "A", Opaque: c.opaque, ActionsOnly: true}}}, p)
+				s, err := w.h.Join(bg, engine.Worker{Name: "worker", Types: []engine.Type{{Name: "A", Opaque: c.opaque, ActionsOnly: true}}}, p)
 				w.succeeds(err)
 				return s, p
 			}

@@ -19,11 +19,11 @@ import (
 // plainState is the state of an actor as a plain map.
 type plainState map[engine.Key]string
 
-// cells lists what a read of a part finds, from a name on.
-func (s plainState) cells(part engine.Key, from string, limit int) (found []string) {
+// fields lists what a read of a part finds, from a name on.
+func (s plainState) fields(part engine.Key, from string, limit int) (found []string) {
 	var keys []engine.Key
 	for k := range s {
-		if k.InMap == part.InMap && (!k.InMap || k.Cell == part.Cell) && overlay.Name(&k) >= from {
+		if k.InMap == part.InMap && (!k.InMap || k.Field == part.Field) && overlay.Name(&k) >= from {
 			keys = append(keys, k)
 		}
 	}
@@ -84,7 +84,7 @@ func (m *stateMachine) keys() (keys []engine.Key) {
 		if name := fmt.Sprintf("%03d", first+i); k.InMap {
 			k.Entry = name
 		} else {
-			k.Cell = name
+			k.Field = name
 		}
 		keys = append(keys, k)
 	}
@@ -92,7 +92,7 @@ func (m *stateMachine) keys() (keys []engine.Key) {
 }
 
 func (m *stateMachine) part() engine.Key {
-	return rapid.SampledFrom([]engine.Key{{Cell: "m", InMap: true}, {Cell: "m", InMap: true}, {Cell: "n", InMap: true}, {}}).Draw(m.rt, "part")
+	return rapid.SampledFrom([]engine.Key{{Field: "m", InMap: true}, {Field: "m", InMap: true}, {Field: "n", InMap: true}, {}}).Draw(m.rt, "part")
 }
 
 func (m *stateMachine) put(*rapid.T) {
@@ -115,9 +115,9 @@ func (m *stateMachine) remove(*rapid.T) {
 }
 
 func (m *stateMachine) clear(*rapid.T) {
-	cell := rapid.SampledFrom([]string{"m", "n"}).Draw(m.rt, "map")
-	maps.DeleteFunc(m.plain, func(k engine.Key, _ string) bool { return k.InMap && k.Cell == cell })
-	m.write(engine.Write{Op: engine.Clear, Key: engine.Key{Cell: cell, InMap: true}})
+	field := rapid.SampledFrom([]string{"m", "n"}).Draw(m.rt, "map")
+	maps.DeleteFunc(m.plain, func(k engine.Key, _ string) bool { return k.InMap && k.Field == field })
+	m.write(engine.Write{Op: engine.Clear, Key: engine.Key{Field: field, InMap: true}})
 }
 
 func (m *stateMachine) wipe(*rapid.T) {
@@ -177,7 +177,7 @@ func (m *stateMachine) again(rt *rapid.T) {
 // look begins a read, which is to find what is there now.
 func (m *stateMachine) look(*rapid.T) {
 	part := m.part()
-	l := look{glance{e: m.e, actor: m.actor, part: part}, m.plain.cells(part, "", math.MaxInt)}
+	l := look{glance{e: m.e, actor: m.actor, part: part}, m.plain.fields(part, "", math.MaxInt)}
 	if err := l.take(); err != nil {
 		m.rt.Fatal(err)
 	}
@@ -186,16 +186,16 @@ func (m *stateMachine) look(*rapid.T) {
 
 func (m *stateMachine) read(*rapid.T) {
 	for _, l := range m.looks {
-		cells, err := l.read("", math.MaxInt)
-		if got := shown(cells); errors.Join(err, l.close()) != nil || !slices.Equal(got, l.want) {
+		fields, err := l.read("", math.MaxInt)
+		if got := shown(fields); errors.Join(err, l.close()) != nil || !slices.Equal(got, l.want) {
 			m.rt.Fatalf("a read that has begun earlier finds\n%v, %v\nwant\n%v", got, err, l.want)
 		}
 	}
 	m.looks = nil
 }
 
-func shown(cells []engine.Cell) (list []string) {
-	for _, c := range cells {
+func shown(fields []engine.Field) (list []string) {
+	for _, c := range fields {
 		list = append(list, fmt.Sprint(c.Key, string(c.Value)))
 	}
 	return list
@@ -206,8 +206,8 @@ func (m *stateMachine) check(*rapid.T) {
 	from := fmt.Sprintf("%03d", rapid.IntRange(0, 300).Draw(m.rt, "from"))
 	limit := rapid.SampledFrom([]int{1, 2, 100, math.MaxInt}).Draw(m.rt, "limit")
 	for _, from := range []string{"", from} {
-		cells, err := m.e.read(m.actor, part, from, limit)
-		got, want := shown(cells), m.plain.cells(part, from, limit)
+		fields, err := m.e.read(m.actor, part, from, limit)
+		got, want := shown(fields), m.plain.fields(part, from, limit)
 		if err != nil || !slices.Equal(got, want) {
 			m.rt.Fatalf("%d cells of %v from %q on are\n%v, %v\nwant\n%v", limit, part, from, got, err, want)
 		}
@@ -216,7 +216,7 @@ func (m *stateMachine) check(*rapid.T) {
 	if k.InMap {
 		k.Entry = from
 	} else {
-		k.Cell = from
+		k.Field = from
 	}
 	want, is := m.plain[k]
 	if v, ok, err := m.e.lookup(m.actor, k); err != nil || ok != is || string(v) != want {

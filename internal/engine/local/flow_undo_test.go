@@ -6,7 +6,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// A component in another process sends the result of an action with its next record.
+// A worker in another process sends the result of an action with its next record.
 func TestDropUndosSeesTheResultsOfItsOwnRecord(t *testing.T) {
 	r := startLongRun(t)
 	paid, open := engine.Derive("paid"), engine.Derive("open")

@@ -249,7 +249,7 @@ func (w *world) reopen() {
 	w.open()
 }
 
-// join makes a component a member.
+// join makes a worker a member.
 func (w *world) join(name string, types ...string) (engine.Session, *probe) {
 	w.t.Helper()
 	p := newProbe()
@@ -261,10 +261,10 @@ func (w *world) joinAs(name string, h engine.Handler, types ...string) engine.Se
 	return w.joinWith(name, h, types, nil)
 }
 
-// joinWith makes a component a member that has some methods of each type.
+// joinWith makes a worker a member that has some methods of each type.
 func (w *world) joinWith(name string, h engine.Handler, types, methods []string) engine.Session {
 	w.t.Helper()
-	c := engine.Component{Name: name}
+	c := engine.Worker{Name: name}
 	for _, t := range types {
 		c.Types = append(c.Types, engine.Type{Name: t})
 		for _, m := range methods {
@@ -327,12 +327,12 @@ func (w *world) finish(s engine.Session, by engine.Attempt, ef *engine.Effects, 
 
 func value(s string) *engine.Outcome { return &engine.Outcome{Value: []byte(s)} }
 
-func put(cell, v string) engine.Write {
-	return engine.Write{Key: engine.Key{Cell: cell}, Value: []byte(v)}
+func put(field, v string) engine.Write {
+	return engine.Write{Key: engine.Key{Field: field}, Value: []byte(v)}
 }
 
-func entry(cell, e, v string) engine.Write {
-	return engine.Write{Key: engine.Key{Cell: cell, Entry: e, InMap: true}, Value: []byte(v)}
+func entry(field, e, v string) engine.Write {
+	return engine.Write{Key: engine.Key{Field: field, Entry: e, InMap: true}, Value: []byte(v)}
 }
 
 // call0 is a request that nobody sends.

@@ -15,14 +15,14 @@ import (
 
 // An index finds actors by a value. The journal has its declaration and nothing else of it:
 //
-//	a write to an indexed cell   leaves a note in memory                      internal/flow/indexes.go
+//	a write to an indexed durable field   leaves a note in memory                      internal/flow/indexes.go
 //	the indexer                  moves notes into the store, and builds       index_writer.go, internal/store/index_rows.go
 //	Find                         moves the remaining notes, reads the store   this file, internal/store/index_find.go
 //
 // A checkpoint moves the notes too, and a replay makes the later ones again. Notes are needed because the old value is in the store.
 
-// indexesWith returns the indexes after the join of a component; nil if they stay. mu is held.
-func (e *Engine) indexesWith(c *engine.Component) *flow.IndexedOp {
+// indexesWith returns the indexes after the join of a worker; nil if they stay. mu is held.
+func (e *Engine) indexesWith(c *engine.Worker) *flow.IndexedOp {
 	op := e.mu.flow.Indexes.Declared()
 	before := slices.Clone(op.List)
 	for i := range c.Types {
@@ -49,7 +49,7 @@ func (e *Engine) keepsIndex(joining *engine.Type, x *flow.Index) bool {
 		if x.Is(d) || !x.Covers(d) {
 			return x.Is(d)
 		}
-		needs = x.Is // it has further names of the cell
+		needs = x.Is // it has further names of the durable field
 	}
 	return slices.ContainsFunc(e.roster.Members().Hosting(x.Type), func(t *engine.Type) bool {
 		return slices.ContainsFunc(t.Indexes, needs)
@@ -107,7 +107,7 @@ func (e *Engine) reportIndexes(ctx context.Context) (*report.Indexes, error) {
 	_, err := e.withIndexes(ctx, func(r *indexer) error {
 		for _, x := range r.list {
 			state := r.head.Of(x)
-			all.Items = append(all.Items, report.Index{Type: x.Type, Cell: x.Name, Actors: state.Actors, Building: !state.Built})
+			all.Items = append(all.Items, report.Index{Type: x.Type, Field: x.Name, Actors: state.Actors, Building: !state.Built})
 		}
 		return nil
 	})

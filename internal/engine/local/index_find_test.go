@@ -19,11 +19,11 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/store"
 )
 
-var byStatus = engine.Index{Name: "status", Cells: []string{"status", "former"}}
+var byStatus = engine.Index{Name: "status", Fields: []string{"status", "former"}}
 
 // joinIndexed joins a host of the type A.
 func (w *world) joinIndexed(name string, indexes ...engine.Index) engine.Session {
-	s, err := w.h.Join(bg, engine.Component{Name: name, Types: []engine.Type{{Name: "A", Indexes: indexes}}}, newProbe())
+	s, err := w.h.Join(bg, engine.Worker{Name: name, Types: []engine.Type{{Name: "A", Indexes: indexes}}}, newProbe())
 	w.succeeds(err)
 	return s
 }
@@ -56,8 +56,8 @@ func (w *world) agrees() {
 	var entries, counts []string
 	count := map[string]int{}
 	for _, a := range actors {
-		for _, cell := range byStatus.Cells {
-			if v, ok, _ := w.e.lookup(a, engine.Key{Cell: cell}); ok {
+		for _, field := range byStatus.Fields {
+			if v, ok, _ := w.e.lookup(a, engine.Key{Field: field}); ok {
 				entries = append(entries, string(v)+" "+a.ID)
 				count[string(v)]++
 				break
@@ -132,7 +132,7 @@ func TestIndexIsBuiltBesideWritesAndCrashes(t *testing.T) {
 
 // A host of the release before a rename starts again during the upgrade.
 func TestOlderHostKeepsTheFormerNamesOfAnIndex(t *testing.T) {
-	w, older := newWorld(t, "durability=process"), engine.Index{Name: "status", Cells: []string{"status"}}
+	w, older := newWorld(t, "durability=process"), engine.Index{Name: "status", Fields: []string{"status"}}
 	w.joinIndexed("old", older)
 	newer := w.joinIndexed("new", byStatus)
 	w.joinIndexed("restarted", older)
@@ -237,7 +237,7 @@ func BenchmarkFind(b *testing.B) {
 		w.writeTo(id(i), put("status", fmt.Sprint(i%1000)))
 	}
 	w.succeeds(w.e.checkpoint())
-	began, op := w.e.set.Now(), w.joinIndexed("c", engine.Index{Name: "status", Cells: []string{"status"}}).Operator()
+	began, op := w.e.set.Now(), w.joinIndexed("c", engine.Index{Name: "status", Fields: []string{"status"}}).Operator()
 	_, err := w.e.buildIndexes(math.MaxInt)
 	built := w.e.set.Now().Sub(began)
 	w.succeeds(errors.Join(err, w.e.checkpoint()))

@@ -152,12 +152,12 @@ func (e *Engine) buildSome(x *flow.Index) (err error) {
 	}
 	read := store.TakenNotes{Index: x}
 	for _, id := range ids {
-		for cell, name := range x.Cells {
-			value, _, err := e.lookup(engine.Actor{Type: x.Type, ID: id}, engine.Key{Cell: name})
+		for field, name := range x.Fields {
+			value, _, err := e.lookup(engine.Actor{Type: x.Type, ID: id}, engine.Key{Field: name})
 			if err != nil {
 				return err
 			}
-			read.Notes.Set(x, id, cell, value)
+			read.Notes.Set(x, id, field, value)
 		}
 	}
 	return e.writeIndexRows(engine.Position(e.last.Load()), func(b *pebble.Batch) error {

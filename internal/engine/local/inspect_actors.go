@@ -153,9 +153,9 @@ func (e *Engine) exists(id engine.Actor) (bool, error) {
 	if e.busy(id) {
 		return true, nil
 	}
-	cells, err := e.read(id, engine.Key{}, "", 1)
-	if err != nil || len(cells) > 0 {
-		return len(cells) > 0, err
+	fields, err := e.read(id, engine.Key{}, "", 1)
+	if err != nil || len(fields) > 0 {
+		return len(fields) > 0, err
 	}
 	if maps, err := e.maps(id, 1); err != nil || len(maps) > 0 {
 		return len(maps) > 0, err
@@ -233,25 +233,25 @@ func (e *Engine) changedMaps(a engine.Actor) (layers []ordered.Map[*overlay.Map]
 	return layers, nil
 }
 
-// indexedCells returns the indexed cells of some actors of a type.
-func (e *Engine) indexedCells(typ string, ids [][]byte) ([][]report.Indexed, error) {
+// indexedFields returns the indexed durable fields of some actors of a type.
+func (e *Engine) indexedFields(typ string, ids [][]byte) ([][]report.Indexed, error) {
 	var indexes []*flow.Index
 	e.mu.read(func() { indexes = slices.Clone(e.mu.flow.Indexes.ByType[typ]) })
 	all := make([][]report.Indexed, len(ids))
 	for i, id := range ids {
 		for _, x := range indexes {
-			cell := report.Indexed{Key: x.Name}
-			for _, name := range x.Cells { // the present name, and then former ones
-				value, found, err := e.lookup(engine.Actor{Type: typ, ID: string(id)}, engine.Key{Cell: name})
+			field := report.Indexed{Key: x.Name}
+			for _, name := range x.Fields { // the present name, and then former ones
+				value, found, err := e.lookup(engine.Actor{Type: typ, ID: string(id)}, engine.Key{Field: name})
 				if err != nil {
 					return nil, err
 				}
-				cell.Value = report.Short(view.JSON(value))
+				field.Value = report.Short(view.JSON(value))
 				if found {
 					break
 				}
 			}
-			all[i] = append(all[i], cell)
+			all[i] = append(all[i], field)
 		}
 	}
 	return all, nil
@@ -259,14 +259,14 @@ func (e *Engine) indexedCells(typ string, ids [][]byte) ([][]report.Indexed, err
 
 // These methods implement views.Data.
 
-func (s source) Cells(a engine.Actor) ([]engine.Cell, error) { return s.e.load(a) }
-func (s source) MapNames(a engine.Actor) ([]string, error)   { return s.e.mapNames(a) }
+func (s source) Fields(a engine.Actor) ([]engine.Field, error) { return s.e.load(a) }
+func (s source) MapNames(a engine.Actor) ([]string, error)     { return s.e.mapNames(a) }
 
 func (s source) ActorsFrom(typ, from string, limit int) ([]string, error) {
 	return s.e.actorsFrom(typ, from, limit)
 }
 
-func (s source) Entries(a engine.Actor, name, from string, limit int) ([]engine.Cell, error) {
+func (s source) Entries(a engine.Actor, name, from string, limit int) ([]engine.Field, error) {
 	return s.e.scan(a, name, from, limit)
 }
 

@@ -29,7 +29,7 @@ func (e *Engine) freezeLedger(needed func() bool) (*frozenLedger, error) {
 	}
 	l := &frozenLedger{maps: map[string]*glance{}}
 	for _, name := range ledger.ListedMaps {
-		g := &glance{e: e, actor: ledger.Actor, part: engine.Key{Cell: name, InMap: true}}
+		g := &glance{e: e, actor: ledger.Actor, part: engine.Key{Field: name, InMap: true}}
 		if err := g.takeLocked(); err != nil { // then it is the first
 			return nil, err
 		}
@@ -59,19 +59,19 @@ func (l *frozenLedger) release() {
 	l.maps = nil
 }
 
-func (l *frozenLedger) Lookup(cell, key string) ([]byte, error) {
-	return l.read(cell, key, store.Value)
+func (l *frozenLedger) Lookup(field, key string) ([]byte, error) {
+	return l.read(field, key, store.Value)
 }
 
-func (l *frozenLedger) Head(cell, key string) ([]byte, error) { return l.read(cell, key, store.Head) }
+func (l *frozenLedger) Head(field, key string) ([]byte, error) { return l.read(field, key, store.Head) }
 
-func (l *frozenLedger) read(cell, key string, read store.Read) ([]byte, error) {
+func (l *frozenLedger) read(field, key string, read store.Read) ([]byte, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.maps == nil {
 		return nil, unavailable(errClosed)
 	}
-	g := l.maps[cell]
+	g := l.maps[field]
 	for i := range g.layers {
 		if value, _, hides := g.layers[i].Get(key); hides {
 			return value, nil
@@ -80,16 +80,16 @@ func (l *frozenLedger) read(cell, key string, read store.Read) ([]byte, error) {
 	if g.snap == nil {
 		return nil, nil
 	}
-	return g.e.st.GetAt(g.snap, keys.AppendCell(keys.Actor(g.actor), new(overlay.KeyIn(g.part, key))), read)
+	return g.e.st.GetAt(g.snap, keys.AppendField(keys.Actor(g.actor), new(overlay.KeyIn(g.part, key))), read)
 }
 
-func (l *frozenLedger) Scan(cell, from, end string, limit int) ([]engine.Cell, error) {
+func (l *frozenLedger) Scan(field, from, end string, limit int) ([]engine.Field, error) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.maps == nil {
 		return nil, unavailable(errClosed)
 	}
-	g := *l.maps[cell]
+	g := *l.maps[field]
 	g.end, g.newest = end, nil
 	return g.read(from, limit)
 }

@@ -51,7 +51,7 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 	case engine.SubjectSteps:
 		return e.views.Timeline(ctx, q.Invocation)
 	case engine.SubjectIndexed:
-		return e.indexedCells(q.Query.Type, q.Actors)
+		return e.indexedFields(q.Query.Type, q.Actors)
 	case engine.SubjectUndos:
 		return e.owedBy(ctx, q.Invocations)
 	case engine.SubjectReach:

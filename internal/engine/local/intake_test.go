@@ -13,7 +13,7 @@ import (
 
 const (
 	burst       = 700 // starts
-	mostUnbegun = 256 // of these are in memory while their component begins none
+	mostUnbegun = 256 // of these are in memory while their worker begins none
 )
 
 // startRuns starts some runs of the type B, a millisecond apart.
@@ -33,7 +33,7 @@ func (w *timed) startLabeled(prefix string, n int, labels engine.Labels) (runs [
 	return runs
 }
 
-func TestStartsWaitOnDiskWhileTheirComponentLags(t *testing.T) {
+func TestStartsWaitOnDiskWhileTheirWorkerLags(t *testing.T) {
 	w := newTimed(t)
 	s, p := w.join("worker", "B")
 	sleeper := w.suspendedRun(s, "B", "sleeper", "sleep", time.Second)
@@ -77,7 +77,7 @@ func TestHeldStartsOutlastRestartsAndCount(t *testing.T) {
 	w.finishRuns(s, p, burst)
 }
 
-// A new start arrives for each run that ends, so the component never catches up.
+// A new start arrives for each run that ends, so the worker never catches up.
 func TestNoStartWaitsForEverBehindNewOnes(t *testing.T) {
 	w := newTimed(t)
 	s, p := w.join("worker", "B")

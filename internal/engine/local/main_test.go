@@ -25,13 +25,13 @@ func countForEver(args []string) error {
 		return err
 	}
 	p := newProbe()
-	s, err := e.Join(context.Background(), engine.Component{Name: "c", Types: []engine.Type{{Name: "A", Indexes: []engine.Index{{Name: "n", Cells: []string{"n"}}}}}}, p)
+	s, err := e.Join(context.Background(), engine.Worker{Name: "c", Types: []engine.Type{{Name: "A", Indexes: []engine.Index{{Name: "n", Fields: []string{"n"}}}}}}, p)
 	if err != nil {
 		return err
 	}
 	a := engine.Actor{Type: "A", ID: "1"}
 	n := 0
-	v, ok, err := s.Lookup(context.Background(), a, engine.Key{Cell: "n"})
+	v, ok, err := s.Lookup(context.Background(), a, engine.Key{Field: "n"})
 	if err != nil {
 		return err
 	}

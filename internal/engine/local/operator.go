@@ -135,7 +135,7 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 		if err := e.wakeForCancel(p); err != nil { // a run sees the cancel, like a method that rests
 			return 0, nil, err
 		}
-		if p.Status == flow.InFlow && p.Request.IsRun() && p.Component == nil { // also if it has woken without room
+		if p.Status == flow.InFlow && p.Request.IsRun() && p.Worker == nil { // also if it has woken without room
 			e.mu.flow.DeliverLine(p.Actor)
 		}
 	}
@@ -162,7 +162,7 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 	}
 	req, hosted := p.Request, p.Hosted()
 	cancels := out.Failure != nil && out.Failure.Is(engine.ErrCanceled)
-	moves := cancels && !hosted && p.Component != nil && p.WakesForCancel() // its component has ended, and the next one runs its clean-up
+	moves := cancels && !hosted && p.Worker != nil && p.WakesForCancel() // its worker has ended, and the next one runs its clean-up
 	if !hosted && !moves && p.Child == nil {
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
 		return at, nil, err
@@ -182,10 +182,10 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 	e.mu.flow.Overrule(p, out)
 	e.applied(at)
 	if runs {
-		e.mu.flow.Interrupt(p) // first, since the component ends a resting attempt without a cancel at once
+		e.mu.flow.Interrupt(p) // first, since the worker ends a resting attempt without a cancel at once
 	}
 	if hosted {
-		p.Component.Handler.Cancel(req, out, true)
+		p.Worker.Handler.Cancel(req, out, true)
 	}
 	if runs || p.Child != nil {
 		e.spreadOrLeave(req.ID)
@@ -222,7 +222,7 @@ func (e *Engine) endByForce(call *record.SessionOp, p *flow.Pending, out *engine
 	if p == nil {
 		return at, errWentOn
 	}
-	on, req := p.Component, p.Request
+	on, req := p.Worker, p.Request
 	if !p.Hosted() {
 		return e.concludeFor(call, p, out, record.FlagOperator)
 	}
@@ -442,7 +442,7 @@ func (e *Engine) commitIndex() engine.Position {
 	return engine.Position(last)
 }
 
-// hearAll returns when it is known here which attempts have begun at components in other
+// hearAll returns when it is known here which attempts have begun at workers in other
 // processes, or ctx has ended.
 func (e *Engine) hearAll(ctx context.Context) {
 	var heard []<-chan struct{}
@@ -485,14 +485,14 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 	})
 }
 
-// recordTryNow records the ops in w, and makes the next tries of p due. Its component gets the further ids. mu is held.
+// recordTryNow records the ops in w, and makes the next attempts of p due. Its worker gets the further ids. mu is held.
 func (e *Engine) recordTryNow(w *record.Encoder, p *flow.Pending, further []engine.ID) (engine.Position, error) {
 	now := e.set.Now()
 	waits := p.WaitsToEnd(now)
 	w.Progress(record.OpResult, &record.ProgressOp{Invocation: p.Request.ID, When: now, Due: now, Kind: record.TriesNow})
 	at, err := e.recordOp(w, func(at engine.Position) { e.mu.flow.ApplyProgress(w, at) })
 	if err == nil && p.Hosted() {
-		p.Component.Handler.TryNow(p.Request, append(waits, further...))
+		p.Worker.Handler.TryNow(p.Request, append(waits, further...))
 	}
 	return at, err
 }

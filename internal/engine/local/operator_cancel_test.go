@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local"
 )
 
-// An operator cancels a run whose component has left, before the run is placed anew. The other component cleans up.
+// An operator cancels a run whose worker has left, before the run is placed anew. The other worker cleans up.
 func TestACancelWaitsForTheNextPlaceOfARun(t *testing.T) {
 	const booking pawl.Workflow[int, int] = "booking"
 	dir, booked := t.TempDir(), make(chan struct{})

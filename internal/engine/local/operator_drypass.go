@@ -13,10 +13,10 @@ import (
 // dryPasses has the answers of the code by the questions and the rows of the runs, since a redo is planned twice.
 type dryPasses map[[2]string][]byte
 
-// dryPassPatience bounds the wait for a component's dry pass.
+// dryPassPatience bounds the wait for a worker's dry pass.
 const dryPassPatience = 10 * time.Second
 
-// askDryPass asks the deployed code about a run. It returns nil if no component knows the question.
+// askDryPass asks the deployed code about a run. It returns nil if no worker knows the question.
 // The plan then follows the record. mu is not held.
 func askDryPass[T any](ctx context.Context, e *Engine, known dryPasses, question string, run *flow.Copy) (decoded *T, err error) {
 	key := [2]string{question, string(run.Row)}
@@ -29,7 +29,7 @@ func askDryPass[T any](ctx context.Context, e *Engine, known dryPasses, question
 	return decoded, nil
 }
 
-// askReviewer returns an error only if the component is silent. mu is not held.
+// askReviewer returns an error only if the worker is silent. mu is not held.
 func (e *Engine) askReviewer(ctx context.Context, question string, run *flow.Copy) ([]byte, error) {
 	var host *flow.Member
 	var complete func(engine.Origin) *engine.SavedRun
@@ -41,7 +41,7 @@ func (e *Engine) askReviewer(ctx context.Context, question string, run *flow.Cop
 	ctx, cancel := context.WithTimeoutCause(ctx, dryPassPatience, silent)
 	defer cancel()
 	saved, _ := json.Marshal(complete(e.origin)) // a saved run always encodes
-	answer, err := host.Handler.Ask(ctx, &engine.Question{Component: host.Name, Name: question, Body: saved})
+	answer, err := host.Handler.Ask(ctx, &engine.Question{Worker: host.Name, Name: question, Body: saved})
 	if err != nil {
 		return nil, context.Cause(ctx)
 	}

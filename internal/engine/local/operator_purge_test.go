@@ -65,10 +65,10 @@ func TestPurgeOfMany(t *testing.T) {
 	if h.moving > 0 || h.paused[a] {
 		t.Errorf("%d requests were ended while others could begin; paused at the end: %v", h.moving, h.paused[a])
 	}
-	cells, err := s.Load(bg, a)
+	fields, err := s.Load(bg, a)
 	reminders, err2 := s.Reminders(bg, a)
-	if len(cells)+len(reminders) > 0 || err != nil || err2 != nil {
-		t.Errorf("left: %v %v, %v %v", cells, reminders, err, err2)
+	if len(fields)+len(reminders) > 0 || err != nil || err2 != nil {
+		t.Errorf("left: %v %v, %v %v", fields, reminders, err, err2)
 	}
 	w.crash()
 }

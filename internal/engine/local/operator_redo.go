@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
-// The rules of a redo are in package repair. This file reads the rows, takes the runs from their components, and records.
+// The rules of a redo are in package repair. This file reads the rows, takes the runs from their workers, and records.
 
 var (
 	errRunChanged = errors.New("the run changed after its redo was planned: look at the plan again")
@@ -151,7 +151,7 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 	if err := checkDecided(&x.Plan); err != nil || !x.Plan.Redone.IsZero() {
 		return err
 	}
-	release, err := o.e.takeFromComponents(ctx, childrenFirst(x))
+	release, err := o.e.takeFromWorkers(ctx, childrenFirst(x))
 	defer release()
 	if err != nil {
 		return err
@@ -198,9 +198,9 @@ func childrenFirst(x *flow.Redo) (list []*flow.Redo) {
 	return append(list, x)
 }
 
-// takeFromComponents pauses some runs until release is called, as a purge does. Those that wait in memory then go to disk. It
+// takeFromWorkers pauses some runs until release is called, as a purge does. Those that wait in memory then go to disk. It
 // gives them 5 s for that.
-func (e *Engine) takeFromComponents(ctx context.Context, runs []*flow.Redo) (release func(), err error) {
+func (e *Engine) takeFromWorkers(ctx context.Context, runs []*flow.Redo) (release func(), err error) {
 	const pause, pauses = 5 * time.Millisecond, 1000
 	release = func() {
 		e.mu.Lock()
@@ -222,7 +222,7 @@ func (e *Engine) takeFromComponents(ctx context.Context, runs []*flow.Redo) (rel
 	}
 	waited := 0
 	for _, x := range runs {
-		for ; atComponent(f.Requests[x.Request.ID]); waited++ {
+		for ; atWorker(f.Requests[x.Request.ID]); waited++ {
 			if waited == pauses || ctx.Err() != nil {
 				return release, errRunBusy
 			}
@@ -232,9 +232,9 @@ func (e *Engine) takeFromComponents(ctx context.Context, runs []*flow.Redo) (rel
 	return release, nil
 }
 
-// atComponent reports whether a component has p, which may be nil, or one of its calls.
-func atComponent(p *flow.Pending) bool {
-	return p != nil && p.Status == flow.InFlow && (p.Component != nil || p.Child != nil)
+// atWorker reports whether a worker has p, which may be nil, or one of its calls.
+func atWorker(p *flow.Pending) bool {
+	return p != nil && p.Status == flow.InFlow && (p.Worker != nil || p.Child != nil)
 }
 
 // recordRedo records the redo of one run, unless its row has changed. mu is held, and released meanwhile.
@@ -244,7 +244,7 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 	switch {
 	case err != nil || !bytes.Equal(row, x.Row):
 		return 0, cmp.Or(err, errRunChanged)
-	case atComponent(p):
+	case atWorker(p):
 		return 0, errRunBusy
 	case p != nil:
 		if p, err = e.takeIn(p); err != nil {

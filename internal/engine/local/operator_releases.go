@@ -50,7 +50,7 @@ func (o operator) changeReleases(ctx context.Context, version string, change fun
 		}
 		if err == nil {
 			o.e.tryOnReleaseOf(types)
-			o.e.roster.Change(nil) // the components look at their schedules again
+			o.e.roster.Change(nil) // the workers look at their schedules again
 		}
 		return at, err
 	})
@@ -199,7 +199,7 @@ func (e *Engine) countReleasesInMemory(c *releaseCensus) {
 	}
 	for _, m := range e.mu.members {
 		if len(m.Types) > 0 && m.Version != "" {
-			c.item(m.Version).Components++
+			c.item(m.Version).Workers++
 		}
 	}
 	for p := range e.requests {
@@ -231,7 +231,7 @@ func (c *releaseCensus) count(p *flow.Pending) {
 	for _, t := range slices.Backward(p.TriedReleases()) {
 		t.Version = t.Stated()
 		other := c.items[t.Version]
-		isUp := other != nil && other.Components > 0
+		isUp := other != nil && other.Workers > 0
 		if !t.Differs || t.Version == fitting || p.Status != flow.Parked && !isUp && !c.known.IsNewer(t.Version, fitting) {
 			continue
 		}
@@ -251,7 +251,7 @@ func (c *releaseCensus) count(p *flow.Pending) {
 func (c *releaseCensus) hasSuccessor(version string) bool {
 	retiring := *c.known.Find(version)
 	return slices.ContainsFunc(c.known, func(r flow.Release) bool {
-		return r.Standing != flow.Retiring && !r.Barred && c.items[r.Version].Components > 0 && r.CompetesWith(retiring)
+		return r.Standing != flow.Retiring && !r.Barred && c.items[r.Version].Workers > 0 && r.CompetesWith(retiring)
 	})
 }
 

@@ -38,7 +38,7 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 	})
 }
 
-// hold has the failing actions of an invocation park it. A try that is running ends first.
+// hold has the failing actions of an invocation park it. An attempt that is running ends first.
 func (o operator) hold(ctx context.Context, id engine.ID) error {
 	o.e.hearAll(ctx)
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {

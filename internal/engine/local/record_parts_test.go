@@ -23,7 +23,7 @@ func TestPartsAreTheSameRecord(t *testing.T) {
 	for range 300 {
 		made := &engine.Effects{}
 		for range rnd.IntN(3) * rnd.IntN(flow.FewTells) {
-			made.Writes = append(made.Writes, engine.Write{Key: engine.Key{Cell: "c"}, Value: some()})
+			made.Writes = append(made.Writes, engine.Write{Key: engine.Key{Field: "c"}, Value: some()})
 		}
 		for range rnd.IntN(3) {
 			made.Reminders = append(made.Reminders, engine.ReminderChange{Reminder: engine.Reminder{Payload: some()}})
@@ -90,7 +90,7 @@ func TestLargeValuesAreCopiedOnce(t *testing.T) {
 	}{
 		"request with a key":       {ef: engine.Effects{Requests: []*engine.Request{withKey}}},
 		"reminder":                 {ef: engine.Effects{Reminders: []engine.ReminderChange{reminder}}},
-		"write beside a reminder":  {ef: engine.Effects{Writes: []engine.Write{{Key: engine.Key{Cell: "c"}, Value: large}}, Reminders: reminded}},
+		"write beside a reminder":  {ef: engine.Effects{Writes: []engine.Write{{Key: engine.Key{Field: "c"}, Value: large}}, Reminders: reminded}},
 		"result of an action":      {ef: engine.Effects{Progress: &engine.Progress{Results: []engine.Result{{ID: s.NewID(), Outcome: engine.Outcome{Value: large}}}}}},
 		"result":                   {o: &engine.Outcome{Value: large}},
 		"result beside a reminder": {engine.Effects{Reminders: reminded}, &engine.Outcome{Value: large}},

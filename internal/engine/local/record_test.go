@@ -73,7 +73,7 @@ func goldenRecords() map[string][]byte {
 		w.Request(&r, engine.ID{Hi: 5, Lo: 6}, true)
 	})
 	add("writes", func(w *record.Encoder) {
-		w.Writes(engine.ID{Hi: 1, Lo: 2}, engine.Actor{}, []engine.Write{put("n", "1"), entry("m", "e", ""), {Op: engine.Delete, Key: engine.Key{Cell: "x"}}, {Op: engine.Clear, Key: engine.Key{Cell: "m", InMap: true}}})
+		w.Writes(engine.ID{Hi: 1, Lo: 2}, engine.Actor{}, []engine.Write{put("n", "1"), entry("m", "e", ""), {Op: engine.Delete, Key: engine.Key{Field: "x"}}, {Op: engine.Clear, Key: engine.Key{Field: "m", InMap: true}}})
 	})
 	add("writes from outside", func(w *record.Encoder) {
 		w.Writes(engine.ID{}, engine.Actor{Type: "A", ID: "1"}, []engine.Write{put("n", "1")})

@@ -38,7 +38,7 @@ var scenes = []scene{
 		return main < task
 	}},
 	{mutant.NoFlushAtReentry, reentry, func(es []trace.Event) bool {
-		return has(es, func(e *trace.Event) bool { return e.Kind == trace.Begin && len(e.Cells) > 0 })
+		return has(es, func(e *trace.Event) bool { return e.Kind == trace.Begin && len(e.Fields) > 0 })
 	}},
 	{mutant.TellBeforeCommit, heldTell, func(es []trace.Event) bool {
 		sent := index(es, 0, func(e *trace.Event) bool { return e.Kind == trace.Send && e.Method == "task" })
@@ -223,7 +223,7 @@ func heldTell(w *enginetest.World, _ bool) {
 	w.Wait(p)
 }
 
-// failover: the component of a running method fails, and another hosts it.
+// failover: the worker of a running method fails, and another hosts it.
 func failover(w *enginetest.World, _ bool) {
 	w.On("Main.main", stops)
 	client, a := w.Node("None"), w.Node("Main")
@@ -284,7 +284,7 @@ func ended(w *enginetest.World, _ bool) {
 	w.Node().Ask("Main/m", "main", "")
 }
 
-// zombie: a component that was declared failed continues, writes and ends.
+// zombie: a worker that was declared failed continues, writes and ends.
 func zombie(w *enginetest.World, broken bool) {
 	w.On("Main.main", func(s *enginetest.Scene) dispatch.Result {
 		s.Set("a", s.Get("a")+"x")

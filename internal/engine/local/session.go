@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// session is the membership of a component in this process.
+// session is the membership of a worker in this process.
 type session struct {
 	e    *Engine
 	m    *flow.Member
@@ -69,7 +69,7 @@ func (s *session) current(by engine.Attempt) (*flow.Pending, error) {
 	if p == nil || p.Status != flow.InFlow {
 		return nil, late(engine.ErrEnded, by)
 	}
-	if (p.Component != s.m || p.Request.Step != by.Step || by.N < p.Attempts) && !mutant.Is(mutant.FencedWriteAccepted) {
+	if (p.Worker != s.m || p.Request.Step != by.Step || by.N < p.Attempts) && !mutant.Is(mutant.FencedWriteAccepted) {
 		return nil, late(engine.ErrFenced, by)
 	}
 	return p, nil
@@ -316,10 +316,10 @@ func (s *session) beginner(by, under engine.Attempt, writes bool) (*flow.Pending
 }
 
 // returned notes that no code runs any more of an invocation that an operator has ended by
-// force: its component begins another attempt of it, or ends it. mu is held.
+// force: its worker begins another attempt of it, or ends it. mu is held.
 func (s *session) returned(by engine.Attempt) {
 	s.e.mu.awaitLate() // the end of a root changes the order of its line
-	if t := s.e.mu.flow.Tombs[by.ID]; t != nil && t.Component == s.m {
+	if t := s.e.mu.flow.Tombs[by.ID]; t != nil && t.Worker == s.m {
 		s.e.mu.flow.Bury(t)
 	}
 }
@@ -586,7 +586,7 @@ func (s *session) change(name string, by engine.Attempt, encode func(*record.Enc
 }
 
 // Release implements engine.Session. It is ignored while requests are there, and from a
-// component that has failed: until that is committed its actors stay where they are.
+// worker that has failed: until that is committed its actors stay where they are.
 func (s *session) Release(ids ...engine.Actor) {
 	defer s.e.endOnPanic("the release of idle actors", nil)
 	s.e.mu.Lock()
@@ -596,7 +596,7 @@ func (s *session) Release(ids ...engine.Actor) {
 	}
 	f := s.e.mu.flow
 	for _, id := range ids {
-		if a := f.Actors.Get(id); a != nil && a.Component == s.m && a.Line.Len() == 0 {
+		if a := f.Actors.Get(id); a != nil && a.Worker == s.m && a.Line.Len() == 0 {
 			f.Unplace(a)
 			f.Tidy(a)
 		}
@@ -610,7 +610,7 @@ func (s *session) GiveBack(id engine.Actor, token uint64) {
 	defer s.e.mu.Unlock()
 	f := s.e.mu.flow
 	a := f.Actors.Get(id)
-	if s.m.Gone || a == nil || a.Component != s.m || a.Token != token {
+	if s.m.Gone || a == nil || a.Worker != s.m || a.Token != token {
 		return
 	}
 	for p := range s.e.placeAnew(a).All { // a refusal may have been on its way here

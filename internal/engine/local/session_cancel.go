@@ -201,7 +201,7 @@ func (e *Engine) wakeForCancel(p *flow.Pending) error {
 	return err
 }
 
-// interruptDelegates tells the components of the cancel that holds for the delegates of a join, and for all below
+// interruptDelegates tells the workers of the cancel that holds for the delegates of a join, and for all below
 // them. So none of them begins an action after the cancel has returned, however far the sweep lags. mu is held, and
 // released meanwhile.
 func (e *Engine) interruptDelegates(join engine.ID) error {

@@ -44,8 +44,8 @@ func (e *Engine) searchDeadlock(p *flow.Pending) {
 // which alone knows that it has not begun meanwhile. mu is held.
 func (e *Engine) refuse(p *flow.Pending, fail *engine.Failure, flags uint64) {
 	o := &engine.Outcome{Failure: fail}
-	if p.Component != nil && !p.Component.Gone {
-		p.Component.Handler.Cancel(p.Request, o, false)
+	if p.Worker != nil && !p.Worker.Gone {
+		p.Worker.Handler.Cancel(p.Request, o, false)
 		return
 	}
 	if _, err := e.conclude(p, o, flags); err != nil {
@@ -64,7 +64,7 @@ func (e *Engine) giveUp(p *flow.Pending, fail *engine.Failure) {
 		e.set.Logger.Warn("local engine: a request that cannot run is left to wait", "invocation", p.Request.ID.String(), "error", err)
 		return
 	}
-	on, req := p.Component, p.Request
+	on, req := p.Worker, p.Request
 	e.mu.flow.Park(p, p.Attempts, fail, when, at)
 	e.applied(at)
 	if on != nil && !on.Gone {

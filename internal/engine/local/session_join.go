@@ -13,16 +13,16 @@ import (
 
 // Join implements engine.Engine. The joining is committed before anything is
 // delivered: a session's number is never used again, whatever is cut.
-func (e *Engine) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (e *Engine) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	return e.join(ctx, c, h, nil)
 }
 
-func (e *Engine) join(ctx context.Context, c engine.Component, h engine.Handler, l *record.Lasting) (_ engine.Lasting, err error) {
+func (e *Engine) join(ctx context.Context, c engine.Worker, h engine.Handler, l *record.Lasting) (_ engine.Lasting, err error) {
 	defer e.endOnPanic("the join of process "+c.Name, &err)
 	if err := cmp.Or(e.border.fault(), e.gathered(ctx)); err != nil {
 		return nil, err
 	}
-	if len(c.Types) > 0 { // a component that only checks a deployment hosts nothing
+	if len(c.Types) > 0 { // a worker that only checks a deployment hosts nothing
 		if err := e.raiseFormat(); err != nil {
 			return nil, err
 		}
@@ -60,10 +60,10 @@ func (e *Engine) newSession(m *flow.Member) *session {
 	return &session{e: e, m: m, ids: engine.NewSeries(e.set.Random)}
 }
 
-// enrol adds m to the living components. mu is held.
+// enrol adds m to the living workers. mu is held.
 func (e *Engine) enrol(m *flow.Member) {
 	e.mu.members = append(e.mu.members, m)
-	e.roster.Change([]engine.Member{{Component: m.Component, Session: m.Number, Joined: m.Joined}})
+	e.roster.Change([]engine.Member{{Worker: m.Worker, Session: m.Number, Joined: m.Joined}})
 }
 
 func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position, error) {
@@ -80,7 +80,7 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 				"or give this process a different name", m.Name, x.Number)}
 		}
 	}
-	if err := e.impostor(&m.Component); err != nil {
+	if err := e.impostor(&m.Worker); err != nil {
 		return 0, err
 	}
 	f := e.mu.flow
@@ -93,7 +93,7 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 		op.Types = append(op.Types, m.Types[i].Name)
 	}
 	w.Joined(record.OpJoined, &op)
-	indexes := e.indexesWith(&m.Component)
+	indexes := e.indexesWith(&m.Worker)
 	flow.WriteIndexed(w, record.OpIndexed, indexes)
 	f.WriteRunLimits(w, m)
 	return e.recordOp(w, func(at engine.Position) {
@@ -105,9 +105,9 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 	})
 }
 
-// impostor refuses a component that hosts another type under the name of one
+// impostor refuses a worker that hosts another type under the name of one
 // that a living member hosts. mu is held.
-func (e *Engine) impostor(c *engine.Component) error {
+func (e *Engine) impostor(c *engine.Worker) error {
 	for i := range c.Types {
 		t := &c.Types[i]
 		for _, o := range e.mu.flow.Placement.Hosts[t.Name] {

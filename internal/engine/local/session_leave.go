@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// Fail declares a component failed, as if its process had died: its later records are
+// Fail declares a worker failed, as if its process had died: its later records are
 // rejected, and its actors are placed anew once that is committed. It is for tests of code
 // that uses an engine.
 func (e *Engine) Fail(s engine.Session) error { return e.FailWithin(context.Background(), s) }
@@ -31,9 +31,9 @@ func (e *Engine) FailWithin(ctx context.Context, s engine.Session) error {
 // Die ends the session as the death of its process would.
 func (s *session) Die(ctx context.Context) error { return s.e.end(ctx, s.m, false) }
 
-// end takes a component out: its failure, or its leaving, is recorded and committed before
+// end takes a worker out: its failure, or its leaving, is recorded and committed before
 // its actors are placed anew. When ctx ends before that, as it may at a source that is cut
-// off, the component is out all the same, and the rest is done in the background. So it
+// off, the worker is out all the same, and the rest is done in the background. So it
 // does when the disk is full: the end is recorded later.
 func (e *Engine) end(ctx context.Context, m *flow.Member, left bool) (err error) {
 	defer e.endOnPanic("the end of process "+m.Name, &err)
@@ -104,7 +104,7 @@ func (e *Engine) recordEnd(m *flow.Member, left bool) (abandoned []engine.ID, at
 	m.Ending = true
 	e.mu.flow.Placement.Expel(m)
 	l := record.Losses{Sessions: []uint64{m.Number}, Left: left, When: e.set.Now()}
-	abandoned, at, err = e.recordLosses(l, func(p *flow.Pending) bool { return p.Component == m })
+	abandoned, at, err = e.recordLosses(l, func(p *flow.Pending) bool { return p.Worker == m })
 	if err != nil {
 		m.Ending = false
 		return nil, 0, err
@@ -140,7 +140,7 @@ func (e *Engine) fenceAll() {
 	e.roster.Change(nil, ended...)
 }
 
-// moveOn places the actors of m anew, whose end is committed, and tells the components that
+// moveOn places the actors of m anew, whose end is committed, and tells the workers that
 // run its callees.
 func (e *Engine) moveOn(m *flow.Member, abandoned []engine.ID) error {
 	e.limiter.Dismiss(&m.Permits)
@@ -153,7 +153,7 @@ func (e *Engine) moveOn(m *flow.Member, abandoned []engine.ID) error {
 	e.replace(m)
 	for _, id := range abandoned {
 		if p := e.mu.flow.Requests[id]; p != nil && p.Status == flow.InFlow && p.Hosted() {
-			p.Component.Handler.CallerGone(p.Request)
+			p.Worker.Handler.CallerGone(p.Request)
 		}
 		e.shareMutex()
 	}
@@ -163,7 +163,7 @@ func (e *Engine) moveOn(m *flow.Member, abandoned []engine.ID) error {
 // recordLosses decides the fate of the requests for which lost holds, and records it in
 // parts: each hold of the mutex decides, records and applies one part. The last record ends
 // the sessions. After a crash in between the next opening does the rest, since no attempt
-// is counted twice. It returns the callees at living components whose caller's attempt is
+// is counted twice. It returns the callees at living workers whose caller's attempt is
 // lost. mu is held.
 func (e *Engine) recordLosses(l record.Losses, lost func(*flow.Pending) bool) (abandoned []engine.ID, at engine.Position, err error) {
 	f := e.mu.flow

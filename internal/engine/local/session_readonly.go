@@ -14,7 +14,7 @@ import (
 )
 
 // Read implements engine.Session. A read-only method may run any number of times: if its
-// component ends meanwhile, another one runs it.
+// worker ends meanwhile, another one runs it.
 func (s *session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, engine.Position, error) {
 	for {
 		m, err := s.awaitReader(ctx, r)
@@ -35,29 +35,29 @@ func (s *session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome,
 
 // Ask implements engine.Session.
 func (s *session) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
-	m, err := s.named(q.Component)
+	m, err := s.named(q.Worker)
 	if err != nil {
 		return nil, err
 	}
 	return query(s.e, "Ask", func() ([]byte, error) { return m.Handler.Ask(ctx, q) })
 }
 
-// named finds a living component.
-func (s *session) named(component string) (*flow.Member, error) {
+// named finds a living worker.
+func (s *session) named(worker string) (*flow.Member, error) {
 	s.e.mu.Lock()
 	defer s.e.mu.endRead()
 	if err := s.alive(); err != nil {
 		return nil, err
 	}
 	for _, m := range s.e.mu.members {
-		if m.Name == component {
+		if m.Name == worker {
 			return m, nil
 		}
 	}
-	return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("there is no worker %s", component)}
+	return nil, &engine.Error{Code: engine.ErrNotFound, Err: fmt.Errorf("there is no worker %s", worker)}
 }
 
-// awaitReader is like reader, but waits while no component hosts the type.
+// awaitReader is like reader, but waits while no worker hosts the type.
 func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*flow.Member, error) {
 	m, joined, err := s.reader(r)
 	if m != nil || err != nil {
@@ -84,9 +84,9 @@ func (s *session) awaitReader(ctx context.Context, r *engine.Request) (*flow.Mem
 	return m, err
 }
 
-// reader finds a component that has r's method as a read-only one: that of the actor,
+// reader finds a worker that has r's method as a read-only one: that of the actor,
 // if it has. If nobody hosts the type it gives a channel that is closed when another
-// component has joined.
+// worker has joined.
 func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan struct{}, err error) {
 	s.e.mu.Lock()
 	defer s.e.mu.endRead()
@@ -98,7 +98,7 @@ func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan st
 	hosts = f.Releases.Preferred(hosts, r.Method, flow.Hosting.MayRead)
 	oldest := flow.OldestFor(r.Actor, hosts, r.Method, flow.Hosting.MayRead)
 	for _, o := range hosts {
-		if o.MayRead(r.Method) && (!o.Member.Build.Before(oldest) || a != nil && a.Component == o.Member) && (best == nil || a != nil && a.Component == o.Member) {
+		if o.MayRead(r.Method) && (!o.Member.Build.Before(oldest) || a != nil && a.Worker == o.Member) && (best == nil || a != nil && a.Worker == o.Member) {
 			best = o.Member
 		}
 	}
@@ -115,8 +115,8 @@ func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan st
 }
 
 // Load implements engine.Session.
-func (s *session) Load(_ context.Context, a engine.Actor) ([]engine.Cell, error) {
-	return query(s.e, "Load", func() ([]engine.Cell, error) { return s.e.load(a) })
+func (s *session) Load(_ context.Context, a engine.Actor) ([]engine.Field, error) {
+	return query(s.e, "Load", func() ([]engine.Field, error) { return s.e.load(a) })
 }
 
 // Lookup implements engine.Session.
@@ -129,8 +129,8 @@ func (s *session) Lookup(_ context.Context, a engine.Actor, k engine.Key) (value
 }
 
 // Scan implements engine.Session.
-func (s *session) Scan(_ context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
-	return query(s.e, "Scan", func() ([]engine.Cell, error) { return s.e.scan(a, cell, from, limit) })
+func (s *session) Scan(_ context.Context, a engine.Actor, field, from string, limit int) ([]engine.Field, error) {
+	return query(s.e, "Scan", func() ([]engine.Field, error) { return s.e.scan(a, field, from, limit) })
 }
 
 // Reminders implements engine.Session.
@@ -235,7 +235,7 @@ func (s *session) Detach(id engine.ID) {
 		return
 	}
 	p.Unwait(s.m)
-	if by := p.Parent; by != nil && !p.Nested() && by.Component == s.m {
+	if by := p.Parent; by != nil && !p.Nested() && by.Worker == s.m {
 		p.Disown()
 	}
 }

@@ -24,16 +24,16 @@ func (e *Engine) JoinLasting(ctx context.Context, c engine.Claim, h engine.Handl
 	if c.Secret != nil {
 		l = &record.Lasting{Proof: proofOf(c.Secret), Home: e.homeOf(&c)}
 	}
-	return e.join(ctx, c.Component, h, l)
+	return e.join(ctx, c.Worker, h, l)
 }
 
 // verdictWait bounds how long Resume waits until its refusal is certain. Meanwhile the
-// component does not look for the process that may have taken the engine over.
+// worker does not look for the process that may have taken the engine over.
 const verdictWait = 200 * time.Millisecond
 
 // Resume implements engine.Resumer.
 func (e *Engine) Resume(ctx context.Context, c engine.Claim, h engine.Handler) (engine.Lasting, error) {
-	m := flow.NewMember(c.Component, h, c.Joined)
+	m := flow.NewMember(c.Worker, h, c.Joined)
 	m.Number = c.Session
 	if err := e.checkClaim(ctx, &c); err != nil {
 		return nil, err
@@ -192,7 +192,7 @@ func (e *Engine) expected(x *record.JoinedOp) bool {
 	return x.Resumable() && (x.Lasting.Home == 0 || x.Lasting.Home == e.process())
 }
 
-// ExpectOwn makes the next opening wait for the sessions in this process too. A keeper calls it before it resigns, if its process lives on.
+// ExpectOwn makes the next opening wait for the sessions in this process too. A leader calls it before it resigns, if its process lives on.
 func (s *Shared) ExpectOwn() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()

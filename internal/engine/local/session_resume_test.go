@@ -131,7 +131,7 @@ func (h forgetFirst) Forget(a engine.Actor) {
 	}
 }
 
-// TestEditsPrecedeAllDeliveries: a delivery raises the newest record that the component has
+// TestEditsPrecedeAllDeliveries: a delivery raises the newest record that the worker has
 // heard of. If this engine died before an older edit were told, the next would not tell it.
 func TestEditsPrecedeAllDeliveries(t *testing.T) {
 	w := newWorld(t, "durability=process")

@@ -7,9 +7,9 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// TestReleaseOfAFailedComponent: it moves no actor, neither before its failure is
-// committed, nor one that is at another component by then.
-func TestReleaseOfAFailedComponent(t *testing.T) {
+// TestReleaseOfAFailedWorker: it moves no actor, neither before its failure is
+// committed, nor one that is at another worker by then.
+func TestReleaseOfAFailedWorker(t *testing.T) {
 	w := newWorld(t, "durability=process&cycle=64KiB")
 	old, po := w.join("old", "A")
 	client, _ := w.join("client")

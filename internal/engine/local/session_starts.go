@@ -53,7 +53,7 @@ func (s *startTurns) await(workflow string) (end func()) {
 	}
 }
 
-// sharesConnection reports whether the session stands for another shard or a component behind a server. Its starts take no turns,
+// sharesConnection reports whether the session stands for another shard or a worker behind a server. Its starts take no turns,
 // since messages for open runs queue behind them.
 func (s *session) sharesConnection() bool {
 	if s.arrival != nil {

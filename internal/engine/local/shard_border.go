@@ -32,7 +32,7 @@ type neighbor struct {
 	taking chan struct{} // has a value while a line from the shard is served
 	line   uint64        // counts those lines, of which only the newest is served; taking guards it
 
-	confirmed atomic.Uint64 // the newest parcel that the shard has confirmed to this keeper
+	confirmed atomic.Uint64 // the newest parcel that the shard has confirmed to this leader
 }
 
 // ErrNoShard is matched when a shard that has to exist has no data.
@@ -137,7 +137,7 @@ func (e *Engine) await(ctx context.Context, done func() bool) error {
 // shows reports whether a committed record is visible. The border may be nil.
 func (b *border) shows(p engine.Position) bool { return b == nil || uint64(p) < b.hidden.Load() }
 
-// awaitVisible returns once only its commit can keep components from learning of a record.
+// awaitVisible returns once only its commit can keep workers from learning of a record.
 func (e *Engine) awaitVisible(ctx context.Context, p engine.Position) error {
 	if e.border.shows(p) {
 		return nil

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// Inbound is a line from another shard. A later line from that shard ends it, so a keeper that was replaced cannot add parcels
+// Inbound is a line from another shard. A later line from that shard ends it, so a leader that was replaced cannot add parcels
 // after its successor has compared the numbers.
 type Inbound struct {
 	e      *Engine
@@ -29,7 +29,7 @@ func (e *Engine) Accept(ctx context.Context, g Greeting) (*Inbound, Greeting, er
 	if err := e.recognize(&g); err != nil {
 		return nil, Greeting{}, err
 	}
-	in, answer := &Inbound{e: e, from: g.Shard, member: flow.NewMember(engine.Component{}, nil, e.opened)}, e.Greeting()
+	in, answer := &Inbound{e: e, from: g.Shard, member: flow.NewMember(engine.Worker{}, nil, e.opened)}, e.Greeting()
 	err := in.exclusively(ctx, func(n *neighbor) error {
 		n.line++
 		p := e.peer(g.Shard)

@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// This file has the sender's side of a line to another shard, and shard_in.go the receiver's. Package keeper carries the messages.
+// This file has the sender's side of a line to another shard, and shard_in.go the receiver's. Package leader carries the messages.
 
 // Greeting begins a line, and answers that beginning.
 type Greeting struct {
@@ -73,7 +73,7 @@ type Outbound struct {
 // nothing until a later Compare succeeds.
 func (e *Engine) Compare(ctx context.Context, to int, answer Greeting) (*Outbound, error) {
 	err := e.compare(to, &answer)
-	if errors.Is(err, ErrMisfit) { // a keeper that was replaced has old numbers, and cannot commit
+	if errors.Is(err, ErrMisfit) { // a leader that was replaced has old numbers, and cannot commit
 		if stale := e.commitShardOp(ctx, &record.ShardOp{Kind: record.Confirmed, Shard: to}); stale != nil {
 			return nil, stale
 		}
@@ -210,8 +210,8 @@ func (e *Engine) commitShardOp(ctx context.Context, x *record.ShardOp) error {
 	return e.wait(ctx, at)
 }
 
-// A new keeper shows nothing until it knows that no parcel to or from another shard is under way. A shard that is away cannot tell it, so
-// each keeper records what the other shards have confirmed and cleared.
+// A new leader shows nothing until it knows that no parcel to or from another shard is under way. A shard that is away cannot tell it, so
+// each leader records what the other shards have confirmed and cleared.
 
 // RecordHeard records all that a shard has confirmed and cleared. Call it when the line to that shard is idle, or has ended.
 func (e *Engine) RecordHeard(shard int) error {
@@ -229,14 +229,14 @@ func (e *Engine) RecordHeard(shard int) error {
 	return err
 }
 
-// Opens reports whether this keeper still waits for the first answer of another shard.
+// Opens reports whether this leader still waits for the first answer of another shard.
 func (e *Engine) Opens() bool {
 	e.border.mu.Lock()
 	defer e.border.mu.Unlock()
 	return e.border.state.Opens()
 }
 
-// GoOnWithout lets the numbers on record stand for the first answer of a shard that is away. If a parcel may be under way, this keeper
+// GoOnWithout lets the numbers on record stand for the first answer of a shard that is away. If a parcel may be under way, this leader
 // still shows nothing. The two shards compare their numbers when that shard is back.
 func (e *Engine) GoOnWithout(shard int) {
 	b, p := e.border, e.peer(shard)

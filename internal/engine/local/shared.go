@@ -84,7 +84,7 @@ func openShared(ctx context.Context, j SharedJournal, s shelf.Shelf, tenure uint
 	if err != nil {
 		return nil, err
 	}
-	if err := j.WaitLease(ctx); err != nil { // the previous keeper may still act
+	if err := j.WaitLease(ctx); err != nil { // the previous leader may still act
 		return nil, err
 	}
 	blocks, pages, buffer := set.sharedSizes()
@@ -102,7 +102,7 @@ func openShared(ctx context.Context, j SharedJournal, s shelf.Shelf, tenure uint
 	if keyed, ok := s.(interface{ IsEncrypted() bool }); ok {
 		set.isEncrypted = keyed.IsEncrypted()
 	}
-	if s.ShowsCells() {
+	if s.ShowsFields() {
 		set.show = files.Show
 	}
 	e, err := openOnShelf(ctx, set, files)
@@ -156,11 +156,11 @@ func (e *Engine) lingerBriefly() {
 	}
 }
 
-// leaveWait bounds the last checkpoint of a keeper that closes.
+// leaveWait bounds the last checkpoint of a leader that closes.
 const leaveWait = 5 * time.Second
 
 // watch gives up journal and shelf when the engine fails or takes too long to close. Either may be away for
-// long, and the next keeper must not wait for this one.
+// long, and the next leader must not wait for this one.
 func (s *Shared) watch() {
 	select {
 	case <-s.files.Broken():
@@ -176,7 +176,7 @@ func (s *Shared) watch() {
 	}
 	s.st.Poison()
 	s.files.Stop()
-	_ = s.log.Close() // the next keeper does not depend on it
+	_ = s.log.Close() // the next leader does not depend on it
 }
 
 // Save makes a checkpoint while the engine still serves, and waits for it at most d. Callers wait during the
@@ -222,7 +222,7 @@ func tuneForShelf(o *pebble.Options, checkpointBytes int64) {
 	// Ids are random, so each compaction of level 0 rewrites all of the next level. Collecting four times Pebble's default
 	// halves the bytes that compactions write. The filters keep the additional tables from costing a look-up any read.
 	o.L0CompactionThreshold = 16
-	// Nothing ends a stall of Pebble, so a keeper that loses its shelf during one could never close. Store.Flush holds
+	// Nothing ends a stall of Pebble, so a leader that loses its shelf during one could never close. Store.Flush holds
 	// checkpoints back instead.
 	o.L0StopWritesThreshold, o.MemTableStopWritesThreshold = 1<<20, 1<<20
 	o.MaxOpenFiles = 16 << 10 // an open table holds no descriptor, and opening it again takes a round trip

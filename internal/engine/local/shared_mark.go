@@ -19,7 +19,7 @@ import (
 // markName is the file with the mark of the newest checkpoint.
 const markName = "/mark"
 
-// homeName is the file that says how to reach the keeper.
+// homeName is the file that says how to reach the leader.
 const homeName = "/home"
 
 // ReadHome returns the argument of the newest SaveHome on a shelf; nil if there was none.
@@ -27,11 +27,11 @@ func ReadHome(ctx context.Context, s shelf.Shelf) ([]byte, error) {
 	return readShelved(ctx, s, homeName)
 }
 
-// saveHomeEvery is well below the second for which a new keeper waits for the components of the last one.
+// saveHomeEvery is well below the second for which a new leader waits for the workers of the last one.
 const saveHomeEvery = 200 * time.Millisecond
 
-// SaveHome writes how to reach this keeper, for processes that do not read the journal. It repeats that while the engine waits for
-// components, since only a write notices a shelf that has lost its last writes. Without the address those components would lose their sessions.
+// SaveHome writes how to reach this leader, for processes that do not read the journal. It repeats that while the engine waits for
+// workers, since only a write notices a shelf that has lost its last writes. Without the address those workers would lose their sessions.
 func (s *Shared) SaveHome(home []byte) error {
 	for {
 		if err := replaceShelved(s.files, homeName, home); err != nil || s.gathering == nil {
@@ -54,7 +54,7 @@ func ReadMark(ctx context.Context, s shelf.Shelf) ([]byte, error) {
 
 // readShelved returns the content of a small file; nil if there is none.
 func readShelved(ctx context.Context, s shelf.Shelf, name string) ([]byte, error) {
-	var short shelf.File // that the keeper has replaced while it was read
+	var short shelf.File // that the leader has replaced while it was read
 	for {
 		files, err := s.Files(ctx)
 		i := slices.IndexFunc(files, func(f shelf.File) bool { return f.Name == name })

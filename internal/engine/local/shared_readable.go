@@ -16,13 +16,13 @@ import (
 // shownAtOnce bounds the bytes of one update of the readable copy.
 const shownAtOnce = 256 << 10
 
-// showCells applies the changes of state in a batch to the readable copy, if the shelf keeps one. That happens
-// before the checkpoint is complete, so the next keeper repeats any change that this one has not shown.
-func (e *Engine) showCells(b *pebble.Batch) error {
+// showFields applies the changes of state in a batch to the readable copy, if the shelf keeps one. That happens
+// before the checkpoint is complete, so the next leader repeats any change that this one has not shown.
+func (e *Engine) showFields(b *pebble.Batch) error {
 	if e.set.show == nil {
 		return nil
 	}
-	var cells shelf.Cells
+	var fields shelf.Fields
 	size, hidden := 0, keys.Actor(ledger.Actor)
 	for r := b.Reader(); ; {
 		kind, key, value, ok, err := r.Next()
@@ -30,23 +30,23 @@ func (e *Engine) showCells(b *pebble.Batch) error {
 		case err != nil:
 			return err
 		case !ok:
-			return e.set.show(&cells)
+			return e.set.show(&fields)
 		case key[0] != keys.State || bytes.HasPrefix(key, hidden):
 		case kind == pebble.InternalKeyKindSet:
 			if actor, name, _ := keys.CutState(key); actor.Type != audit.Type {
-				cells.Set = append(cells.Set, shelf.Cell{Key: key, Actor: actor, Name: name, Value: value})
+				fields.Set = append(fields.Set, shelf.Field{Key: key, Actor: actor, Name: name, Value: value})
 			}
 		case kind == pebble.InternalKeyKindRangeDelete:
-			cells.Deleted = append(cells.Deleted, shelf.Range{Begin: key, End: value})
+			fields.Deleted = append(fields.Deleted, shelf.Range{Begin: key, End: value})
 		default:
-			cells.Deleted = append(cells.Deleted, shelf.Range{Begin: key, End: append(slices.Clip(key), 0)})
+			fields.Deleted = append(fields.Deleted, shelf.Range{Begin: key, End: append(slices.Clip(key), 0)})
 		}
 		size += len(key) + len(value)
 		if size >= shownAtOnce {
-			if err := e.set.show(&cells); err != nil {
+			if err := e.set.show(&fields); err != nil {
 				return err
 			}
-			cells, size = shelf.Cells{}, 0
+			fields, size = shelf.Fields{}, 0
 		}
 	}
 }
@@ -56,5 +56,5 @@ func (e *Engine) showAge(asOf time.Time) error {
 	if e.set.show == nil {
 		return nil
 	}
-	return e.set.show(&shelf.Cells{AsOf: asOf})
+	return e.set.show(&shelf.Fields{AsOf: asOf})
 }

@@ -23,7 +23,7 @@ func TestCutOffSourceBeginsNothing(t *testing.T) {
 	one, two, three := h.open(ctx, 1), h.open(ctx, 2), h.open(ctx, 3)
 	e := <-one
 	p := newProbe()
-	s, err := e.Join(ctx, engine.Component{Name: "c", Types: []engine.Type{{Name: "A"}, {Name: "B"}}}, p)
+	s, err := e.Join(ctx, engine.Worker{Name: "c", Types: []engine.Type{{Name: "A"}, {Name: "B"}}}, p)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -69,7 +69,7 @@ func TestCutOffSourceBeginsNothing(t *testing.T) {
 			t.Errorf("%d deliveries, want only that from before", n)
 		}
 	})
-	other, err := e.Join(short(t), engine.Component{Name: "d"}, newProbe())
+	other, err := e.Join(short(t), engine.Worker{Name: "d"}, newProbe())
 	if !errors.Is(err, context.DeadlineExceeded) {
 		t.Errorf("join a source that is cut off: %v %v", other, err)
 	}
@@ -80,7 +80,7 @@ func TestCutOffSourceBeginsNothing(t *testing.T) {
 			t.Errorf("delivered: %+v, want the two calls once, in order", p.deliveries)
 		}
 	})
-	// A tail call that keeps the lock is delivered at once: else the component would begin the second call.
+	// A tail call that keeps the lock is delivered at once: else the worker would begin the second call.
 	h.cut(1, true)
 	lease(false)
 	next := first.Tail(first.Actor, "next", nil, true)
@@ -110,7 +110,7 @@ func TestCutOffSourceBeginsNothing(t *testing.T) {
 	<-s.Fenced()
 	h.cut(1, false)
 	after := newProbe()
-	if _, err := e.Join(ctx, engine.Component{Name: "c", Types: []engine.Type{{Name: "A"}, {Name: "B"}}}, after); err != nil {
+	if _, err := e.Join(ctx, engine.Worker{Name: "c", Types: []engine.Type{{Name: "A"}, {Name: "B"}}}, after); err != nil {
 		t.Fatal(err)
 	}
 	after.delivery(t, second.ID, 1)

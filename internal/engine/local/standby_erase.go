@@ -48,7 +48,7 @@ func (e *Engine) newStandbyEraser() (*standbyEraser, error) {
 	return &standbyEraser{e, make(flowTurn, 1)}, nil
 }
 
-// round works for the marks whose cycles the keeper has ended. A checkpoint in the cycle of a mark would keep that cycle in the journal.
+// round works for the marks whose cycles the leader has ended. A checkpoint in the cycle of a mark would keep that cycle in the journal.
 func (s *standbyEraser) round(ctx context.Context) (err error) {
 	e := s.e
 	defer e.endOnPanic("an erasure", &err)

@@ -55,33 +55,33 @@ type patientTenure struct{ *replica.Tenure }
 // LeaseError implements Tenure.
 func (patientTenure) LeaseError() error { return nil }
 
-// Epoch returns the number of this opening. It is higher than that of every earlier keeper.
+// Epoch returns the number of this opening. It is higher than that of every earlier leader.
 func (e *Engine) Epoch() uint64 {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.mu.flow.Epoch
 }
 
-// Keepers implements engine.Kept: the source speaks for all hosts of a replicated journal.
-func (e *Engine) Keepers(context.Context) []engine.Keeper {
+// Leaders implements engine.Kept: the source speaks for all hosts of a replicated journal.
+func (e *Engine) Leaders(context.Context) []engine.Leader {
 	if e.copied == nil {
 		return nil
 	}
 	s := e.copied.q.Stats()
-	var all []engine.Keeper
+	var all []engine.Leader
 	for _, p := range e.copied.cfg.Peers {
 		i := slices.IndexFunc(s.Sinks, func(x replica.SinkStats) bool { return x.Host == p.ID })
 		_, filling := e.copied.filling.Load(p.ID)
 		switch {
 		case p.ID == s.Host:
-			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleKeeper, Losses: lossesOf(e.set.dir)})
+			all = append(all, engine.Leader{Address: p.Addr, Role: engine.RoleLeader, Losses: lossesOf(e.set.dir)})
 		case i < 0: // it has no copy of the journal
 		case s.Sinks[i].State == "down":
-			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleDown})
+			all = append(all, engine.Leader{Address: p.Addr, Role: engine.RoleDown})
 		case filling || s.Sinks[i].Trust != core.Whole.String():
-			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleFilling})
+			all = append(all, engine.Leader{Address: p.Addr, Role: engine.RoleFilling})
 		default:
-			all = append(all, engine.Keeper{Address: p.Addr, Role: engine.RoleCandidate, Lag: &s.Sinks[i].Gap})
+			all = append(all, engine.Leader{Address: p.Addr, Role: engine.RoleCandidate, Lag: &s.Sinks[i].Gap})
 		}
 	}
 	return all

@@ -144,7 +144,7 @@ func TestSourceIsLost(t *testing.T) {
 	one, two, three := h.open(ctx1, 1), h.open(ctx, 2), h.open(ctx, 3)
 	first := <-one
 	p := newProbe()
-	a := engine.Component{Name: "c", Types: []engine.Type{{Name: "A"}}}
+	a := engine.Worker{Name: "c", Types: []engine.Type{{Name: "A"}}}
 	s, err := first.Join(ctx, a, p)
 	if err != nil {
 		t.Fatal(err)
@@ -229,7 +229,7 @@ func TestStateOfAnotherHistoryIsRefused(t *testing.T) {
 	first := <-one
 	h.cut(3, true)
 	p := newProbe()
-	a := engine.Component{Name: "c", Types: []engine.Type{{Name: "A"}}}
+	a := engine.Worker{Name: "c", Types: []engine.Type{{Name: "A"}}}
 	s, err := first.Join(ctx, a, p)
 	if err != nil {
 		t.Fatal(err)

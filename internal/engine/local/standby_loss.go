@@ -115,8 +115,8 @@ func (s *settings) watchForLoss(host *replica.Config) func(replica.Event) {
 	}
 }
 
-// checkClaim stops a host if a component has heard of a record that the journal lacks. The component is
-// not told that its session is over, so it shows the same proof to the next keeper.
+// checkClaim stops a host if a worker has heard of a record that the journal lacks. The worker is
+// not told that its session is over, so it shows the same proof to the next leader.
 func (e *Engine) checkClaim(ctx context.Context, c *engine.Claim) error {
 	if e.set.interrupt == nil {
 		return nil
@@ -144,7 +144,7 @@ func (e *Engine) checkClaim(ctx context.Context, c *engine.Claim) error {
 			return unavailable(err)
 		}
 	}
-	err := e.set.stopAfterLoss(uint64(until), fmt.Sprintf("the worker %s has seen record %v, and its epoch ends at %v here", c.Component.Name, queue.Index(c.Heard), queue.Index(until)))
+	err := e.set.stopAfterLoss(uint64(until), fmt.Sprintf("the worker %s has seen record %v, and its epoch ends at %v here", c.Worker.Name, queue.Index(c.Heard), queue.Index(until)))
 	e.failLater(err)
 	return unavailable(err)
 }

@@ -22,7 +22,7 @@ import (
 	"github.com/pawl-go/pawl/queue/replica"
 )
 
-// One of several hosts whose state is missing, too old or damaged gets that of the keeper, which continues
+// One of several hosts whose state is missing, too old or damaged gets that of the leader, which continues
 // answering. The journal comes by replication, as always. The state takes its place only when the journal
 // here has all of its records, committed and flushed.
 //
@@ -33,10 +33,10 @@ const (
 	receivedName = "state-received"
 )
 
-// ErrRefill matches the error of a host that gets the keeper's state when it is opened again.
+// ErrRefill matches the error of a host that gets the leader's state when it is opened again.
 var ErrRefill = errors.New("this host needs the state of the leader")
 
-// NeededState returns the reason for which the host of a data directory waits for the keeper's state, if it does.
+// NeededState returns the reason for which the host of a data directory waits for the leader's state, if it does.
 func NeededState(dir string) (why string, needed bool) {
 	b, err := os.ReadFile(filepath.Join(dir, neededName))
 	return string(b), err == nil
@@ -64,7 +64,7 @@ func (s *settings) replaceAdvice() string {
 // refillLook is how often a host without state looks whether it has been elected.
 const refillLook = 250 * time.Millisecond
 
-// refill gets the keeper's state if that is needed. It tries until ctx ends.
+// refill gets the leader's state if that is needed. It tries until ctx ends.
 func (e *Engine) refill(ctx context.Context) error {
 	if e.set.interrupt == nil {
 		return nil
@@ -75,7 +75,7 @@ func (e *Engine) refill(ctx context.Context) error {
 	if _, needed := NeededState(e.set.dir); !needed {
 		return nil
 	}
-	for pause, wait := 1, 0; ; wait-- { // in looks; each try costs the keeper a checkpoint, so they become rare
+	for pause, wait := 1, 0; ; wait-- { // in looks; each attempt costs the leader a checkpoint, so they become rare
 		var err error
 		switch s := e.copied.q.Stats(); {
 		case s.Failed != "":
@@ -102,7 +102,7 @@ func (e *Engine) refill(ctx context.Context) error {
 	}
 }
 
-// fetchState makes one try. It keeps the connection to the end, so the keeper knows that this host is not ready.
+// fetchState makes one attempt. It keeps the connection to the end, so the leader knows that this host is not ready.
 func (e *Engine) fetchState(ctx context.Context, addr string) error {
 	cfg, dir := &e.copied.cfg, filepath.Join(e.set.dir, receivedName)
 	raw, err := cfg.Dial(ctx, addr)

@@ -16,10 +16,10 @@ import (
 	"github.com/pawl-go/pawl/queue/replica"
 )
 
-// StateProtocol is the name in the greeting of a host that asks for the keeper's state.
+// StateProtocol is the name in the greeting of a host that asks for the leader's state.
 const StateProtocol = "state"
 
-// In the handshake the host says its id and the application. The keeper says a refusal or nothing, and then
+// In the handshake the host says its id and the application. The leader says a refusal or nothing, and then
 // sends a tar archive with the directories state and history, and an empty file that marks the end.
 var stateProtocol = handshake.Protocol{Name: StateProtocol, Version: 1, Oldest: 1}
 

@@ -33,14 +33,14 @@ func (e *Engine) reading() error {
 	return nil
 }
 
-// load reads the flat cells of an actor.
-func (e *Engine) load(a engine.Actor) ([]engine.Cell, error) {
+// load reads the flat durable fields of an actor.
+func (e *Engine) load(a engine.Actor) ([]engine.Field, error) {
 	return e.read(a, engine.Key{}, "", math.MaxInt)
 }
 
-// scan reads entries of a map cell.
-func (e *Engine) scan(a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
-	return e.read(a, engine.Key{Cell: cell, InMap: true}, from, limit)
+// scan reads entries of a map durable field.
+func (e *Engine) scan(a engine.Actor, field, from string, limit int) ([]engine.Field, error) {
+	return e.read(a, engine.Key{Field: field, InMap: true}, from, limit)
 }
 
 // lookup reads one value.
@@ -56,7 +56,7 @@ func (e *Engine) lookupWith(a engine.Actor, k engine.Key, read store.Read) ([]by
 	defer e.reads.Done()
 	// Without a snapshot: a checkpoint may have written the key since, but then with all
 	// that was recorded with it.
-	value, err = e.st.Get(keys.AppendCell(keys.Actor(a), &k), read)
+	value, err = e.st.Get(keys.AppendField(keys.Actor(a), &k), read)
 	e.noteUnreadable(a, err)
 	return value, value != nil, err
 }
@@ -93,7 +93,7 @@ func (e *Engine) settled(id engine.Actor) *flow.ActorEntry {
 	return e.settled(id) // a checkpoint may have taken them meanwhile, and the entry gone
 }
 
-// glance is a consistent look at a map of an actor, or at its flat cells: the changes
+// glance is a consistent look at a map of an actor, or at its flat durable fields: the changes
 // above a snapshot of the store.
 type glance struct {
 	e      *Engine
@@ -105,14 +105,14 @@ type glance struct {
 	snap   *pebble.Snapshot // nil: nothing in the store counts
 }
 
-// read reads up to limit cells of a part of an actor's state, from a name on.
-func (e *Engine) read(a engine.Actor, part engine.Key, from string, limit int) ([]engine.Cell, error) {
+// read reads up to limit durable fields of a part of an actor's state, from a name on.
+func (e *Engine) read(a engine.Actor, part engine.Key, from string, limit int) ([]engine.Field, error) {
 	g := glance{e: e, actor: a, part: part}
 	return g.scan(from, limit)
 }
 
 // scan takes the glance, reads, and closes it.
-func (g *glance) scan(from string, limit int) (_ []engine.Cell, err error) {
+func (g *glance) scan(from string, limit int) (_ []engine.Field, err error) {
 	if limit <= 0 {
 		return nil, nil
 	}
@@ -165,7 +165,7 @@ func (g *glance) takeLocked() error {
 // hasWholeMap reports whether the newest layer has all entries of a map of the ledger, so that the store has none that count. mu is held.
 func (g *glance) hasWholeMap() bool {
 	f := g.e.mu.flow
-	return g.actor == ledger.Actor && f.Live && len(g.layers) > 0 && f.Ledger.Offers.AreAll(g.part.Cell, g.layers[0].Len())
+	return g.actor == ledger.Actor && f.Live && len(g.layers) > 0 && f.Ledger.Offers.AreAll(g.part.Field, g.layers[0].Len())
 }
 
 func (g *glance) close() error {
@@ -176,17 +176,17 @@ func (g *glance) close() error {
 	return g.snap.Close()
 }
 
-// cell makes a cell of the part.
-func (g *glance) cell(name string, value []byte) engine.Cell {
-	return engine.Cell{Key: overlay.KeyIn(g.part, name), Value: value}
+// field makes a durable field of the part.
+func (g *glance) field(name string, value []byte) engine.Field {
+	return engine.Field{Key: overlay.KeyIn(g.part, name), Value: value}
 }
 
-func compareCells(x, y engine.Cell) int {
+func compareFields(x, y engine.Field) int {
 	return strings.Compare(overlay.Name(&x.Key), overlay.Name(&y.Key))
 }
 
-// read reads up to limit cells, from a name on.
-func (g *glance) read(from string, limit int) ([]engine.Cell, error) {
+// read reads up to limit durable fields, from a name on.
+func (g *glance) read(from string, limit int) ([]engine.Field, error) {
 	tripwire.Pass(tripwire.Read, "")
 	changed := g.changed(from, limit)
 	if g.snap == nil {
@@ -195,12 +195,12 @@ func (g *glance) read(from string, limit int) ([]engine.Cell, error) {
 	return g.merge(changed, from, limit)
 }
 
-// changed lists up to limit cells that the layers set, in byte order of their names.
-func (g *glance) changed(from string, limit int) []engine.Cell {
-	var cells []engine.Cell
+// changed lists up to limit durable fields that the layers set, in byte order of their names.
+func (g *glance) changed(from string, limit int) []engine.Field {
+	var fields []engine.Field
 	for i := range g.layers {
-		if g.end == "" { // a range with an end mostly has few cells
-			cells = slices.Grow(cells, min(limit, g.layers[i].Len()))
+		if g.end == "" { // a range with an end mostly has few durable fields
+			fields = slices.Grow(fields, min(limit, g.layers[i].Len()))
 		}
 		n := 0
 		for name, value := range g.layers[i].Puts(from) {
@@ -210,7 +210,7 @@ func (g *glance) changed(from string, limit int) []engine.Cell {
 			if hides(g.layers[:i], name) {
 				continue
 			}
-			cells = append(cells, g.cell(name, value))
+			fields = append(fields, g.field(name, value))
 			n++
 			if n == limit {
 				break
@@ -218,12 +218,12 @@ func (g *glance) changed(from string, limit int) []engine.Cell {
 		}
 	}
 	if len(g.layers) > 1 {
-		slices.SortFunc(cells, compareCells)
+		slices.SortFunc(fields, compareFields)
 	}
-	return cells[:min(len(cells), limit)]
+	return fields[:min(len(fields), limit)]
 }
 
-// hides reports whether one of the layers overrides a cell below them.
+// hides reports whether one of the layers overrides a durable field below them.
 func hides(layers []overlay.Map, name string) bool {
 	for i := range layers {
 		if _, _, hides := layers[i].Get(name); hides {
@@ -233,17 +233,17 @@ func hides(layers []overlay.Map, name string) bool {
 	return false
 }
 
-// merge merges changed cells and those of the store that count, up to limit.
-func (g *glance) merge(changed []engine.Cell, from string, limit int) (_ []engine.Cell, err error) {
+// merge merges changed durable fields and those of the store that count, up to limit.
+func (g *glance) merge(changed []engine.Field, from string, limit int) (_ []engine.Field, err error) {
 	w, err := g.walk(from)
 	if err != nil {
 		return nil, store.ReadFailed(err)
 	}
 	defer func() { err = errors.Join(err, store.ReadFailed(w.close())) }()
-	var cells []engine.Cell
-	for len(cells) < limit && w.find() {
+	var fields []engine.Field
+	for len(fields) < limit && w.find() {
 		if len(changed) > 0 && overlay.Name(&changed[0].Key) < w.name {
-			cells, changed = append(cells, changed[0]), changed[1:]
+			fields, changed = append(fields, changed[0]), changed[1:]
 			continue
 		}
 		value, err := store.Scanned(w.it)
@@ -251,11 +251,11 @@ func (g *glance) merge(changed []engine.Cell, from string, limit int) (_ []engin
 			return nil, err
 		}
 		if value != nil {
-			cells = append(cells, g.cell(w.name, value))
+			fields = append(fields, g.field(w.name, value))
 		}
 		w.next()
 	}
-	return append(cells, changed[:min(len(changed), limit-len(cells))]...), nil
+	return append(fields, changed[:min(len(changed), limit-len(fields))]...), nil
 }
 
 // catchUp makes the writes to an actor that were left for later, and shares the mutex meanwhile. A

@@ -31,8 +31,8 @@ func freshMap(tb testing.TB, w *world, id string, n int) engine.Actor {
 
 func entryName(i int) string { return fmt.Sprintf("order/%07d", i) }
 
-func putEntry(cell, entry, value string) engine.Write {
-	return engine.Write{Key: engine.Key{Cell: cell, Entry: entry, InMap: true}, Value: []byte(value)}
+func putEntry(field, entry, value string) engine.Write {
+	return engine.Write{Key: engine.Key{Field: field, Entry: entry, InMap: true}, Value: []byte(value)}
 }
 
 // A read costs what it finds, and not what has changed since the last checkpoint.
@@ -45,8 +45,8 @@ func TestReadsCostWhatTheyFind(t *testing.T) {
 			}
 		},
 		"page": func(a engine.Actor) {
-			if cells, err := w.e.scan(a, "m", entryName(5), 5); err != nil || len(cells) != 5 {
-				t.Fatal(cells, err)
+			if fields, err := w.e.scan(a, "m", entryName(5), 5); err != nil || len(fields) != 5 {
+				t.Fatal(fields, err)
 			}
 		},
 	}
@@ -81,7 +81,7 @@ func BenchmarkReadFreshMap(b *testing.B) {
 		b.Run(fmt.Sprintf("entries=%d/lookup", n), func(b *testing.B) {
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
-				if _, ok, err := w.e.lookup(a, engine.Key{Cell: "m", Entry: at(i), InMap: true}); err != nil || !ok {
+				if _, ok, err := w.e.lookup(a, engine.Key{Field: "m", Entry: at(i), InMap: true}); err != nil || !ok {
 					b.Fatal(ok, err)
 				}
 			}
@@ -89,8 +89,8 @@ func BenchmarkReadFreshMap(b *testing.B) {
 		b.Run(fmt.Sprintf("entries=%d/page", n), func(b *testing.B) {
 			b.ReportAllocs()
 			for i := 0; b.Loop(); i++ {
-				if cells, err := w.e.scan(a, "m", entryName(max(0, i*7919%n-10)), 10); err != nil || len(cells) != 10 {
-					b.Fatal(len(cells), err)
+				if fields, err := w.e.scan(a, "m", entryName(max(0, i*7919%n-10)), 10); err != nil || len(fields) != 10 {
+					b.Fatal(len(fields), err)
 				}
 			}
 		})
@@ -135,8 +135,8 @@ func TestReadersSkipWhatWasPassed(t *testing.T) {
 		t.Fatal(err)
 	}
 	for range 2 {
-		if cells, err := w.e.scan(a, "m", "", 2); err != nil || len(cells) != 2 || cells[0].Entry != entryName(0) || cells[1].Entry != entryName(200) {
-			t.Fatalf("found %v, %v", cells, err)
+		if fields, err := w.e.scan(a, "m", "", 2); err != nil || len(fields) != 2 || fields[0].Entry != entryName(0) || fields[1].Entry != entryName(200) {
+			t.Fatalf("found %v, %v", fields, err)
 		}
 		if got, want := w.stretches(a), map[string]string{entryName(0) + "\x00": entryName(200)}; !maps.Equal(got, want) {
 			t.Errorf("noted %q, want %q", got, want)
@@ -157,17 +157,17 @@ func TestLateReadersNoteNothing(t *testing.T) {
 		}
 	}
 	step(entries(engine.Delete, 0, 200))
-	g := glance{e: w.e, actor: a, part: engine.Key{Cell: "m", InMap: true}}
+	g := glance{e: w.e, actor: a, part: engine.Key{Field: "m", InMap: true}}
 	if err := g.take(); err != nil {
 		t.Fatal(err)
 	}
 	step(entries(engine.Put, 100, 101))
 	step(entries(engine.Put, 299, 300))
-	if cells, err := g.read("", 1); errors.Join(err, g.close()) != nil || len(cells) != 1 || cells[0].Entry != entryName(200) {
-		t.Errorf("the late reader found %v, %v", cells, err)
+	if fields, err := g.read("", 1); errors.Join(err, g.close()) != nil || len(fields) != 1 || fields[0].Entry != entryName(200) {
+		t.Errorf("the late reader found %v, %v", fields, err)
 	}
-	if cells, err := w.e.scan(a, "m", "", 1); err != nil || len(cells) != 1 || cells[0].Entry != entryName(100) {
-		t.Errorf("found %v, %v; want the entry that came back", cells, err)
+	if fields, err := w.e.scan(a, "m", "", 1); err != nil || len(fields) != 1 || fields[0].Entry != entryName(100) {
+		t.Errorf("found %v, %v; want the entry that came back", fields, err)
 	}
 }
 
@@ -190,7 +190,7 @@ func TestSavedStateIsCached(t *testing.T) {
 	const reads = 100
 	before := w.e.st.DB.Metrics().BlockCache.Misses
 	for range reads {
-		if _, found, err := w.e.lookup(a, engine.Key{Cell: "m", Entry: entryName(0), InMap: true}); !found || err != nil {
+		if _, found, err := w.e.lookup(a, engine.Key{Field: "m", Entry: entryName(0), InMap: true}); !found || err != nil {
 			t.Fatal(found, err)
 		}
 	}

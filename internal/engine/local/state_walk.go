@@ -10,21 +10,21 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/keys"
 )
 
-// walk goes through the cells of a part in the store, and finds those that count.
+// walk goes through the durable fields of a part in the store, and finds those that count.
 type walk struct {
 	g      *glance
 	it     *pebble.Iterator
 	prefix []byte // begins the keys of the part
-	on     bool   // the iterator is at a cell
-	found  bool   // that cell counts
-	name   string // is the name of that cell
+	on     bool   // the iterator is at a durable field
+	found  bool   // that durable field counts
+	name   string // is the name of that durable field
 
-	passed int    // cells that do not count, since the beginning or the last that counts
-	begin  string // is the first name of those cells, or the name before them if past is true
+	passed int    // durable fields that do not count, since the beginning or the last that counts
+	begin  string // is the first name of those durable fields, or the name before them if past is true
 	past   bool
 }
 
-// manyPassed is the number of cells in a row from which a walk notes that they do not
+// manyPassed is the number of durable fields in a row from which a walk notes that they do not
 // count, so that the next one need not pass them.
 const manyPassed = 64
 
@@ -44,7 +44,7 @@ func (g *glance) walk(from string) (*walk, error) {
 
 func (w *walk) close() error { return w.it.Close() } // with the error that ended the walk
 
-// seek goes to the first cell from a name on that may count.
+// seek goes to the first durable field from a name on that may count.
 func (w *walk) seek(name string) {
 	w.on = true
 	for i := range w.g.layers {
@@ -56,7 +56,7 @@ func (w *walk) seek(name string) {
 	w.on = w.it.SeekGE(append(slices.Clip(w.prefix), name...))
 }
 
-// find continues to the next cell that counts, unless it is at one.
+// find continues to the next durable field that counts, unless it is at one.
 func (w *walk) find() bool {
 	for w.on && !w.found {
 		w.name = string(w.it.Key()[len(w.prefix):])
@@ -72,7 +72,7 @@ func (w *walk) find() bool {
 	return w.found
 }
 
-// pass continues from a cell that does not count.
+// pass continues from a durable field that does not count.
 func (w *walk) pass() {
 	w.passed++
 	for i := range w.g.layers {
@@ -84,7 +84,7 @@ func (w *walk) pass() {
 	w.on = w.it.Next()
 }
 
-// next continues from a cell that counts.
+// next continues from a durable field that counts.
 func (w *walk) next() {
 	w.begin, w.past, w.found = w.name, true, false
 	w.on = w.it.Next()

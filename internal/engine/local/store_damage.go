@@ -90,7 +90,7 @@ func (e *Engine) noteUnreadable(a engine.Actor, err error) {
 	}
 }
 
-// awaitGivingWay waits for the end of an engine that has met damage, so that the request goes to the next keeper in place of failing.
+// awaitGivingWay waits for the end of an engine that has met damage, so that the request goes to the next leader in place of failing.
 func (e *Engine) awaitGivingWay() {
 	select {
 	case <-e.over:

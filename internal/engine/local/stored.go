@@ -15,17 +15,19 @@ import (
 // ledgerState implements ledger.State.
 type ledgerState struct{ e *Engine }
 
-func (s ledgerState) Lookup(cell, key string) ([]byte, error) { return s.read(cell, key, store.Value) }
+func (s ledgerState) Lookup(field, key string) ([]byte, error) {
+	return s.read(field, key, store.Value)
+}
 
-func (s ledgerState) Head(cell, key string) ([]byte, error) { return s.read(cell, key, store.Head) }
+func (s ledgerState) Head(field, key string) ([]byte, error) { return s.read(field, key, store.Head) }
 
-func (s ledgerState) read(cell, key string, read store.Read) ([]byte, error) {
-	b, _, err := s.e.lookupWith(ledger.Actor, engine.Key{Cell: cell, Entry: key, InMap: true}, read)
+func (s ledgerState) read(field, key string, read store.Read) ([]byte, error) {
+	b, _, err := s.e.lookupWith(ledger.Actor, engine.Key{Field: field, Entry: key, InMap: true}, read)
 	return b, err
 }
 
-func (s ledgerState) Scan(cell, from, end string, limit int) ([]engine.Cell, error) {
-	g := glance{e: s.e, actor: ledger.Actor, part: engine.Key{Cell: cell, InMap: true}, end: end}
+func (s ledgerState) Scan(field, from, end string, limit int) ([]engine.Field, error) {
+	g := glance{e: s.e, actor: ledger.Actor, part: engine.Key{Field: field, InMap: true}, end: end}
 	return g.scan(from, limit)
 }
 

@@ -136,7 +136,7 @@ func (e *Engine) roomForOffers(offers []engine.Offer) error {
 	return nil
 }
 
-// awaitAnswer is Flow.Await for an id that a resumed component waits for, if that is an open question.
+// awaitAnswer is Flow.Await for an id that a resumed worker waits for, if that is an open question.
 func (e *Engine) awaitAnswer(id engine.ID) error {
 	if !id.Derived() {
 		return nil

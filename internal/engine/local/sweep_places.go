@@ -21,7 +21,7 @@ const (
 	decidedApplicants = 1024
 )
 
-// reviewRunLimits records the changes of the limits on open runs that follow from the end of a component. mu is held.
+// reviewRunLimits records the changes of the limits on open runs that follow from the end of a worker. mu is held.
 func (e *Engine) reviewRunLimits(time.Time) (_ time.Duration, err error) {
 	if ops := e.mu.flow.ChangesOfRunLimits(); ops != nil {
 		_, err = e.recordProgress(record.OpWorkflow, ops...)
@@ -191,7 +191,7 @@ func (u usher) answer(x flow.Applicant) error {
 	p := x.Pending
 	pool, misses := u.f.MissingPlace(p)
 	switch {
-	case u.f.Requests[p.Request.ID] != p, p.Status != flow.InFlow, p.Component != nil, u.f.CancelOf(p) != nil:
+	case u.f.Requests[p.Request.ID] != p, p.Status != flow.InFlow, p.Worker != nil, u.f.CancelOf(p) != nil:
 		return nil
 	case !misses: // the record that has ended the limit must be committed first
 		return u.record(p, ledger.Ticket{Run: p.Request.ID})

@@ -43,7 +43,7 @@ type postponedWork struct {
 	again   []func(*flow.Flow)       // put the work back, with the engine's mutex
 	retryAt time.Time                // zero if nothing was postponed in the last two rounds
 	why     map[engine.ID]error      // of the present round, by the run, the join or the question
-	whyWas  map[engine.ID]error      // of the last round, whose tries may still be under way
+	whyWas  map[engine.ID]error      // of the last round, whose attempts may still be under way
 	stuck   map[ledger.Subject]error // the subjects with stuck chores
 	isDue   bool                     // the stuck chores are to be tried
 }

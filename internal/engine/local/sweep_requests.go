@@ -28,7 +28,7 @@ func (e *Engine) addressReply(by engine.Attempt, ef *engine.Effects) (_ *engine.
 	return &addressed, err
 }
 
-// awaitReply renews the wait of a resumed component, if that is for a reply. The sweep may not have seen the request yet.
+// awaitReply renews the wait of a resumed worker, if that is for a reply. The sweep may not have seen the request yet.
 func (s *session) awaitReply(id engine.ID) error {
 	if !id.MayBeReply() {
 		return nil

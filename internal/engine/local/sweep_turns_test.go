@@ -14,7 +14,7 @@ import (
 
 const (
 	herd      = 300 // runs that are due together
-	mostAwake = 130 // of these are in memory while no component begins any
+	mostAwake = 130 // of these are in memory while no worker begins any
 )
 
 // suspendedRun starts a run with an argument of 1 kB, and suspends it until a time. The reason is a "sleep", a "retry", the
@@ -28,7 +28,7 @@ func (w *timed) suspendedRun(s engine.Session, typ, id, reason string, until tim
 	case "sleep":
 		g.Results = []engine.Result{{ID: step, Name: reason, Note: engine.NoteSleep, Next: due}}
 	case "retry":
-		g.Results = []engine.Result{{ID: step, Name: reason, Outcome: engine.Outcome{Failure: &engine.Failure{Message: "the bank is down"}}, Tries: 1, Next: due}}
+		g.Results = []engine.Result{{ID: step, Name: reason, Outcome: engine.Outcome{Failure: &engine.Failure{Message: "the bank is down"}}, Attempts: 1, Next: due}}
 	case "expiry":
 		g.Ask.Expires = due
 	case "deadline":
@@ -64,7 +64,7 @@ func (w *timed) awake() int {
 	}
 }
 
-// finishRuns ends the first n runs that a component gets.
+// finishRuns ends the first n runs that a worker gets.
 func (w *timed) finishRuns(s engine.Session, p *probe, n int) {
 	for i := range n {
 		var d engine.Delivery
@@ -78,7 +78,7 @@ func (w *timed) finishRuns(s engine.Session, p *probe, n int) {
 	}
 }
 
-// The component of the herd is slow: it begins no run.
+// The worker of the herd is slow: it begins no run.
 func TestNothingWaitsBehindAHerd(t *testing.T) {
 	for _, reason := range []string{"sleep", "expiry", "deadline"} {
 		t.Run(reason, func(t *testing.T) {

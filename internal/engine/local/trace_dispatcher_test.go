@@ -16,24 +16,24 @@ import (
 // everything lets a dispatcher do all that has an event of its own.
 func everything(w *enginetest.World) {
 	w.On("Main.main", func(s *enginetest.Scene) dispatch.Result {
-		try := s.Inv()
-		if try.Number() == 1 {
+		attempt := s.Inv()
+		if attempt.Number() == 1 {
 			return enginetest.Retry(0)
 		}
 		s.Set("a", "1")
 		s.Sync()
-		if _, _, err := try.Lookup(try, engine.Key{Cell: "a"}); err != nil {
+		if _, _, err := attempt.Lookup(attempt, engine.Key{Field: "a"}); err != nil {
 			s.Say("lookup: %v", err)
 		}
-		if _, err := try.Scan(try, "m", "", 10); err != nil {
+		if _, err := attempt.Scan(attempt, "m", "", 10); err != nil {
 			s.Say("scan: %v", err)
 		}
-		p, err := try.Go(try, enginetest.Call("Task/t", "task", ""))
+		p, err := attempt.Go(attempt, enginetest.Call("Task/t", "task", ""))
 		if err != nil {
 			s.Say("go: %v", err)
 			return enginetest.Value("")
 		}
-		ctx, cancel := context.WithCancel(try)
+		ctx, cancel := context.WithCancel(attempt)
 		cancel()
 		_, err = p.Outcome(ctx)
 		s.Say("left %s", engine.CodeOf(err))
@@ -82,8 +82,8 @@ func TestTracedByTheDispatcher(t *testing.T) {
 			name = "join"
 		case e.Kind == trace.Read:
 			name += " " + strings.Join(slices.Collect(func(yield func(string) bool) {
-				for _, c := range e.Cells {
-					if !yield(c.Cell) {
+				for _, c := range e.Fields {
+					if !yield(c.Field) {
 						return
 					}
 				}

@@ -35,7 +35,7 @@ func everyOp(w *world) {
 	pa.delivery(t, first.ID, 1)
 	inner := nested(a, first, "A", "1")
 	w.send(a, attempt(first, 1), inner, nested(a, first, "B", "1"))
-	if _, err := a.Begin(attempt(inner, 1), attempt(first, 1), []engine.Write{put("n", "1"), {Op: engine.Delete, Key: engine.Key{Cell: "o"}}, {Op: engine.Clear, Key: engine.Key{Cell: "m", InMap: true}}}); err != nil {
+	if _, err := a.Begin(attempt(inner, 1), attempt(first, 1), []engine.Write{put("n", "1"), {Op: engine.Delete, Key: engine.Key{Field: "o"}}, {Op: engine.Clear, Key: engine.Key{Field: "m", InMap: true}}}); err != nil {
 		t.Fatal(err)
 	}
 	late := tell(a, "B", "2")

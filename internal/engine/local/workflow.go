@@ -57,7 +57,7 @@ func (e *Engine) putBackSurplus(time.Time) (time.Duration, error) {
 			if err := e.putBack(op); err != nil {
 				return 0, err
 			}
-		} else if p.Status == flow.InFlow && p.Component == nil {
+		} else if p.Status == flow.InFlow && p.Worker == nil {
 			f.DeliverLine(p.Actor)
 		}
 		f.Woken.Surplus[0], f.Woken.Surplus = nil, f.Woken.Surplus[1:]
@@ -122,7 +122,7 @@ func (s source) RowsSavedIn(first, last engine.Position) (map[engine.ID]engine.P
 	return s.e.st.RowsSavedIn(first, last)
 }
 
-// awaitSuspension lets a run that waits in memory go to disk, which its component does when the purge pauses the actor. It
+// awaitSuspension lets a run that waits in memory go to disk, which its worker does when the purge pauses the actor. It
 // gives up after 5 s, since a run with threads of its own cannot leave memory. mu is held, and released meanwhile.
 func (e *Engine) awaitSuspension(ctx context.Context, a engine.Actor) {
 	const pause, pauses = 5 * time.Millisecond, 1000

@@ -32,7 +32,7 @@ func init() {
 		e := &agedEngine{}
 		dir := cmp.Or(u.Opaque, u.Path) // C:\data is opaque
 		aged.Store(dir, e)
-		o.Now = func() time.Time { return time.Now().Add(time.Duration(e.ahead.Load())) } //nolint:forbidigo // the component has the real clock
+		o.Now = func() time.Time { return time.Now().Add(time.Duration(e.ahead.Load())) } //nolint:forbidigo // the worker has the real clock
 		e.Engine, err = engine.Open(ctx, "local:"+dir+"?durability=process&"+u.RawQuery, o)
 		return e.Engine, err
 	})

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// longRun plays the component of a run that has actions with undos, and waits for an answer in each round.
+// longRun plays the worker of a run that has actions with undos, and waits for an answer in each round.
 type longRun struct {
 	*world
 	s        engine.Session
@@ -98,7 +98,7 @@ func (r *longRun) written() int {
 
 func (r *longRun) storedParts() int {
 	r.succeeds(r.e.Checkpoint())
-	parts, err := r.e.scan(ledger.Actor, ledger.PartsMap.Cell, "", math.MaxInt)
+	parts, err := r.e.scan(ledger.Actor, ledger.PartsMap.Field, "", math.MaxInt)
 	r.succeeds(err)
 	return len(parts)
 }
@@ -179,11 +179,11 @@ func TestPurgeRemovesPartsOfRun(t *testing.T) {
 	}
 }
 
-func TestFailedTriesDoNotPileUpParts(t *testing.T) {
+func TestFailedAttemptsDoNotPileUpParts(t *testing.T) {
 	r := startLongRun(t)
-	for try := range uint32(60) {
+	for attempt := range uint32(60) {
 		failed := engine.Outcome{Failure: engine.Fail(engine.ErrUnavailable, string(bytes.Repeat([]byte("x"), 2000)))}
-		r.record(engine.Progress{Results: []engine.Result{{ID: engine.Derive("a"), Name: "a", Outcome: failed, Tries: try + 1, Next: r.e.set.Now().Add(time.Hour)}}})
+		r.record(engine.Progress{Results: []engine.Result{{ID: engine.Derive("a"), Name: "a", Outcome: failed, Attempts: attempt + 1, Next: r.e.set.Now().Add(time.Hour)}}})
 		r.suspend()
 		r.wake()
 	}

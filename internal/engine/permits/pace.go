@@ -5,7 +5,7 @@ import "time"
 // mostSlack bounds pace.slack.
 const mostSlack = 20 * time.Millisecond
 
-// pace spreads the permits of a rate evenly over its period (the generic cell rate algorithm).
+// pace spreads the permits of a rate evenly over its period (the generic durable field rate algorithm).
 // A permit may be early by the slack, so that late timers cost nothing. The interval is longer
 // by as much: rate+1 permits span at least rate*interval - slack, which is the period.
 type pace struct {

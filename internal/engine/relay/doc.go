@@ -2,7 +2,7 @@
 // bus). TLS, the token, sessions and fencing run above a stream as they do above TCP.
 //
 // A process has one [Node] for each server, with one connection that exists only while it is needed (pump.go, connection.go). A candidate
-// for the keeper opens a [Door] there, and other processes dial the door's address (door.go).
+// for the leader opens a [Door] there, and other processes dial the door's address (door.go).
 //
 // # A stream outlives the connections below it
 //

@@ -69,7 +69,7 @@ func (n *Node) Close() {
 	n.stop()
 }
 
-// usedFor is how long a node counts as being in use after its last stream, which covers the search for the next keeper.
+// usedFor is how long a node counts as being in use after its last stream, which covers the search for the next leader.
 const usedFor = 20 * time.Second
 
 // InUse reports whether a stream is open, or was a moment ago.

@@ -9,7 +9,7 @@ import (
 
 const (
 	// A node that others need tries to connect every retrySoon. Any other node that the server has refused waits for half to all of
-	// retryLater, so that the keeper and the processes with sessions get the connections of a full server first.
+	// retryLater, so that the leader and the processes with sessions get the connections of a full server first.
 	retrySoon, retryLater = 100 * time.Millisecond, time.Second
 	// A connection that is silent for leastWait during a call is replaced, before the peers give this process up. The wait doubles up to
 	// mostWait while new connections do not help, and begins anew after calmTime.

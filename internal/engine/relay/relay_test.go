@@ -19,18 +19,18 @@ import (
 	"github.com/pawl-go/pawl/internal/test/kit/membus"
 )
 
-// pair is a keeper's node with a door, and the node of a worker.
+// pair is a leader's node with a door, and the node of a worker.
 type pair struct {
 	server         *membus.Server
-	keeper, worker *membus.Host
+	leader, worker *membus.Host
 	door           *Door
 	dialer         *Node
 }
 
 func newPair(t *testing.T, latency time.Duration) *pair {
 	p := &pair{server: membus.New(func() time.Duration { return latency })}
-	p.keeper, p.worker = p.server.Host(), p.server.Host()
-	b := p.keeper.Bus("shop")
+	p.leader, p.worker = p.server.Host(), p.server.Host()
+	b := p.leader.Bus("shop")
 	node := New(b, false, func(error) {})
 	p.dialer = New(p.worker.Bus("shop"), false, func(error) {})
 	b.OnBell(node.Receive)
@@ -93,7 +93,7 @@ func TestBytesSurviveLostConnections(t *testing.T) {
 			all.Go(func() {
 				for range 12 {
 					time.Sleep(time.Duration(r.IntN(int(30 * time.Millisecond))))
-					[]*membus.Host{p.keeper, p.worker}[r.IntN(2)].Reset()
+					[]*membus.Host{p.leader, p.worker}[r.IntN(2)].Reset()
 				}
 			})
 			got := make([]byte, len(sent))
@@ -111,7 +111,7 @@ func TestADialSurvivesALostConnectionAtEachMoment(t *testing.T) {
 	for moment := time.Duration(0); moment < 20*time.Millisecond; moment += 500 * time.Microsecond {
 		for side := range 2 {
 			inBubble(t, func(t *testing.T, p *pair) {
-				defer time.AfterFunc(moment, []*membus.Host{p.keeper, p.worker}[side].Reset).Stop()
+				defer time.AfterFunc(moment, []*membus.Host{p.leader, p.worker}[side].Reset).Stop()
 				began := time.Now()
 				near, err := p.dialer.Dial(t.Context(), "shop", p.door.Address())
 				if errors.Is(err, ErrNoAnswer) {
@@ -133,9 +133,9 @@ func TestADialSurvivesALostConnectionAtEachMoment(t *testing.T) {
 func TestAnOutageIsNoSilence(t *testing.T) {
 	inBubble(t, func(t *testing.T, p *pair) {
 		near, far := p.connect(t)
-		p.keeper.Cut(true)
+		p.leader.Cut(true)
 		p.worker.Cut(true)
-		time.AfterFunc(time.Minute, func() { p.keeper.Cut(false) })
+		time.AfterFunc(time.Minute, func() { p.leader.Cut(false) })
 		time.AfterFunc(time.Minute+8*time.Second, func() { p.worker.Cut(false) })
 		says(t, near, far, "still here")
 	})

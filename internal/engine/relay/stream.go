@@ -166,7 +166,7 @@ func (s *Stream) hangUp() {
 
 var errAbandoned = errors.New("the relayed connection gives way to a direct one")
 
-// Abandon ends the stream, and does not tell the peer. A server gives a component that has hung up only a moment to come back, and
+// Abandon ends the stream, and does not tell the peer. A server gives a worker that has hung up only a moment to come back, and
 // a silent one some seconds.
 func (s *Stream) Abandon() { s.change(func() { s.fail(errAbandoned) }) }
 

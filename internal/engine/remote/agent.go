@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// agent stands in the server for a component elsewhere: the engine's handler,
+// agent stands in the server for a worker elsewhere: the engine's handler,
 // and the caller of its session. The engine calls it with its locks held, so
 // the agent's lock is never held while the engine is called.
 type agent struct {
@@ -24,7 +24,7 @@ type agent struct {
 	stream  stream
 	session engine.Lasting // set when joined is closed
 	joined  chan struct{}
-	told    chan struct{}   // closed when the component was told that its session has ended
+	told    chan struct{}   // closed when the worker was told that its session has ended
 	ctx     context.Context // ends with the session
 	cancel  context.CancelFunc
 	answers waits[*wire.Call]
@@ -34,7 +34,7 @@ type agent struct {
 	preloads  preloads
 	delivered atomic.Pointer[engine.Request]  // the newest delivery
 	responded atomic.Pointer[engine.Response] // the newest response
-	lender    atomic.Pointer[stream]          // of a component in this process, or nil: see large.go
+	lender    atomic.Pointer[stream]          // of a worker in this process, or nil: see large.go
 
 	lasting  bool            // the session may continue at the next server
 	early    map[string]bool // the types whose requests are delivered before their commit
@@ -78,9 +78,9 @@ func newAgent(s *Server, h *wire.Hello, secret []byte) *agent {
 	return a
 }
 
-// attach serves the component over c until c ends, in the place of the
+// attach serves the worker over c until c ends, in the place of the
 // connection before. When c was its last, and none comes within the grace, the
-// component has failed; when c was silent, it has failed at once.
+// worker has failed; when c was silent, it has failed at once.
 func (a *agent) attach(c net.Conn, r *bufio.Reader, w wire.Welcome, peer uint64) {
 	a.mu.Lock()
 	if a.conn != nil {
@@ -105,14 +105,14 @@ func (a *agent) attach(c net.Conn, r *bufio.Reader, w wire.Welcome, peer uint64)
 	a.mu.Unlock()
 	switch {
 	case left || a.ctx.Err() != nil:
-	case errors.Is(err, wire.ErrMalformed), last && isTimeout(err): // a component may be back before its malformed frame counts
+	case errors.Is(err, wire.ErrMalformed), last && isTimeout(err): // a worker may be back before its malformed frame counts
 		a.fail(err)
 	case last:
 		a.s.owned.Go(func() { a.await(turn, err) })
 	}
 }
 
-// await gives the component the grace to come back.
+// await gives the worker the grace to come back.
 func (a *agent) await(turn uint64, cause error) {
 	grace := time.NewTimer(a.s.cfg.Grace)
 	defer grace.Stop()
@@ -129,7 +129,7 @@ func (a *agent) await(turn uint64, cause error) {
 	}
 }
 
-// fail declares the component failed.
+// fail declares the worker failed.
 func (a *agent) fail(cause error) {
 	a.s.cfg.Logger.Warn("engine server: a worker failed", "component", a.name, "session", a.session.Number(), "cause", cause)
 	if err := a.s.eng.FailWithin(a.s.ctx, a.session); err == nil {
@@ -139,7 +139,7 @@ func (a *agent) fail(cause error) {
 	}
 }
 
-// watch stops the agent when the component's session has ended.
+// watch stops the agent when the worker's session has ended.
 func (a *agent) watch() {
 	defer close(a.told)
 	var why wire.Fenced
@@ -165,7 +165,7 @@ func (a *agent) watch() {
 	a.mu.Lock()
 	c, left := a.conn, a.left
 	a.mu.Unlock()
-	if c == nil || left { // the answer to Leave is on its way: the component ends the connection
+	if c == nil || left { // the answer to Leave is on its way: the worker ends the connection
 		return
 	}
 	if a.stream.farewell(c, why) && why.Call != 0 {
@@ -174,14 +174,14 @@ func (a *agent) watch() {
 	_ = c.Close()
 }
 
-// end stops the agent, and ends all waits for its component. The engine may begin such a wait during a join that then fails.
+// end stops the agent, and ends all waits for its worker. The engine may begin such a wait during a join that then fails.
 func (a *agent) end() {
 	a.cancel()
 	a.answers.end()
 	a.syncs.end()
 }
 
-// introduce tells the component of members that come and go, which knows those of
+// introduce tells the worker of members that come and go, which knows those of
 // before, until its session ends.
 func (a *agent) introduce(known *engine.Members) {
 	for {
@@ -200,7 +200,7 @@ func (a *agent) introduce(known *engine.Members) {
 	}
 }
 
-// event queues an event for the component. It is sent when the record at p is committed.
+// event queues an event for the worker. It is sent when the record at p is committed.
 func (a *agent) event(e wire.Event, p engine.Position) {
 	if (mutant.Is(mutant.AnswersFirst) && e.Op == wire.EventDeliver || mutant.Is(mutant.ForgetLast) && e.Op == wire.EventForget) && !a.admitted.Load() {
 		time.AfterFunc(linger, func() { a.event(e, p) })
@@ -290,7 +290,7 @@ func (a *agent) Forget(id engine.Actor) {
 	a.event(wire.Event{Op: wire.EventForget, Actor: id}, a.last())
 }
 
-// Begun implements engine.Handler from the component's reports. It may miss an attempt that
+// Begun implements engine.Handler from the worker's reports. It may miss an attempt that
 // begins at this moment; the dispatcher allows for that.
 func (a *agent) Begun(r *engine.Request) (since time.Time, ok bool) {
 	a.mu.Lock()
@@ -333,7 +333,7 @@ func (a *agent) ask(ctx context.Context, e wire.Event) (*engine.Outcome, error) 
 	}
 }
 
-// Sync implements engine.Distant: the component has then taken and answered all that was
+// Sync implements engine.Distant: the worker has then taken and answered all that was
 // queued before.
 func (a *agent) Sync() <-chan struct{} {
 	n, done := a.syncs.add()

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// An agent takes the calls of its component in order, so a call that reads a distant store holds up all later calls.
+// An agent takes the calls of its worker in order, so a call that reads a distant store holds up all later calls.
 // The agent therefore tells the engine of the calls that have arrived, and the engine reads for them side by side.
 
 // aheadReader is implemented by a Host whose reads may take a round trip.

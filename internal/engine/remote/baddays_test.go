@@ -18,7 +18,7 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// virtualSite has servers and components in memory, on virtual time. It is the remote.Dialer of its newest server.
+// virtualSite has servers and workers in memory, on virtual time. It is the remote.Dialer of its newest server.
 type virtualSite struct {
 	*testing.T
 	host    *memnet.Host
@@ -70,7 +70,7 @@ func (s *virtualSite) serve(eng remote.Host) (stop func()) {
 	}
 }
 
-func (s *virtualSite) join(name string, options ...func(*remote.Client)) *dispatch.Component {
+func (s *virtualSite) join(name string, options ...func(*remote.Client)) *dispatch.Worker {
 	client, err := remote.Connect(s.Context(), s, s.options)
 	s.must(err)
 	for _, set := range options {
@@ -86,8 +86,8 @@ func (s *virtualSite) join(name string, options ...func(*remote.Client)) *dispat
 	return c
 }
 
-// comesBackLate serves the data after twice the default of the parameter rejoin, and requires that the component joins.
-func (s *virtualSite) comesBackLate(d *memdisk.Disk, c *dispatch.Component) {
+// comesBackLate serves the data after twice the default of the parameter rejoin, and requires that the worker joins.
+func (s *virtualSite) comesBackLate(d *memdisk.Disk, c *dispatch.Worker) {
 	time.Sleep(12 * time.Minute)
 	defer s.serve(s.open(d))()
 	time.Sleep(time.Minute)
@@ -105,7 +105,7 @@ func TestWaitForDataHasNoLimit(t *testing.T) {
 	})
 }
 
-// A component that has refused other data keeps waiting while their server is stopped for the repair.
+// A worker that has refused other data keeps waiting while their server is stopped for the repair.
 func TestRejoinOutlastsTheRepairOfOtherData(t *testing.T) {
 	onVirtualSite(t, func(s *virtualSite) {
 		disk := memdisk.New(1)
@@ -120,7 +120,7 @@ func TestRejoinOutlastsTheRepairOfOtherData(t *testing.T) {
 	})
 }
 
-// blockable is an engine that can give the component "worker" an answer whose record is never committed.
+// blockable is an engine that can give the worker "worker" an answer whose record is never committed.
 type blockable struct {
 	remote.Host
 	remote.Examined

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// take handles a frame of the component. When the session has ended, or the server ends,
+// take handles a frame of the worker. When the session has ended, or the server ends,
 // nothing is taken any more.
 func (a *agent) take(f wire.Frame) error {
 	select {
@@ -65,7 +65,7 @@ func (a *agent) take(f wire.Frame) error {
 	return wire.ErrMalformed
 }
 
-// trace records the events of the component's dispatcher at the server's position. It drops
+// trace records the events of the worker's dispatcher at the server's position. It drops
 // those that depend on a rejected outcome.
 func (a *agent) trace(events []trace.Event) {
 	if a.s.trace == nil {
@@ -227,7 +227,7 @@ func (a *agent) send(c *wire.Call) {
 // reply queues the answer to c. It leaves when all that it may tell of counts.
 func (a *agent) reply(c *wire.Call, r *wire.Reply, err error) {
 	if err != nil && a.interrupted() {
-		return // the component asks the next server
+		return // the worker asks the next server
 	}
 	if r.At == 0 && c.Op != wire.OpTail {
 		r.At = a.session.Last()
@@ -237,7 +237,7 @@ func (a *agent) reply(c *wire.Call, r *wire.Reply, err error) {
 }
 
 // outcomeFollows reports whether c's sender waits for an outcome that is still to come. That of a derived id may be
-// known already, and is then sent before the reply. A request that was delivered to the sender's own component may
+// known already, and is then sent before the reply. A request that was delivered to the sender's own worker may
 // run on the sender's goroutine, which needs the reply first, unless it begins early.
 func (a *agent) outcomeFollows(c *wire.Call) bool {
 	if c.Op != wire.OpSend || !c.Effects.Awaited || len(c.Effects.Requests) != 1 {
@@ -269,11 +269,11 @@ func (a *agent) act(c *wire.Call, r *wire.Reply) (err error) {
 	case wire.OpAttach:
 		err = s.Attach(c.ID)
 	case wire.OpLoad:
-		r.Cells, err = s.Load(a.ctx, c.Actor)
+		r.Fields, err = s.Load(a.ctx, c.Actor)
 	case wire.OpLookup:
 		r.Value, r.OK, err = s.Lookup(a.ctx, c.Actor, c.Key)
 	case wire.OpScan:
-		r.Cells, err = s.Scan(a.ctx, c.Actor, c.Key.Cell, c.From, c.Limit)
+		r.Fields, err = s.Scan(a.ctx, c.Actor, c.Key.Field, c.From, c.Limit)
 	case wire.OpReminders:
 		r.Reminders, err = s.Reminders(a.ctx, c.Actor)
 	case wire.OpGiveBack:
@@ -388,7 +388,7 @@ func serveReport(ctx context.Context, o engine.Operator, q *engine.Inquiry) ([]b
 	return b, err
 }
 
-// tail reads the next part of a tail. If there is none, it waits as long as the component
+// tail reads the next part of a tail. If there is none, it waits as long as the worker
 // has asked.
 func (a *agent) tail(c *wire.Call, r *wire.Reply) error {
 	var f engine.EventFilter

@@ -27,11 +27,11 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 )
 
-// SocketName is the name of the socket for components in a data directory that
+// SocketName is the name of the socket for workers in a data directory that
 // is served.
 const SocketName = socket.EngineName
 
-// defaultRejoin is for how long a component tries to join again when its server
+// defaultRejoin is for how long a worker tries to join again when its server
 // went away.
 const defaultRejoin = 5 * time.Minute
 
@@ -322,7 +322,7 @@ func (c *Client) shake(conn net.Conn, token string, hello []byte) error {
 	return nil
 }
 
-// refused is the error of a server that does not take a component.
+// refused is the error of a server that does not take a worker.
 type refused struct {
 	server uint64
 	later  bool             // it may take it later
@@ -337,8 +337,8 @@ func (r *refused) Error() string { return r.err.Error() }
 func (r *refused) Unwrap() error { return r.err }
 
 // Join implements engine.Engine. It waits for a server as Open does, and for the end of a
-// session that a component of the same name has there.
-func (c *Client) Join(ctx context.Context, m engine.Component, h engine.Handler) (engine.Session, error) {
+// session that a worker of the same name has there.
+func (c *Client) Join(ctx context.Context, m engine.Worker, h engine.Handler) (engine.Session, error) {
 	hello, lister := c.helloOf(m, h)
 	conn, r, w, err := c.reach(ctx, hello)
 	if err != nil {
@@ -354,7 +354,7 @@ func (c *Client) Join(ctx context.Context, m engine.Component, h engine.Handler)
 }
 
 // helloOf returns the Hello of a join, and the handler as a lister if the session is to outlive its server.
-func (c *Client) helloOf(m engine.Component, h engine.Handler) (wire.Hello, engine.Lister) {
+func (c *Client) helloOf(m engine.Worker, h engine.Handler) (wire.Hello, engine.Lister) {
 	hello := wire.Hello{Member: m, Process: c.process}
 	lister, lasting := h.(engine.Lister)
 	if !lasting || c.rejoin == 0 {

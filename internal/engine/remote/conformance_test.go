@@ -113,7 +113,7 @@ func listen(t *testing.T, s *remote.Server, dir string) (url string) {
 	return "pawl:" + dir
 }
 
-// TestConformance holds the engine, as components elsewhere see it, to the suite
+// TestConformance holds the engine, as workers elsewhere see it, to the suite
 // that every engine must pass.
 func TestConformance(t *testing.T) {
 	enginetest.Run(t, func(*testing.T) enginetest.Harness { return newHarness("unix", "process") })

@@ -10,7 +10,7 @@ import (
 )
 
 // One frame does not wait for its commit: the delivery of a request that begins early
-// (engine.Type.ActionsOnly), to a component in the server's process. If the record is lost, the next
+// (engine.Type.ActionsOnly), to a worker in the server's process. If the record is lost, the next
 // server refuses the session (engine.Claim.Heard). That is why other processes get no early
 // deliveries: their sessions are to outlive a server that dies.
 
@@ -22,7 +22,7 @@ type lingering interface {
 	LingerBriefly()
 }
 
-// earlyTypes returns the types whose requests are delivered early to a component.
+// earlyTypes returns the types whose requests are delivered early to a worker.
 func (s *Server) earlyTypes(h *wire.Hello) (types map[string]bool) {
 	for i := range h.Member.Types {
 		if t := &h.Member.Types[i]; t.ActionsOnly && h.Process == s.cfg.Process {

@@ -14,11 +14,11 @@ import (
 )
 
 // A call is fatal if a panic during it has ended the engine. The next server has the same bug, so it must not get that call (decision 215).
-// The server names the call in its last frame to the component. The next step depends on the sender:
+// The server names the call in its last frame to the worker. The next step depends on the sender:
 //
 //   - A client or an operator gets an error, and the session continues without the call.
-//   - Later frames may depend on the call of an attempt, and any component would make it again. So the next server gets the earlier
-//     frames and a pause of the actor, and then the session ends as in a crash. The component joins again.
+//   - Later frames may depend on the call of an attempt, and any worker would make it again. So the next server gets the earlier
+//     frames and a pause of the actor, and then the session ends as in a crash. The worker joins again.
 
 // fatal returns nil unless a panic has ended the engine.
 func (s *Server) fatal() (f *bug.Fatal) {
@@ -28,7 +28,7 @@ func (s *Server) fatal() (f *bug.Fatal) {
 	return f
 }
 
-// awaitCommit is stream.ready. Its error closes the connection, so after a panic it waits until the component has its last frame.
+// awaitCommit is stream.ready. Its error closes the connection, so after a panic it waits until the worker has its last frame.
 func (a *agent) awaitCommit(ctx context.Context, p engine.Position) error {
 	err := a.session.Wait(ctx, p)
 	if _, isPanic := errors.AsType[*bug.Panic](err); isPanic || err != nil && ctx.Err() == nil && a.s.fatal() != nil {
@@ -40,7 +40,7 @@ func (a *agent) awaitCommit(ctx context.Context, p engine.Position) error {
 	return err
 }
 
-// awaitHangUp lets the component close the connection. A component whose write fails reads no more, and would miss the last frame.
+// awaitHangUp lets the worker close the connection. A worker whose write fails reads no more, and would miss the last frame.
 func (a *agent) awaitHangUp() {
 	select {
 	case a.serving <- struct{}{}:

@@ -18,12 +18,12 @@ import (
 
 const (
 	probeEvery  = 50 * time.Millisecond // at most, for each host
-	probeKeeper = 5 * time.Second       // between two probes of the keeper
+	probeLeader = 5 * time.Second       // between two probes of the leader
 )
 
-// finder is the Dialer for several hosts of which one is the keeper. It has a probe waiting
-// in the Lobby of each standby, so it learns of a new keeper at once, also if the previous
-// one hangs. Of two hosts that both answer, the one with the higher epoch is the keeper.
+// finder is the Dialer for several hosts of which one is the leader. It has a probe waiting
+// in the Lobby of each standby, so it learns of a new leader at once, also if the previous
+// one hangs. Of two hosts that both answer, the one with the higher epoch is the leader.
 type finder struct {
 	route Route
 	hosts []*probed
@@ -31,8 +31,8 @@ type finder struct {
 	owned sync.WaitGroup
 
 	mu     sync.Mutex
-	keeper *probed       // nil: none has answered yet
-	moved  chan struct{} // closed and replaced when keeper changes
+	leader *probed       // nil: none has answered yet
+	moved  chan struct{} // closed and replaced when leader changes
 }
 
 // probed is a host with the result of its last probe, which finder.mu guards.
@@ -57,9 +57,9 @@ func openHosts(ctx context.Context, u *url.URL, o engine.Options) (*Client, erro
 	return find(ctx, clients, o)
 }
 
-// ConnectHosts is Connect for several hosts of which one is the keeper, each with a dialer
-// of its own. It is for the process of one of these hosts, whose client joins whichever data the keeper has: the
-// first keeper that it meets may be one of hosts on the wrong directories.
+// ConnectHosts is Connect for several hosts of which one is the leader, each with a dialer
+// of its own. It is for the process of one of these hosts, whose client joins whichever data the leader has: the
+// first leader that it meets may be one of hosts on the wrong directories.
 func ConnectHosts(ctx context.Context, hosts []Dialer, o engine.Options) (*Client, error) {
 	var clients []*Client
 	for _, d := range hosts {
@@ -74,7 +74,7 @@ func ConnectHosts(ctx context.Context, hosts []Dialer, o engine.Options) (*Clien
 	return c, err
 }
 
-// find returns a client of the keeper among the servers of clients.
+// find returns a client of the leader among the servers of clients.
 func find(ctx context.Context, clients []*Client, o engine.Options) (*Client, error) {
 	life, stop := context.WithCancel(context.Background())
 	f := &finder{stop: stop, moved: make(chan struct{})}
@@ -114,7 +114,7 @@ func (f *finder) watch(ctx context.Context, h *probed) {
 		}
 		deposed := f.note(h, epoch, err)
 		if deposed != nil || err != nil && final(err) {
-			next = time.After(probeKeeper)
+			next = time.After(probeLeader)
 		} else if errors.Is(err, handshake.ErrOlder) {
 			next = time.After(olderPause)
 		}
@@ -126,18 +126,18 @@ func (f *finder) watch(ctx context.Context, h *probed) {
 	}
 }
 
-// note records the result of a probe. If the host has answered as the keeper, it returns a
+// note records the result of a probe. If the host has answered as the leader, it returns a
 // channel that is closed when another one has.
 func (f *finder) note(h *probed, epoch uint64, err error) (deposed <-chan struct{}) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	h.epoch, h.err = epoch, err
-	if err == nil && (f.keeper == nil || epoch > f.keeper.epoch) {
+	if err == nil && (f.leader == nil || epoch > f.leader.epoch) {
 		close(f.moved)
-		f.keeper, f.moved = h, make(chan struct{})
+		f.leader, f.moved = h, make(chan struct{})
 		f.route.Move(h.client.dial)
 	}
-	if err != nil || f.keeper != h {
+	if err != nil || f.leader != h {
 		return nil
 	}
 	return f.moved
@@ -146,14 +146,14 @@ func (f *finder) note(h *probed, epoch uint64, err error) (deposed <-chan struct
 // Dial implements Dialer.
 func (f *finder) Dial(ctx context.Context) (net.Conn, string, error) {
 	conn, token, err := f.route.Dial(ctx)
-	if errors.Is(err, ErrNoKeeper) {
+	if errors.Is(err, ErrNoLeader) {
 		err = f.explain()
 	}
 	return conn, token, err
 }
 
-// explain returns why no host has answered as the keeper. If most hosts reject this client or are too old, it
-// is the error of one of those: the others cannot have a keeper without them.
+// explain returns why no host has answered as the leader. If most hosts reject this client or are too old, it
+// is the error of one of those: the others cannot have a leader without them.
 func (f *finder) explain() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
@@ -186,7 +186,7 @@ type Dialer interface {
 	Dial(ctx context.Context) (conn net.Conn, token string, err error)
 }
 
-// Connect is Open for an engine whose server a dialer finds. When the server ends, or has moved, the component
+// Connect is Open for an engine whose server a dialer finds. When the server ends, or has moved, the worker
 // resumes its session at the next one. It waits for that server without a limit: a process that ended would be restarted,
 // and would then create empty data in the place of missing ones.
 func Connect(ctx context.Context, d Dialer, o engine.Options) (*Client, error) {

@@ -8,7 +8,7 @@ import (
 	"testing"
 )
 
-// TestFinderFollowsEpochs: a deposed keeper that wakes does not win its components back, but
+// TestFinderFollowsEpochs: a deposed leader that wakes does not win its workers back, but
 // hosts that begin again with older data are found.
 func TestFinderFollowsEpochs(t *testing.T) {
 	a, b := &probed{client: &Client{addr: "a"}}, &probed{client: &Client{addr: "b"}}
@@ -17,15 +17,15 @@ func TestFinderFollowsEpochs(t *testing.T) {
 		host   *probed
 		epoch  uint64
 		err    error
-		keeper *probed
+		leader *probed
 	}{{a, 5, nil, a}, {b, 0, io.EOF, a}, {b, 6, nil, b}, {a, 5, nil, b}, {b, 0, io.EOF, b}, {a, 1, nil, a}} {
-		if f.note(step.host, step.epoch, step.err); f.keeper != step.keeper {
-			t.Fatalf("step %d: the keeper is %s", i, f.keeper.client.addr)
+		if f.note(step.host, step.epoch, step.err); f.leader != step.leader {
+			t.Fatalf("step %d: the keeper is %s", i, f.leader.client.addr)
 		}
 	}
 }
 
-// TestRouteEndsDial: an attempt to connect to a keeper that hangs ends when the route moves.
+// TestRouteEndsDial: an attempt to connect to a leader that hangs ends when the route moves.
 func TestRouteEndsDial(t *testing.T) {
 	var r Route
 	r.Move(func(ctx context.Context) (net.Conn, string, error) {

@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/internal/test/kit/localtest"
 )
 
-// slow is a component that stops reading at its first delivery, until it is let go.
+// slow is a worker that stops reading at its first delivery, until it is let go.
 type slow struct {
 	*sink
 	gate chan struct{}
@@ -28,10 +28,10 @@ func (s *slow) Deliver(d engine.Delivery) {
 	s.sink.Deliver(d)
 }
 
-// TestSlowComponent: a component that reads nothing while more comes for it than
+// TestSlowWorker: a worker that reads nothing while more comes for it than
 // may be on its way disturbs nobody, is not failed while its process lives, and
 // gets all of it in the end, in order.
-func TestSlowComponent(t *testing.T) {
+func TestSlowWorker(t *testing.T) {
 	_, url := serve(t, localtest.New("process").Open(t, engine.Options{App: "world"}), "unix", remote.ServerConfig{App: "world", Heartbeat: 30 * time.Second})
 	join := func(name, typ string, h engine.Handler) engine.Session {
 		eng, err := engine.Open(t.Context(), url, engine.Options{App: "world"})
@@ -43,7 +43,7 @@ func TestSlowComponent(t *testing.T) {
 		if typ != "" {
 			types = []engine.Type{{Name: typ, Methods: []engine.Method{{Name: "go"}}}}
 		}
-		s, err := eng.Join(t.Context(), engine.Component{Name: name, Types: types}, h)
+		s, err := eng.Join(t.Context(), engine.Worker{Name: name, Types: types}, h)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -136,7 +136,7 @@ func (i *intruder) ends(t *testing.T) {
 	}
 }
 
-// TestWildFrames: a component that breaks the protocol after its handshake is
+// TestWildFrames: a worker that breaks the protocol after its handshake is
 // failed, and a replayed handshake gives nothing; others are served.
 func TestWildFrames(t *testing.T) {
 	_, url := serve(t, localtest.New("process").Open(t, engine.Options{App: "world"}), "tcp",
@@ -147,11 +147,11 @@ func TestWildFrames(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = eng.Close() })
-	observer, err := eng.Join(t.Context(), engine.Component{Name: "observer"}, newSink())
+	observer, err := eng.Join(t.Context(), engine.Worker{Name: "observer"}, newSink())
 	if err != nil {
 		t.Fatal(err)
 	}
-	hello := wire.Hello{Member: engine.Component{Name: "wild"}}
+	hello := wire.Hello{Member: engine.Worker{Name: "wild"}}
 	var known wire.Welcome
 	for name, b := range map[string][]byte{
 		"a number too far":   wire.Append(nil, wire.Frame{Kind: wire.KindCall, Seq: 7, Body: []byte{0xa0}}),

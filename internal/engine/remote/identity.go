@@ -12,17 +12,17 @@ import (
 // A client remembers the origin of the data that it has joined first, and joins no others. A server that has
 // started before its disk was mounted would else acknowledge work that is gone when the disk is back.
 
-// Identified is a Host that compares its data with those that a component has known.
+// Identified is a Host that compares its data with those that a worker has known.
 type Identified interface {
 	// Recognizes reports whether the data have that origin. If not, the engine tells its operators.
-	Recognizes(component string, known engine.Origin) bool
+	Recognizes(worker string, known engine.Origin) bool
 }
 
 // errOtherData is temporary, since the right data may come back.
 var errOtherData = &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf(
 	"%w, for example because a server started without its disk: start the servers on the right data; if you gave up that data on purpose, restart this process", engine.ErrOtherData)}
 
-// isStranger reports whether the sender of a Hello has known other data. A mere probe only looks for the keeper.
+// isStranger reports whether the sender of a Hello has known other data. A mere probe only looks for the leader.
 func (s *Server) isStranger(h *wire.Hello) bool {
 	eng, ok := s.eng.(Identified)
 	return ok && h.Known != nil && (!h.Probe || h.Export) && !eng.Recognizes(h.Member.Name, *h.Known)

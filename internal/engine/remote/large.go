@@ -12,7 +12,7 @@ import (
 // The body of a call lacks the values of its large results (engine.Result.Compressed). The outbox keeps them beside the body, since their
 // form depends on the server, which may change before the call is answered (decision 244):
 //
-//	the server of this process   gets their indexes, and takes the values from the component's queue, without a copy
+//	the server of this process   gets their indexes, and takes the values from the worker's queue, without a copy
 //	another server               gets their frames, behind the body
 
 // mostLargeBytes bounds the values beside one body, so that each of those forms fits into a frame. A larger call is encoded whole.
@@ -104,7 +104,7 @@ const (
 	largeLent
 )
 
-// hostingDialer is a Dialer whose process may be the keeper.
+// hostingDialer is a Dialer whose process may be the leader.
 type hostingDialer interface {
 	// Server returns the server that runs in this process, or nil.
 	Server() *Server
@@ -120,7 +120,7 @@ func (s *session) chooseLargeForm() largeForm {
 	return largeAsFrames
 }
 
-// borrow lets the agent of a session read the queue of its component. It returns false if the session has ended.
+// borrow lets the agent of a session read the queue of its worker. It returns false if the session has ended.
 func (s *Server) borrow(session uint64, from *stream) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

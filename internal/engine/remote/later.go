@@ -8,10 +8,10 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// A component with shards has a session with each, and all end together. So the session with a shard that is away must not end: it
+// A worker with shards has a session with each, and all end together. So the session with a shard that is away must not end: it
 // waits for that shard, before its join and after it.
 
-// ConnectLater is Connect for the shard o.Shard, and does not wait for its server. Away reports whether a shard has no working keeper
+// ConnectLater is Connect for the shard o.Shard, and does not wait for its server. Away reports whether a shard has no working leader
 // while another shard has one.
 func ConnectLater(d Dialer, o engine.Options, away func(shard int) bool) *Client {
 	c := dialingClient(d, o)
@@ -33,7 +33,7 @@ func (c *Client) anyAway() bool {
 
 // JoinLater is Join for a client of ConnectLater, and returns at once. The calls of the session wait until it has joined. The channel
 // gets the result of the join, and after an error the session has ended.
-func (c *Client) JoinLater(m engine.Component, h engine.Handler) (engine.Session, <-chan error) {
+func (c *Client) JoinLater(m engine.Worker, h engine.Handler) (engine.Session, <-chan error) {
 	hello, lister := c.helloOf(m, h)
 	s := newSession(c, m, h, lister, &wire.Welcome{Origin: c.shard.Origin})
 	s.setLink(false)

@@ -23,7 +23,7 @@ func (c *Client) Shard() engine.Shard { return c.shard }
 // HasGroups implements engine.Grouped.
 func (s *session) HasGroups() bool { return s.groups }
 
-// Line is a connection to the keeper of a shard, outside of sessions. Its messages do not wait until records are visible. One
+// Line is a connection to the leader of a shard, outside of sessions. Its messages do not wait until records are visible. One
 // goroutine may send while another receives.
 type Line struct {
 	conn net.Conn

@@ -19,7 +19,7 @@ import (
 	"github.com/pawl-go/pawl/internal/test/kit/localtest"
 )
 
-// sink is a component that hosts A and never answers: it counts deliveries.
+// sink is a worker that hosts A and never answers: it counts deliveries.
 type sink struct {
 	delivered chan engine.Delivery
 	responses chan engine.Response
@@ -142,7 +142,7 @@ func TestLinkCutAndBack(t *testing.T) {
 	_, url := serve(t, h.Open(t, engine.Options{App: "world"}), "tcp", remote.ServerConfig{App: "world", Grace: time.Minute})
 	eng, cut := through(t, url)
 	host := newSink()
-	s, err := eng.Join(t.Context(), engine.Component{Name: "a", Types: hosting}, host)
+	s, err := eng.Join(t.Context(), engine.Worker{Name: "a", Types: hosting}, host)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -166,14 +166,14 @@ func TestLinkCutAndBack(t *testing.T) {
 	}
 }
 
-// TestFailedAfterTheGrace: a component that does not come back is failed, its
+// TestFailedAfterTheGrace: a worker that does not come back is failed, its
 // work moves, and what it still does is refused.
 func TestFailedAfterTheGrace(t *testing.T) {
 	h := localtest.New("process")
 	_, url := serve(t, h.Open(t, engine.Options{App: "world"}), "tcp", remote.ServerConfig{App: "world", Grace: 20 * time.Millisecond, Heartbeat: time.Minute})
 	eng, cut := through(t, url)
 	lost, next := newSink(), newSink()
-	s, err := eng.Join(t.Context(), engine.Component{Name: "a", Types: hosting}, lost)
+	s, err := eng.Join(t.Context(), engine.Worker{Name: "a", Types: hosting}, lost)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -187,7 +187,7 @@ func TestFailedAfterTheGrace(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = direct.Close() })
-	if _, err := direct.Join(t.Context(), engine.Component{Name: "b", Types: hosting}, next); err != nil {
+	if _, err := direct.Join(t.Context(), engine.Worker{Name: "b", Types: hosting}, next); err != nil {
 		t.Fatal(err)
 	}
 	cut.dark.Store(true)
@@ -270,7 +270,7 @@ func TestStrangers(t *testing.T) {
 	}
 }
 
-// TestTokenStaysHome: a component joins without TLS, and its token is not in what it sends.
+// TestTokenStaysHome: a worker joins without TLS, and its token is not in what it sends.
 func TestTokenStaysHome(t *testing.T) {
 	_, url := serve(t, localtest.New("process").Open(t, engine.Options{App: "world"}), "tcp", remote.ServerConfig{App: "world"})
 	addr, query, _ := strings.Cut(strings.TrimPrefix(url, "pawl://"), "?")
@@ -284,17 +284,17 @@ func TestTokenStaysHome(t *testing.T) {
 	go func() { // it passes on one connection
 		var sent bytes.Buffer
 		defer func() { passed <- sent.String() }()
-		component, err := l.Accept()
+		worker, err := l.Accept()
 		if err != nil {
 			return
 		}
 		server, err := new(net.Dialer).DialContext(context.Background(), "tcp", addr)
 		if err != nil {
-			_ = component.Close()
+			_ = worker.Close()
 			return
 		}
-		go func() { _, _ = io.Copy(component, server); _ = component.Close() }()
-		_, _ = io.Copy(server, io.TeeReader(component, &sent))
+		go func() { _, _ = io.Copy(worker, server); _ = worker.Close() }()
+		_, _ = io.Copy(server, io.TeeReader(worker, &sent))
 		_ = server.Close()
 	}()
 	eng, err := engine.Open(t.Context(), "pawl://"+l.Addr().String()+"?"+query, engine.Options{App: "world", NoWait: true})

@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// openLists has the lists of invocations that a component is reading, by their numbers.
+// openLists has the lists of invocations that a worker is reading, by their numbers.
 type openLists struct{ byNumber sync.Map }
 
 type openList struct {

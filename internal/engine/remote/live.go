@@ -13,7 +13,7 @@ import (
 // changesWait bounds a server's wait for changes, since it does not hear that a reader has gone.
 const changesWait = 30 * time.Second
 
-// previews are copies of those that a component shows, for the next server. The mutex is taken after
+// previews are copies of those that a worker shows, for the next server. The mutex is taken after
 // that of the permits, and before that of the outbox.
 type previews struct {
 	sync.Mutex

@@ -36,7 +36,7 @@ func followOverARestart(s *stage) {
 		return enginetest.Value("")
 	})
 	s.Node()
-	f, err := new(live.Hub).Follow(s.client.Component, actorA, "log", "")
+	f, err := new(live.Hub).Follow(s.client.Worker, actorA, "log", "")
 	if err != nil {
 		s.Fatal(err)
 	}

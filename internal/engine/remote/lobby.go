@@ -13,10 +13,10 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// holdProbe is how long a standby lets a probe wait for it to become the keeper.
+// holdProbe is how long a standby lets a probe wait for it to become the leader.
 const holdProbe = helloTimeout - time.Second
 
-// Lobby receives the components at a host that is the keeper at times, and a standby at
+// Lobby receives the workers at a host that is the leader at times, and a standby at
 // others. It is safe for concurrent use.
 type Lobby struct {
 	// Tokens and Last are as in ServerConfig. They are set before the lobby is used.
@@ -30,12 +30,12 @@ type Lobby struct {
 	changed chan struct{} // closed and replaced with server
 }
 
-// NewLobby returns the lobby of a standby. Components must know the token, unless it is empty.
+// NewLobby returns the lobby of a standby. Workers must know the token, unless it is empty.
 func NewLobby(app, token string) *Lobby {
 	return &Lobby{app: app, token: token, changed: make(chan struct{})}
 }
 
-// LeadTo passes the components that connect from now on to a server; nil: they are rejected.
+// LeadTo passes the workers that connect from now on to a server; nil: they are rejected.
 func (l *Lobby) LeadTo(s *Server) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -91,7 +91,7 @@ type Surveyed struct {
 }
 
 // Survey asks each host of a URL, pawl://H1:PORT,H2:PORT,H3:PORT, for the end of its journal. It needs no
-// keeper, and waits for no host that is down.
+// leader, and waits for no host that is down.
 func Survey(ctx context.Context, u *url.URL, o engine.Options) []Surveyed {
 	hosts := strings.Split(u.Host, ",")
 	answers := make([]Surveyed, len(hosts))

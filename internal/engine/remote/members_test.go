@@ -21,7 +21,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// asking counts what the components behind it ask a server and wait for.
+// asking counts what the workers behind it ask a server and wait for.
 type asking struct {
 	net.Listener
 	n atomic.Int64
@@ -61,9 +61,9 @@ func newAsking(t *testing.T, server string) *asking {
 	return a
 }
 
-// introduce shakes hands with a component and the server, and passes on the component's hello.
-func introduce(component, server net.Conn) error {
-	h, err := handshake.Greet(component, wire.Protocol, []byte("secret"), false)
+// introduce shakes hands with a worker and the server, and passes on the worker's hello.
+func introduce(worker, server net.Conn) error {
+	h, err := handshake.Greet(worker, wire.Protocol, []byte("secret"), false)
 	if err != nil {
 		return err
 	}
@@ -77,7 +77,7 @@ func introduce(component, server net.Conn) error {
 	return err
 }
 
-// forward passes on the frames of a component.
+// forward passes on the frames of a worker.
 func (a *asking) forward(out io.Writer, in io.Reader) {
 	for {
 		f, err := wire.Read(in, wire.BodyLimit)
@@ -94,7 +94,7 @@ func (a *asking) forward(out io.Writer, in io.Reader) {
 	}
 }
 
-// TestOneRoundTripForACall: a component knows from memory who hosts a type and which
+// TestOneRoundTripForACall: a worker knows from memory who hosts a type and which
 // methods there are. It sends the request, and asks for nothing else.
 func TestOneRoundTripForACall(t *testing.T) {
 	_, url := serve(t, localtest.New("process").Open(t, engine.Options{App: "gates"}), "tcp", remote.ServerConfig{App: "gates"})

@@ -21,7 +21,7 @@ func TestCallersHearWhatIsMissing(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = eng.Close() })
-	s, err := eng.Join(t.Context(), engine.Component{Name: "client"}, newSink())
+	s, err := eng.Join(t.Context(), engine.Worker{Name: "client"}, newSink())
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -24,7 +24,7 @@ var inboxActor = engine.Actor{Type: "A", ID: "a"}
 
 const inboxClients = 64
 
-func seenKey(id string) engine.Key { return engine.Key{Cell: "seen", Entry: id, InMap: true} }
+func seenKey(id string) engine.Key { return engine.Key{Field: "seen", Entry: id, InMap: true} }
 
 func newInbox(s *stage) *inbox {
 	put := func(x *enginetest.Scene) dispatch.Result {
@@ -149,7 +149,7 @@ func TestAKeyOfAnOperatorIsNotNew(t *testing.T) {
 			b.warm()
 			b.hasSeen(b.fill(1, "1")...)
 			b.warm()
-			b.mute() // the component does not hear of the next edit from this server
+			b.mute() // the worker does not hear of the next edit from this server
 			op, ctx := b.operator()
 			b.must(op.Write(ctx, inboxActor, []engine.Write{{Key: seenKey("unheard"), Value: []byte("1")}}))
 			b.restart()

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// outbox numbers the frames of a component, and keeps those that the next server needs. A
+// outbox numbers the frames of a worker, and keeps those that the next server needs. A
 // server may die after it has acknowledged a frame, so a call is kept until its answer, and
 // a frame without an answer until a later frame has one.
 type outbox struct {

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// A call of an actor in the caller's own component takes two round trips, and waits for no lazy message.
+// A call of an actor in the caller's own worker takes two round trips, and waits for no lazy message.
 func TestCallOfOwnActorDoesNotLinger(t *testing.T) {
 	perform(t, "killed", func(s *stage) {
 		n := s.Node("A")
@@ -17,7 +17,7 @@ func TestCallOfOwnActorDoesNotLinger(t *testing.T) {
 		for i, ctx := range []context.Context{s.Context(), s.Context(), context.WithoutCancel(s.Context())} {
 			s.settle()
 			late := time.AfterFunc(4*latency+latency/2, func() {})
-			_, err := n.Component.Call(ctx, call)
+			_, err := n.Worker.Call(ctx, call)
 			if s.must(err); !late.Stop() && i > 0 { // the first call loads the actor
 				s.Errorf("call %d took more than two round trips", i)
 			}

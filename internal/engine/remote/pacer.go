@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// A server takes the calls of a component in order, so the records of open runs wait behind each start that has left before them.
+// A server takes the calls of a worker in order, so the records of open runs wait behind each start that has left before them.
 // Therefore a burst of starts leaves in batches. A probe (probe.go) precedes the last start of a batch, and its receipt lets the next
 // batch leave. So only the engine's lag delays a batch. The size of a batch grows with the time for which each record waits anyway, for
 // its commit and for the network. See decision 200.

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// The state of an actor may grow over many records, so a component must be able to read more than one frame holds. The server therefore sends a
+// The state of an actor may grow over many records, so a worker must be able to read more than one frame holds. The server therefore sends a
 // large message in parts. Each part has its own deadline, so a slow network does not make the message look like silence either.
 
 const (

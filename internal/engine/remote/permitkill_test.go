@@ -62,7 +62,7 @@ func stayReady() error {
 	return err
 }
 
-// serveLimits serves a directory with a durability. It declares no living component failed.
+// serveLimits serves a directory with a durability. It declares no living worker failed.
 func serveLimits(args []string) error {
 	eng, err := engine.Open(context.Background(), "local:"+args[0]+"?durability="+args[1], engine.Options{App: "world", Logger: silent})
 	if err != nil {
@@ -127,7 +127,7 @@ func countVisitors(t *testing.T, r io.Reader, full chan<- struct{}) {
 	t.Logf("%d kills, %d visits", *kills, visits)
 }
 
-// Three components and their server are killed. The bank never has too many visitors, and is full
+// Three workers and their server are killed. The bank never has too many visitors, and is full
 // again after each kill, so no permit has leaked.
 func TestLimitOverKills(t *testing.T) {
 	platform.NeedUnixSockets(t)

@@ -11,11 +11,11 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// reuseFor is how long a component uses a permit for one run after another, as far as its
+// reuseFor is how long a worker uses a permit for one run after another, as far as its
 // engine.Grant allows. The server counts it as running meanwhile, so the limit holds.
 const reuseFor = 20 * time.Millisecond
 
-// permits are those that a component has asked its server for. The mutex is taken after the
+// permits are those that a worker has asked its server for. The mutex is taken after the
 // dispatcher's, and before that of the outbox.
 type permits struct {
 	sync.Mutex
@@ -169,7 +169,7 @@ func (s *session) endReuse(x *permit) {
 }
 
 // movePermits calls restart with the granted permits, for the listing to another server, and then
-// asks that server for the others. It grants none before it has the listings of all components.
+// asks that server for the others. It grants none before it has the listings of all workers.
 func (s *session) movePermits(restart func([]wire.HeldPermit)) {
 	s.permits.Lock()
 	defer s.permits.Unlock()
@@ -188,7 +188,7 @@ func (s *session) movePermits(restart func([]wire.HeldPermit)) {
 	}
 }
 
-// acquire asks the engine for the component's permit with number n.
+// acquire asks the engine for the worker's permit with number n.
 func (a *agent) acquire(n uint64, p *engine.Permit) error {
 	if p == nil || a.permits[n] != nil || p.Check() != nil {
 		return wire.ErrMalformed

@@ -62,9 +62,9 @@ func (s *session) answers(body []byte) error {
 // Recalled implements engine.Poster.
 func (s *session) Recalled(a engine.Actor) { s.post(&wire.Call{Op: wire.OpRecalled, Actor: a}) }
 
-// suspects are the actors of a component of which a posted outcome was refused, or whose
-// state was changed from outside, until the component has said that it knows. Until then
-// the server rejects the outcomes that the component posts for them.
+// suspects are the actors of a worker of which a posted outcome was refused, or whose
+// state was changed from outside, until the worker has said that it knows. Until then
+// the server rejects the outcomes that the worker posts for them.
 type suspects struct {
 	sync.Mutex
 	refused map[engine.Actor]bool // false: only the state was changed
@@ -92,7 +92,7 @@ func (s *suspects) has(a engine.Actor) bool {
 	return there
 }
 
-// suspicious reports whether a component's messages about an actor depend on a rejected
+// suspicious reports whether a worker's messages about an actor depend on a rejected
 // outcome.
 func (s *suspects) suspicious(actor string) bool {
 	s.Lock()
@@ -108,7 +108,7 @@ func (s *suspects) suspicious(actor string) bool {
 // answerBodies has the byte of each answer at its place.
 var answerBodies = []byte{engine.Recorded: byte(engine.Recorded), engine.Refused: byte(engine.Refused), engine.Undone: byte(engine.Undone)}
 
-// posted records an outcome that the component does not wait for.
+// posted records an outcome that the worker does not wait for.
 func (a *agent) posted(c *wire.Call, upon bool) error {
 	if c.Op != wire.OpFinish || c.Outcome == nil {
 		return wire.ErrMalformed
@@ -132,7 +132,7 @@ func (a *agent) answerPost(c *wire.Call, answer engine.Answer) {
 	}
 	a.ends(c.By)
 	a.stream.add(message{kind: wire.KindAnswers, body: answerBodies[answer : answer+1], after: a.session.Last(), lazy: true})
-	// Only a later request can wait for the answer, or a caller in the same component. A request that is delivered
+	// Only a later request can wait for the answer, or a caller in the same worker. A request that is delivered
 	// from now on takes the answer along.
 	r, own := a.delivered.Load(), a.responded.Load()
 	if answer != engine.Recorded || r == nil || r.ID != c.By.ID || r.Step != c.By.Step || own != nil && own.ID == c.By.ID {

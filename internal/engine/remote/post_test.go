@@ -109,7 +109,7 @@ func newBusy(t *testing.T) *busy {
 	return b
 }
 
-// begin starts the component; the instance of A/a is there.
+// begin starts the worker; the instance of A/a is there.
 func (b *busy) begin() {
 	b.n = b.Node("None")
 	b.Node()
@@ -142,7 +142,7 @@ func (b *busy) holds(want string) {
 }
 
 // TestNextRunsAhead: a busy actor runs on while its outcomes are on their way, and nothing
-// that rests on them leaves the component before they count.
+// that rests on them leaves the worker before they count.
 func TestNextRunsAhead(t *testing.T) {
 	b := newBusy(t)
 	b.On("A.asks", func(s *enginetest.Scene) dispatch.Result {
@@ -207,7 +207,7 @@ func TestOperatorEndsWhatRestsInBetween(t *testing.T) {
 					return nil
 				}
 				b.h.set(nil)
-				ended, cancel := context.WithCancel(t.Context()) // the component is not heard before this returns
+				ended, cancel := context.WithCancel(t.Context()) // the worker is not heard before this returns
 				cancel()
 				return s.Operator().Cancel(ended, by.ID, "not wanted", force)
 			})
@@ -239,7 +239,7 @@ func TestStateChangedFromOutside(t *testing.T) {
 			return nil
 		}
 		b.h.set(nil)
-		mark := engine.Write{Key: engine.Key{Cell: "mark"}, Value: []byte("!")}
+		mark := engine.Write{Key: engine.Key{Field: "mark"}, Value: []byte("!")}
 		return s.Operator().Write(t.Context(), engine.Actor{Type: "A", ID: "a"}, []engine.Write{mark})
 	})
 	for _, p := range all {
@@ -248,9 +248,9 @@ func TestStateChangedFromOutside(t *testing.T) {
 	b.holds("1 2 3! 4!")
 }
 
-// TestOneByOneAfterALoss: when a component was lost, what had run upon outcomes that were
+// TestOneByOneAfterALoss: when a worker was lost, what had run upon outcomes that were
 // on their way is not known. It is waited for one by one then, so that what has ended the
-// component, if one of these did, is counted as lost the next time.
+// worker, if one of these did, is counted as lost the next time.
 func TestOneByOneAfterALoss(t *testing.T) {
 	b := newBusy(t)
 	b.On("A.add", func(s *enginetest.Scene) dispatch.Result {
@@ -282,7 +282,7 @@ func TestOneByOneAfterALoss(t *testing.T) {
 }
 
 // TestBusyActorInTrouble: one actor is told of much, and in any order disks are full,
-// operators end, pause and write, and components die. Each tell that was not cancelled is
+// operators end, pause and write, and workers die. Each tell that was not cancelled is
 // handled once and in order, and the trace is allowed.
 func TestBusyActorInTrouble(t *testing.T) {
 	rounds := 20
@@ -343,7 +343,7 @@ func trouble(t *testing.T, seed uint64) {
 		case 0, 1:
 			_ = op.Cancel(t.Context(), all[i-acts.IntN(min(i, 20)+1)].ID(), "", acts.IntN(2) == 0) // it may have ended
 		case 2:
-			_ = op.Write(t.Context(), engine.Actor{Type: "A", ID: "a"}, []engine.Write{{Key: engine.Key{Cell: "mark"}}})
+			_ = op.Write(t.Context(), engine.Actor{Type: "A", ID: "a"}, []engine.Write{{Key: engine.Key{Field: "mark"}}})
 		case 3:
 			host.Kill()
 			host = b.Node()

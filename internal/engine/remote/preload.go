@@ -7,9 +7,9 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// A component has to load the state of an actor that has just been placed on it. That is a round trip, whose reply waits for
+// A worker has to load the state of an actor that has just been placed on it. That is a round trip, whose reply waits for
 // a commit. So the agent reads the state while the delivery waits for its own commit, and sends both together
-// (engine.Delivery.State). The delivery never waits for the read: without a state the component loads it as usual.
+// (engine.Delivery.State). The delivery never waits for the read: without a state the worker loads it as usual.
 
 const (
 	mostPreloads   = 256      // reads that wait; further deliveries leave without a state
@@ -28,7 +28,7 @@ type preload struct {
 	changes  uint64          // at the time of the delivery
 }
 
-// wantsState reports whether somebody waits for a request whose actor is not in the component's memory. A workflow has no state.
+// wantsState reports whether somebody waits for a request whose actor is not in the worker's memory. A workflow has no state.
 func wantsState(d *engine.Delivery) bool {
 	return d.Placed && d.Request.Kind != engine.KindTell && d.Request.Method != engine.WorkflowMethod
 }
@@ -49,11 +49,11 @@ func (a *agent) preload() {
 			if a.session.Committed(p.after) { // the delivery has left, or is about to
 				continue
 			}
-			cells, err := a.session.Load(a.ctx, p.delivery.Request.Actor)
-			// A later change is not committed when the delivery leaves, so the component must not see it.
+			fields, err := a.session.Load(a.ctx, p.delivery.Request.Actor)
+			// A later change is not committed when the delivery leaves, so the worker must not see it.
 			unchanged := a.preloads.changes.Load() == p.changes
-			if err == nil && unchanged && sizeOf(cells) <= preloadedBytes {
-				p.delivery.Preloaded.Store(&engine.State{Cells: cells})
+			if err == nil && unchanged && sizeOf(fields) <= preloadedBytes {
+				p.delivery.Preloaded.Store(&engine.State{Fields: fields})
 			}
 		case <-a.ctx.Done():
 			return
@@ -61,9 +61,9 @@ func (a *agent) preload() {
 	}
 }
 
-func sizeOf(cells []engine.Cell) (n int) {
-	for i := range cells {
-		n += len(cells[i].Cell) + len(cells[i].Value)
+func sizeOf(fields []engine.Field) (n int) {
+	for i := range fields {
+		n += len(fields[i].Field) + len(fields[i].Value)
 	}
 	return n
 }

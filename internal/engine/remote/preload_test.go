@@ -39,18 +39,18 @@ func (s *slowSession) Wait(ctx context.Context, p engine.Position) error {
 	return s.Lasting.Wait(ctx, p)
 }
 
-func (s *slowSession) Load(ctx context.Context, a engine.Actor) ([]engine.Cell, error) {
+func (s *slowSession) Load(ctx context.Context, a engine.Actor) ([]engine.Field, error) {
 	s.beforeLoad()
 	return s.Lasting.Load(ctx, a)
 }
 
-// loadCounter counts the states that a component asks for.
+// loadCounter counts the states that a worker asks for.
 type loadCounter struct {
 	engine.Session
 	loads *atomic.Int32
 }
 
-func (s loadCounter) Load(ctx context.Context, a engine.Actor) ([]engine.Cell, error) {
+func (s loadCounter) Load(ctx context.Context, a engine.Actor) ([]engine.Field, error) {
 	s.loads.Add(1)
 	return s.Session.Load(ctx, a)
 }
@@ -74,8 +74,8 @@ func TestStateComesWithTheFirstDelivery(t *testing.T) {
 				store := func(value string) {
 					if value != "" {
 						ctx, cancel := context.WithCancel(s.Context())
-						cancel() // it does not wait for the component
-						_ = operator.Write(ctx, engine.Actor{Type: "A", ID: "a"}, []engine.Write{{Key: engine.Key{Cell: "all"}, Value: []byte(value)}})
+						cancel() // it does not wait for the worker
+						_ = operator.Write(ctx, engine.Actor{Type: "A", ID: "a"}, []engine.Write{{Key: engine.Key{Field: "all"}, Value: []byte(value)}})
 					}
 				}
 				var reads, loads atomic.Int32

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// A *probe* is a beat of a component that has a body. The server sends a *receipt* as soon as it has taken all frames before the
+// A *probe* is a beat of a worker that has a body. The server sends a *receipt* as soon as it has taken all frames before the
 // probe: a beat whose body has the lag of the server and the time of its commits, as varints of nanoseconds. Unlike a reply, a receipt
 // waits for no commit.
 
@@ -91,7 +91,7 @@ func (m *lagMeter) turn(waits bool) {
 	m.since, m.waits = now, waits
 }
 
-// takeBeat handles the body of a beat: a receipt in a component, and a probe in a server. The reader writes the receipt itself,
+// takeBeat handles the body of a beat: a receipt in a worker, and a probe in a server. The reader writes the receipt itself,
 // since the writer may be waiting for a commit.
 func (s *stream) takeBeat(c net.Conn, body []byte, m *lagMeter) error {
 	switch {

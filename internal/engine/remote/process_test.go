@@ -30,7 +30,7 @@ func hostA(args []string) error {
 		return err
 	}
 	h := newSink()
-	s, err := eng.Join(ctx, engine.Component{Name: "child", Types: hosting}, h)
+	s, err := eng.Join(ctx, engine.Worker{Name: "child", Types: hosting}, h)
 	if err != nil {
 		return err
 	}
@@ -43,7 +43,7 @@ func hostA(args []string) error {
 	return nil
 }
 
-// family is a server, a component in another process that has a request, and
+// family is a server, a worker in another process that has a request, and
 // one in this process that could take it over.
 type family struct {
 	child *rig.Child
@@ -62,7 +62,7 @@ func newFamily(t *testing.T, cfg remote.ServerConfig) *family {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = eng.Close() })
-	client, err := eng.Join(t.Context(), engine.Component{Name: "client"}, newSink())
+	client, err := eng.Join(t.Context(), engine.Worker{Name: "client"}, newSink())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -72,13 +72,13 @@ func newFamily(t *testing.T, cfg remote.ServerConfig) *family {
 		t.Fatal(err)
 	}
 	f.child.Says("delivered")
-	if _, err := eng.Join(t.Context(), engine.Component{Name: "other", Types: hosting}, f.other); err != nil {
+	if _, err := eng.Join(t.Context(), engine.Worker{Name: "other", Types: hosting}, f.other); err != nil {
 		t.Fatal(err)
 	}
 	return f
 }
 
-// moved waits until the request of the child is at the other component, and
+// moved waits until the request of the child is at the other worker, and
 // logs how long it took.
 func (f *family) moved(t *testing.T, fail func(pid int) error) {
 	t.Helper()
@@ -93,16 +93,16 @@ func (f *family) moved(t *testing.T, fail func(pid int) error) {
 	}
 }
 
-// TestKilledComponent: the work of a process that dies moves after the grace, and does
+// TestKilledWorker: the work of a process that dies moves after the grace, and does
 // not wait for the heartbeat timeout.
-func TestKilledComponent(t *testing.T) {
+func TestKilledWorker(t *testing.T) {
 	f := newFamily(t, remote.ServerConfig{Heartbeat: time.Hour})
 	f.moved(t, system.Kill)
 }
 
-// TestStoppedComponent: a process that hangs is fenced after the heartbeat
+// TestStoppedWorker: a process that hangs is fenced after the heartbeat
 // timeout, and nothing that it does when it wakes counts.
-func TestStoppedComponent(t *testing.T) {
+func TestStoppedWorker(t *testing.T) {
 	f := newFamily(t, remote.ServerConfig{Heartbeat: 4 * time.Second}) // the others are to be heard on a busy machine
 	f.moved(t, system.Pause)
 	if _, err := fmt.Fprintln(f.child.In); err != nil {

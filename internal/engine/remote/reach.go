@@ -16,16 +16,16 @@ import (
 const (
 	// quietFor is how long reach waits before it says so, and sayEvery how often it does then.
 	quietFor, sayEvery = time.Second, time.Minute
-	// putOffFor bounds how long a server that answers may put a component off. The usual
-	// cause is the session that the component's process of before has left behind, or is
+	// putOffFor bounds how long a server that answers may put a worker off. The usual
+	// cause is the session that the worker's process of before has left behind, or is
 	// still draining.
 	putOffFor = time.Minute
 	// olderPause is the time between two greetings to a server of an older release, which logs each.
 	olderPause = time.Second
 )
 
-// reach greets the server until it takes the component, refuses it for good, or ctx ends:
-// a component may start before its server.
+// reach greets the server until it takes the worker, refuses it for good, or ctx ends:
+// a worker may start before its server.
 func (c *Client) reach(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 	began := time.Now()
 	say, answered := began.Add(quietFor), time.Time{}

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/test/kit/localtest"
 )
 
-// TestOpenWaitsForItsServer: a component may start before its server, whose directory may
+// TestOpenWaitsForItsServer: a worker may start before its server, whose directory may
 // not be there yet. A caller that does not wait gets the cause.
 func TestOpenWaitsForItsServer(t *testing.T) {
 	dir := t.TempDir()
@@ -72,7 +72,7 @@ func (c cue) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// TestJoinWaitsForItsOldSession: a component that was killed and started again under its
+// TestJoinWaitsForItsOldSession: a worker that was killed and started again under its
 // name is taken when its old session has ended, and not beside it.
 func TestJoinWaitsForItsOldSession(t *testing.T) {
 	_, url := serve(t, localtest.New("process").Open(t, engine.Options{App: "world"}), "tcp", remote.ServerConfig{App: "world"})
@@ -85,7 +85,7 @@ func TestJoinWaitsForItsOldSession(t *testing.T) {
 			t.Fatal(err)
 		}
 		t.Cleanup(func() { _ = eng.Close() })
-		return eng.Join(ctx, engine.Component{Name: "a", Types: hosting}, newSink())
+		return eng.Join(ctx, engine.Worker{Name: "a", Types: hosting}, newSink())
 	}
 	first, err := join(t.Context(), "pawl://"+c.Addr().String()+"?"+query)
 	if err != nil {
@@ -119,7 +119,7 @@ func (*failsThenHangs) String() string { return "nowhere" }
 func (d *failsThenHangs) Dial(ctx context.Context) (net.Conn, string, error) {
 	if !d.tried {
 		d.tried = true
-		return nil, "", remote.ErrNoKeeper
+		return nil, "", remote.ErrNoLeader
 	}
 	d.cancel()
 	return nil, "", ctx.Err()
@@ -128,7 +128,7 @@ func (d *failsThenHangs) Dial(ctx context.Context) (net.Conn, string, error) {
 func TestGivingUpNamesTheCause(t *testing.T) {
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	if _, err := remote.Connect(ctx, &failsThenHangs{cancel: cancel}, engine.Options{}); !errors.Is(err, remote.ErrNoKeeper) {
+	if _, err := remote.Connect(ctx, &failsThenHangs{cancel: cancel}, engine.Options{}); !errors.Is(err, remote.ErrNoLeader) {
 		t.Error(err)
 	}
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// resumeFor is how long a component keeps its session without a server. A server that it
+// resumeFor is how long a worker keeps its session without a server. A server that it
 // cannot reach may have declared it failed, and its methods learn of that only then.
 const resumeFor = 15 * time.Second
 
@@ -78,9 +78,9 @@ func (s *session) newStream(w *wire.Welcome) *stream {
 	return &stream{silence: time.Duration(w.Heartbeat), wake: make(chan struct{}, 1), take: s.take, joins: true, receipt: s.pacer.receipt, collect: func() { s.sendNotes(nil) }}
 }
 
-// mayRejoin reports whether the component may join again after the error that has ended its
-// session. It may not if its only server has declared it failed. Where the keeper can move it
-// always may: the fault may have been the keeper's, which would else end every component.
+// mayRejoin reports whether the worker may join again after the error that has ended its
+// session. It may not if its only server has declared it failed. Where the leader can move it
+// always may: the fault may have been the leader's, which would else end every worker.
 func (s *session) mayRejoin(err error) bool {
 	switch r, isRefusal := errors.AsType[*refused](err); {
 	case errors.Is(err, wire.ErrMalformed):
@@ -105,7 +105,7 @@ func (s *session) Rejoin() time.Duration {
 }
 
 // comeBack connects to the session's server or to the next one. It tries often, since the
-// next server keeps all components waiting for this one.
+// next server keeps all workers waiting for this one.
 func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 	limit := s.out.stream.silence
 	if s.lister != nil {
@@ -115,7 +115,7 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 	defer release()
 	hello := wire.Hello{
 		Resume: true, Session: s.Number(), Secret: s.secret, Received: s.out.stream.received(), Process: s.c.process,
-		Member: s.member.Component, Joined: s.member.Joined, Server: s.server, Opening: s.epoch, Heard: s.Last(), Recorded: s.out.recorded,
+		Member: s.member.Worker, Joined: s.member.Joined, Server: s.server, Opening: s.epoch, Heard: s.Last(), Recorded: s.out.recorded,
 	}
 	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
 		conn, r, w, err := s.c.greet(ctx, hello)
@@ -194,11 +194,11 @@ func (s *session) askWithin(ctx context.Context, d time.Duration, c *wire.Call) 
 	return wire.Reply{}, &engine.Error{Code: engine.ErrOutcomeUnknown, Err: fmt.Errorf("the server has not answered: %w", context.Cause(ctx))}
 }
 
-// leaveWait is how long a component that leaves waits for a server. If it leaves without
+// leaveWait is how long a worker that leaves waits for a server. If it leaves without
 // one, the next server waits for it in vain.
 const leaveWait = 300 * time.Millisecond
 
-// leaveWaitInDeployment replaces leaveWait after a drain, where the keeper can move. A deployment often has a hand-over at that moment.
+// leaveWaitInDeployment replaces leaveWait after a drain, where the leader can move. A deployment often has a hand-over at that moment.
 const leaveWaitInDeployment = 2 * time.Second
 
 // Die ends the session as the death of its process would: the server declares it failed.

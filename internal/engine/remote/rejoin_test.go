@@ -105,7 +105,7 @@ func (r *restarts) start() {
 func (r *restarts) startAnew() {
 	r.t.Helper()
 	eng := r.harness.Crash(r.t)
-	if _, err := eng.Join(r.t.Context(), engine.Component{Name: "embedded"}, newSink()); err != nil {
+	if _, err := eng.Join(r.t.Context(), engine.Worker{Name: "embedded"}, newSink()); err != nil {
 		r.t.Fatal(err)
 	}
 	r.serve(eng)
@@ -118,7 +118,7 @@ func (r *restarts) serve(eng engine.Engine) {
 	r.cut.redirect(url)
 }
 
-// TestRejoin: a server goes away with calls in flight, and the next one has no sessions. The component joins
+// TestRejoin: a server goes away with calls in flight, and the next one has no sessions. The worker joins
 // again; each interrupted step is run again once its code has returned, not before; the
 // waits of clients continue, and each call counts once.
 func TestRejoin(t *testing.T) {
@@ -177,7 +177,7 @@ func TestRejoin(t *testing.T) {
 	}
 }
 
-// TestRejoinGivesUp: when no server comes for as long as it may try, a component
+// TestRejoinGivesUp: when no server comes for as long as it may try, a worker
 // ends; at once if it must not try.
 func TestRejoinGivesUp(t *testing.T) {
 	for name, params := range map[string]string{"after a while": "&rejoin=300ms", "at once": "&rejoin=0s"} {
@@ -203,7 +203,7 @@ func TestRejoinGivesUp(t *testing.T) {
 	}
 }
 
-// TestFailedDoesNotRejoin: a component that a living server has declared failed
+// TestFailedDoesNotRejoin: a worker that a living server has declared failed
 // ends.
 func TestFailedDoesNotRejoin(t *testing.T) {
 	r := newRestarts(t)
@@ -213,7 +213,7 @@ func TestFailedDoesNotRejoin(t *testing.T) {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = eng.Close() })
-	observer, err := eng.Join(t.Context(), engine.Component{Name: "observer"}, newSink())
+	observer, err := eng.Join(t.Context(), engine.Worker{Name: "observer"}, newSink())
 	if err != nil {
 		t.Fatal(err)
 	}

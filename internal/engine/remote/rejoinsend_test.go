@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote"
 )
 
-// endingSession ends at its first request or look-up. Its component joins again.
+// endingSession ends at its first request or look-up. Its worker joins again.
 type endingSession struct {
 	engine.Session
 	server  *remote.Server

@@ -15,8 +15,8 @@ import (
 // process tells this process from others: see engine.Claim.Home.
 var process = engine.Random()
 
-// isHome returns engine.Claim.Home. The keeper of a shard often changes while its process lives, for balance or after an outage. The
-// next keeper then has to wait for that process too, whose sessions with all shards would otherwise end.
+// isHome returns engine.Claim.Home. The leader of a shard often changes while its process lives, for balance or after an outage. The
+// next leader then has to wait for that process too, whose sessions with all shards would otherwise end.
 func (s *Server) isHome(h *wire.Hello) bool { return h.Process == s.cfg.Process && s.shard.Count < 2 }
 
 // resume lets a session continue over another connection. It may come from an earlier server.
@@ -29,7 +29,7 @@ func (s *Server) resume(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 		a = newAgent(s, h, h.Secret)
 		a.lasting, a.listing = true, true
 		session, err := s.eng.Resume(s.ctx, engine.Claim{
-			Member: engine.Member{Component: h.Member, Session: h.Session, Joined: h.Joined},
+			Member: engine.Member{Worker: h.Member, Session: h.Session, Joined: h.Joined},
 			Secret: h.Secret, Home: s.isHome(h), Epoch: h.Opening, Heard: h.Heard, Recorded: h.Recorded,
 		}, a)
 		if err != nil {
@@ -79,7 +79,7 @@ func (a *agent) takeListing(f wire.Frame) error {
 		}
 	}
 	if a.session.List(a.ctx, l.Actors) != nil {
-		a.silence() // the session has ended, and watch tells the component
+		a.silence() // the session has ended, and watch tells the worker
 		return nil  //nolint:nilerr // see above
 	}
 	a.admitted.Store(true)
@@ -90,7 +90,7 @@ func (a *agent) takeListing(f wire.Frame) error {
 	return nil
 }
 
-// number returns the number of the component's next frame, and whether an earlier server has
+// number returns the number of the worker's next frame, and whether an earlier server has
 // recorded it.
 func (a *agent) number() (n uint64, recorded bool) {
 	if len(a.again) == 0 {
@@ -138,7 +138,7 @@ func (a *agent) confirm(kind wire.Kind, c *wire.Call) {
 }
 
 // interrupted reports whether the server or its engine has ended. An error may be due to
-// that, so the agent then answers nothing more: the component asks the next server.
+// that, so the agent then answers nothing more: the worker asks the next server.
 func (a *agent) interrupted() bool {
 	if a.s.ctx.Err() == nil && !a.session.Interrupted() {
 		return false

@@ -38,7 +38,7 @@ func TestResume(t *testing.T) {
 	}
 }
 
-// nested starts a call of A/a that calls B/b on another component. It stops before that call.
+// nested starts a call of A/a that calls B/b on another worker. It stops before that call.
 func (s *stage) nested() *dispatch.Wait {
 	s.Node("A")
 	s.Node("B")
@@ -240,7 +240,7 @@ var callScenes = []scene{
 		ctx, cancel := context.WithTimeout(s.Context(), time.Millisecond)
 		defer cancel()
 		defer time.AfterFunc(2*time.Second, func() { s.Error("the caller still waits") }).Stop()
-		_, err := s.client.Component.Tell(ctx, dispatch.Call{To: actorA, Method: "add"})
+		_, err := s.client.Worker.Tell(ctx, dispatch.Call{To: actorA, Method: "add"})
 		s.is(string(engine.CodeOf(err)), "outcome_unknown")
 	}},
 	{"an idle actor is released", faults{mutant.ReleaseLate}, func(s *stage) {

@@ -126,8 +126,8 @@ func TestResumeManyActors(t *testing.T) {
 	})
 }
 
-// TestResumeAfterLostRecords: if the journal has lost records that a component has seen, the
-// component does not continue on its instances. It joins again.
+// TestResumeAfterLostRecords: if the journal has lost records that a worker has seen, the
+// worker does not continue on its instances. It joins again.
 func TestResumeAfterLostRecords(t *testing.T) {
 	for _, lost := range []string{"a call", "a posted outcome"} {
 		t.Run(lost, func(t *testing.T) {
@@ -176,10 +176,10 @@ func TestResumeAfterLostRecords(t *testing.T) {
 	}
 }
 
-// hear returns when all components have received the frames that the server has queued.
+// hear returns when all workers have received the frames that the server has queued.
 func (r *restarts) hear(t *testing.T) {
 	t.Helper()
-	s, err := r.eng.Join(t.Context(), engine.Component{Name: "operator"}, nil)
+	s, err := r.eng.Join(t.Context(), engine.Worker{Name: "operator"}, nil)
 	if err == nil {
 		err = s.Operator().Purge(t.Context(), engine.Actor{Type: "No", ID: "actor"}) // it asks them first
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 func setAll(value string) []engine.Write {
-	return []engine.Write{{Key: engine.Key{Cell: "all"}, Value: []byte(value)}}
+	return []engine.Write{{Key: engine.Key{Field: "all"}, Value: []byte(value)}}
 }
 
 // act begins an act of the client's operator. The function waits for its success.
@@ -75,7 +75,7 @@ var operatorScenes = []scene{
 		s.Node()
 		s.client.Ask("A/a", "add", "x")
 		s.mute()
-		purged := s.act(func(op engine.Operator) error { return op.Purge(s.Context(), actorA) }) // it asks the components first
+		purged := s.act(func(op engine.Operator) error { return op.Purge(s.Context(), actorA) }) // it asks the workers first
 		outcome := s.begin(engine.Actor{Type: "B", ID: "b"}, "add", "y")
 		s.restart()
 		purged()

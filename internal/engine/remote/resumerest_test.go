@@ -23,11 +23,11 @@ func TestLazyResultPrecedesTheRest(t *testing.T) {
 
 func suspensionWithoutServer(s *stage) {
 	s.On("A."+engine.WorkflowMethod, func(x *enginetest.Scene) dispatch.Result {
-		try, got := x.Inv(), ""
-		try.Run().Main(func() {
-			try.Run().Branch(func(error) { got = chargeAtGate(x) })
-			if nap, err := try.Run().Sleep(try, "nap", time.Now().Add(10*time.Second)); err == nil { //nolint:forbidigo // virtual time
-				_, _, _ = try.Run().Await(try, &dispatch.Join{All: true, Parts: []*dispatch.Question{nap}})
+		attempt, got := x.Inv(), ""
+		attempt.Run().Main(func() {
+			attempt.Run().Branch(func(error) { got = chargeAtGate(x) })
+			if nap, err := attempt.Run().Sleep(attempt, "nap", time.Now().Add(10*time.Second)); err == nil { //nolint:forbidigo // virtual time
+				_, _, _ = attempt.Run().Await(attempt, &dispatch.Join{All: true, Parts: []*dispatch.Question{nap}})
 			}
 		})
 		return enginetest.Value(got)

@@ -7,8 +7,8 @@ import (
 	"sync"
 )
 
-// Route leads to the present keeper of an engine. When the keeper changes, the route ends
-// all connections to the previous one, and all attempts to connect: a keeper that hangs
+// Route leads to the present leader of an engine. When the leader changes, the route ends
+// all connections to the previous one, and all attempts to connect: a leader that hangs
 // would not end them. The zero value leads nowhere. It is safe for concurrent use.
 type Route struct {
 	mu    sync.Mutex
@@ -20,10 +20,10 @@ type Route struct {
 // DialFunc connects to a server, and returns the token that the server requires.
 type DialFunc func(ctx context.Context) (conn net.Conn, token string, err error)
 
-// ErrNoKeeper is the error of a Route that leads nowhere.
-var ErrNoKeeper = errors.New("no process has the engine open yet")
+// ErrNoLeader is the error of a Route that leads nowhere.
+var ErrNoLeader = errors.New("no process has the engine open yet")
 
-// Move makes the route lead to another keeper.
+// Move makes the route lead to another leader.
 func (r *Route) Move(dial DialFunc) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -34,13 +34,13 @@ func (r *Route) Move(dial DialFunc) {
 	r.valid, r.end = context.WithCancel(context.Background())
 }
 
-// Dial connects to the keeper, as a Dialer does.
+// Dial connects to the leader, as a Dialer does.
 func (r *Route) Dial(ctx context.Context) (net.Conn, string, error) {
 	r.mu.Lock()
 	dial, valid := r.dial, r.valid
 	r.mu.Unlock()
 	if dial == nil {
-		return nil, "", ErrNoKeeper
+		return nil, "", ErrNoLeader
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

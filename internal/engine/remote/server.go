@@ -24,7 +24,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/socket"
 )
 
-// Host is an engine that a server can offer: it lets a component be declared
+// Host is an engine that a server can offer: it lets a worker be declared
 // failed. The local engine is one.
 type Host interface {
 	engine.Engine
@@ -32,13 +32,13 @@ type Host interface {
 	FailWithin(ctx context.Context, s engine.Session) error
 }
 
-// ServerConfig says how a server treats components. Zero fields take the default.
+// ServerConfig says how a server treats workers. Zero fields take the default.
 type ServerConfig struct {
 	App       string        // required: the application's name
-	Heartbeat time.Duration // silence after which a component is failed; default 3 s
-	Grace     time.Duration // in which a component whose connection ended may come back; default 250 ms
-	Epoch     uint64        // on one of several hosts: that of the engine, by which components know the newest keeper
-	Gather    time.Duration // in which the components of the last server may resume; default 1 s
+	Heartbeat time.Duration // silence after which a worker is failed; default 3 s
+	Grace     time.Duration // in which a worker whose connection ended may come back; default 250 ms
+	Epoch     uint64        // on one of several hosts: that of the engine, by which workers know the newest leader
+	Gather    time.Duration // in which the workers of the last server may resume; default 1 s
 	Logger    *slog.Logger  // default slog.Default()
 	Process   uint64        // as in engine.Options
 
@@ -53,7 +53,7 @@ type ServerConfig struct {
 // helloTimeout bounds the handshake.
 const helloTimeout = 5 * time.Second
 
-// Server offers an engine to components in other processes. Its methods are
+// Server offers an engine to workers in other processes. Its methods are
 // safe for concurrent use.
 type Server struct {
 	eng   Host
@@ -77,7 +77,7 @@ type Server struct {
 
 // NewServer makes a server of an engine, which stays the caller's.
 //
-// The engine then waits for the components of its last server, and so does its Join: call
+// The engine then waits for the workers of its last server, and so does its Join: call
 // Serve first.
 func NewServer(eng Host, cfg ServerConfig) (*Server, error) {
 	switch {
@@ -114,7 +114,7 @@ func NewServer(eng Host, cfg ServerConfig) (*Server, error) {
 	return s, nil
 }
 
-// Serve takes components that connect to l, until Close. They must prove that they know
+// Serve takes workers that connect to l, until Close. They must prove that they know
 // token, unless it is empty. The server owns l.
 func (s *Server) Serve(l net.Listener, token string) {
 	s.mu.Lock()
@@ -153,7 +153,7 @@ func (s *Server) track(c net.Conn) bool {
 	return true
 }
 
-// Close tells the components that the server ends, and returns when none of its goroutines
+// Close tells the workers that the server ends, and returns when none of its goroutines
 // runs any more. If the engine is closed next, their sessions continue at the next server.
 func (s *Server) Close() error {
 	s.mu.Lock()
@@ -179,7 +179,7 @@ func (s *Server) Close() error {
 	return errors.Join(errs...)
 }
 
-// Fail declares the component of a session failed, as if it had died.
+// Fail declares the worker of a session failed, as if it had died.
 func (s *Server) Fail(session uint64) error {
 	s.mu.Lock()
 	a := s.mu.agents[session]
@@ -201,7 +201,7 @@ func (s *Server) connection(c net.Conn, token string) {
 	hello, err := hearHello(c, token, s.cfg.Tokens)
 	if err != nil {
 		level := slog.LevelDebug
-		if errors.Is(err, handshake.ErrSecret) || errors.Is(err, handshake.ErrVersion) { // it may be a component
+		if errors.Is(err, handshake.ErrSecret) || errors.Is(err, handshake.ErrVersion) { // it may be a worker
 			level = slog.LevelWarn
 		}
 		s.cfg.Logger.Log(s.ctx, level, "engine server: a connection that did not complete the handshake was dropped", "peer", c.RemoteAddr().String(), "error", err)
@@ -246,7 +246,7 @@ func (s *Server) connection(c net.Conn, token string) {
 	}
 }
 
-// hearHello shakes hands with a component, and returns its Hello if it knows the token.
+// hearHello shakes hands with a worker, and returns its Hello if it knows the token.
 func hearHello(c net.Conn, token string, renewed func() []string) (*wire.Hello, error) {
 	if err := c.SetDeadline(time.Now().Add(helloTimeout)); err != nil {
 		return nil, err
@@ -302,10 +302,10 @@ func send(w io.Writer, kind wire.Kind, message any) error {
 	return err
 }
 
-// join makes the component a member, and serves it.
+// join makes the worker a member, and serves it.
 func (s *Server) join(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 	a := newAgent(s, h, newSecret())
-	claim := engine.Claim{Member: engine.Member{Component: h.Member}, Home: s.isHome(h)}
+	claim := engine.Claim{Member: engine.Member{Worker: h.Member}, Home: s.isHome(h)}
 	if a.lasting = h.Process != 0; a.lasting {
 		claim.Secret = a.secret
 	}
@@ -314,7 +314,7 @@ func (s *Server) join(c net.Conn, r *bufio.Reader, h *wire.Hello) error {
 	session, err := s.eng.JoinLasting(ctx, claim, a)
 	if err != nil {
 		a.end()
-		if ctx.Err() != nil { // the component tries again
+		if ctx.Err() != nil { // the worker tries again
 			return unavailable("the engine has not committed the join within %v, because its disk or database is slow or unreachable: %v", helloTimeout, err)
 		}
 		return err

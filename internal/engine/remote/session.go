@@ -13,7 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// session is a component's membership. It outlives connections and servers (reconnect.go).
+// session is a worker's membership. It outlives connections and servers (reconnect.go).
 type session struct {
 	previews previews
 
@@ -59,9 +59,9 @@ var _ interface {
 	engine.Poster
 } = (*session)(nil)
 
-func newSession(c *Client, m engine.Component, h engine.Handler, lister engine.Lister, w *wire.Welcome) *session {
+func newSession(c *Client, m engine.Worker, h engine.Handler, lister engine.Lister, w *wire.Welcome) *session {
 	s := &session{
-		c: c, handler: h, lister: lister, member: engine.Member{Component: m},
+		c: c, handler: h, lister: lister, member: engine.Member{Worker: m},
 		admitted: true,
 		permits:  newPermits(), ids: engine.NewSeries(c.random), origin: w.Origin,
 		fenced: make(chan struct{}), over: make(chan struct{}),
@@ -300,12 +300,12 @@ func (s *session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome,
 }
 
 // Load implements engine.Session.
-func (s *session) Load(ctx context.Context, a engine.Actor) ([]engine.Cell, error) {
+func (s *session) Load(ctx context.Context, a engine.Actor) ([]engine.Field, error) {
 	r, err := s.ask(ctx, &wire.Call{Op: wire.OpLoad, Actor: a})
 	if err != nil {
 		return nil, err
 	}
-	return r.Cells, nil
+	return r.Fields, nil
 }
 
 // Lookup implements engine.Session.
@@ -318,12 +318,12 @@ func (s *session) Lookup(ctx context.Context, a engine.Actor, k engine.Key) ([]b
 }
 
 // Scan implements engine.Session.
-func (s *session) Scan(ctx context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
-	r, err := s.ask(ctx, &wire.Call{Op: wire.OpScan, Actor: a, Key: engine.Key{Cell: cell}, From: from, Limit: limit})
+func (s *session) Scan(ctx context.Context, a engine.Actor, field, from string, limit int) ([]engine.Field, error) {
+	r, err := s.ask(ctx, &wire.Call{Op: wire.OpScan, Actor: a, Key: engine.Key{Field: field}, From: from, Limit: limit})
 	if err != nil {
 		return nil, err
 	}
-	return r.Cells, nil
+	return r.Fields, nil
 }
 
 // Reminders implements engine.Session.

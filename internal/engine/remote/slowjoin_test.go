@@ -23,7 +23,7 @@ func (uncommitting) JoinLasting(ctx context.Context, _ engine.Claim, _ engine.Ha
 	return nil, context.Cause(ctx)
 }
 
-// A refusal that was written after the deadline of the handshake reached the component as "tls: bad record MAC".
+// A refusal that was written after the deadline of the handshake reached the worker as "tls: bad record MAC".
 func TestSlowJoinIsRefusedOverTLS(t *testing.T) {
 	t.Parallel()
 	ca := tlstest.New(t, "ours")
@@ -47,12 +47,12 @@ func TestSlowJoinIsRefusedOverTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer eng.Close()
-	if _, err := eng.Join(t.Context(), engine.Component{Name: "a"}, newSink()); err == nil || !strings.Contains(err.Error(), "has not committed the join") {
+	if _, err := eng.Join(t.Context(), engine.Worker{Name: "a"}, newSink()); err == nil || !strings.Contains(err.Error(), "has not committed the join") {
 		t.Errorf("the join ends with %v", err)
 	}
 }
 
-// abandoning is an engine that gives a join up while an operator's act waits for the joining component.
+// abandoning is an engine that gives a join up while an operator's act waits for the joining worker.
 type abandoning struct {
 	remote.Host
 	synced chan (<-chan struct{})
@@ -72,7 +72,7 @@ func TestAFailedJoinHoldsUpNoOperator(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer eng.Close()
-	if _, err := eng.Join(t.Context(), engine.Component{Name: "a"}, newSink()); err == nil || !strings.Contains(err.Error(), "the join is given up") {
+	if _, err := eng.Join(t.Context(), engine.Worker{Name: "a"}, newSink()); err == nil || !strings.Contains(err.Error(), "the join is given up") {
 		t.Fatalf("the join ends with %v", err)
 	}
 	select {

@@ -19,7 +19,7 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// stage is a server that is replaced, with its components, on virtual time.
+// stage is a server that is replaced, with its workers, on virtual time.
 type stage struct {
 	*enginetest.World
 	ending string // of a server: one of endings
@@ -33,10 +33,10 @@ type stage struct {
 	host    *memnet.Host // of the server
 	addr    atomic.Value
 
-	processes sync.Map                            // *process, by the name of the component
+	processes sync.Map                            // *process, by the name of the worker
 	wrap      func(engine.Session) engine.Session // nil: sessions are not wrapped
 	wrapHost  func(remote.Host) remote.Host       // nil: the engine of a server is not wrapped
-	wrapConn  func(net.Conn) net.Conn             // nil: the connections of components are not wrapped
+	wrapConn  func(net.Conn) net.Conn             // nil: the connections of workers are not wrapped
 	detour    atomic.Int64                        // nanoseconds that are added to the latency
 }
 
@@ -144,10 +144,10 @@ func (s *stage) welcome() {
 }
 
 // operator returns an operator in the server's process, and a context with which it does not
-// wait for components.
+// wait for workers.
 func (s *stage) operator() (engine.Operator, context.Context) {
 	s.settle()
-	session, err := s.eng.Join(s.Context(), engine.Component{Name: "operator"}, nil)
+	session, err := s.eng.Join(s.Context(), engine.Worker{Name: "operator"}, nil)
 	s.must(err)
 	s.must(session.Leave(s.Context()))
 	ctx, cancel := context.WithCancel(s.Context())
@@ -155,7 +155,7 @@ func (s *stage) operator() (engine.Operator, context.Context) {
 	return session.Operator(), ctx
 }
 
-// hostOf returns the host of a component: node1 is the client.
+// hostOf returns the host of a worker: node1 is the client.
 func (s *stage) hostOf(name string) *memnet.Host {
 	p, _ := s.processes.Load(name)
 	return p.(*process).host
@@ -200,7 +200,7 @@ func (s *stage) is(got, want string) {
 	}
 }
 
-// cast is the stage's enginetest.Harness, and its engine: each component gets a process.
+// cast is the stage's enginetest.Harness, and its engine: each worker gets a process.
 type cast struct{ s *stage }
 
 func (c cast) Open(_ *testing.T, o engine.Options) engine.Engine {
@@ -214,7 +214,7 @@ func (c cast) Crash(*testing.T) engine.Engine      { panic("scenes call restart"
 func (c cast) Trace() trace.Recorder               { return c }
 func (c cast) Seen() uint64                        { return 0 }
 
-func (c cast) Join(ctx context.Context, m engine.Component, h engine.Handler) (_ engine.Session, err error) {
+func (c cast) Join(ctx context.Context, m engine.Worker, h engine.Handler) (_ engine.Session, err error) {
 	p := &process{s: c.s, host: c.s.net.Host()}
 	if known, ok := c.s.processes.Load(m.Name); ok {
 		p = known.(*process)
@@ -243,7 +243,7 @@ func (c cast) Close() error {
 	return nil
 }
 
-// process is the process of a component, and its remote.Dialer.
+// process is the process of a worker, and its remote.Dialer.
 type process struct {
 	s      *stage
 	host   *memnet.Host

@@ -13,7 +13,7 @@ import (
 // plan is a workflow that adds its input to a text.
 type plan struct{ ran *string }
 
-func (plan) Load([]engine.Cell) error                          { return nil }
+func (plan) Load([]engine.Field) error                         { return nil }
 func (plan) Writes(dst []engine.Write) ([]engine.Write, error) { return dst, nil }
 func (plan) Recorded()                                         {}
 func (plan) Discard()                                          {}
@@ -40,7 +40,7 @@ func (s *stage) hostPlan(keep time.Duration) *string {
 }
 
 // startPlan returns the wait for the answer to a start. With a key the start asks for a new run.
-func (s *stage) startPlan(c *dispatch.Component, input, key string) func() string {
+func (s *stage) startPlan(c *dispatch.Worker, input, key string) func() string {
 	var started dispatch.Started
 	var err error
 	answered := make(chan struct{})
@@ -65,7 +65,7 @@ func TestAnswerToAStartOutlivesItsServer(t *testing.T) {
 				ran := s.hostPlan(time.Hour)
 				for _, c := range [][3]string{{"a", "", "true"}, {"b", "", "false"}, {"c", "k", "true"}, {"c", "k", "true"}, {"d", "k", "?key_reused"}} {
 					lose(s)
-					answer := s.startPlan(s.client.Component, c[0], c[1])
+					answer := s.startPlan(s.client.Worker, c[0], c[1])
 					s.restart()
 					s.is(answer(), c[2])
 				}
@@ -88,13 +88,13 @@ func TestStartOverAnEndedSessionRunsOnce(t *testing.T) {
 	for _, records := range []bool{false, true} {
 		perform(t, "closed", func(s *stage) {
 			ran := s.hostPlan(time.Second)
-			s.is(s.startPlan(s.client.Component, "a", "")(), "true")
+			s.is(s.startPlan(s.client.Worker, "a", "")(), "true")
 			s.pass(10 * time.Second)
 			s.wrap = func(session engine.Session) engine.Session {
 				s.wrap = nil
 				return slowlyEnding{endingSession{session, s.server, records}}
 			}
-			s.is(s.startPlan(s.Node("None").Component, "b", "")(), "true")
+			s.is(s.startPlan(s.Node("None").Worker, "b", "")(), "true")
 			s.is(*ran, "ab")
 		})
 	}

@@ -31,18 +31,18 @@ type stream struct {
 	take func(wire.Frame) error
 	// splits is true if a large message leaves in parts, and joins if parts may arrive: see parts.go.
 	splits, joins bool
-	// replace returns the message that leaves in place of a message that cannot be encoded, or nil. It is nil in a component, which encodes
+	// replace returns the message that leaves in place of a message that cannot be encoded, or nil. It is nil in a worker, which encodes
 	// its calls before it queues them.
 	replace func(value any, cause error) any
 	// collect queues the messages that are held back until the writer runs. It may be nil.
 	collect func()
 	// receipt handles the answer to a probe. It is nil in a server.
 	receipt func(lag, commit time.Duration)
-	// largeForm is that of the present connection of a component.
+	// largeForm is that of the present connection of a worker.
 	largeForm largeForm
 	ahead     lookout
 	wake      chan struct{} // one slot: there is something to write
-	writing   chan struct{} // has a value during each write; nil in a component, which sends no farewell
+	writing   chan struct{} // has a value during each write; nil in a worker, which sends no farewell
 	busy      atomic.Bool   // the last read from the connection brought a burst of frames
 
 	mu    sync.Mutex
@@ -248,7 +248,7 @@ func isTimeout(err error) bool {
 	return ok && ne.Timeout()
 }
 
-// yieldEvery is the number of frames after which a component lets their goroutines run. Otherwise a burst would
+// yieldEvery is the number of frames after which a worker lets their goroutines run. Otherwise a burst would
 // start a new goroutine for each request, and grow its stack.
 const yieldEvery = 96
 

@@ -20,7 +20,7 @@ type Examined interface {
 	ExamineWith(func() []engine.Finding)
 }
 
-// examineConnections reports the components whose frames do not arrive.
+// examineConnections reports the workers whose frames do not arrive.
 func (s *Server) examineConnections() (found []engine.Finding) {
 	s.mu.Lock()
 	agents := slices.Collect(maps.Values(s.mu.agents))
@@ -28,7 +28,7 @@ func (s *Server) examineConnections() (found []engine.Finding) {
 	slices.SortFunc(agents, func(x, y *agent) int { return cmp.Compare(x.name, y.name) })
 	for _, a := range agents {
 		frames, stalled, after := a.stream.backlog()
-		if stalled < max(stuckAfter, s.cfg.Heartbeat) { // an idle component acknowledges with its heartbeats
+		if stalled < max(stuckAfter, s.cfg.Heartbeat) { // an idle worker acknowledges with its heartbeats
 			continue
 		}
 		cause := "the worker does not read them: read its log, and restart it"

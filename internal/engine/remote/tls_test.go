@@ -27,7 +27,7 @@ func parameters(ca tlsfiles.Authority, own tlsfiles.Pair) string {
 	return "?" + q.Encode()
 }
 
-// TestMutualTLS: with certificates of the authority a component joins, without
+// TestMutualTLS: with certificates of the authority a worker joins, without
 // it does not, and both sides need one.
 func TestMutualTLS(t *testing.T) {
 	ca, other := tlstest.New(t, "ours"), tlstest.New(t, "theirs")
@@ -54,7 +54,7 @@ func TestMutualTLS(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = eng.Close() }()
-	if _, err := eng.Join(t.Context(), engine.Component{Name: "a", Types: hosting}, newSink()); err != nil {
+	if _, err := eng.Join(t.Context(), engine.Worker{Name: "a", Types: hosting}, newSink()); err != nil {
 		t.Fatal(err)
 	}
 	for name, query := range map[string]string{

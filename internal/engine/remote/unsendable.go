@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
 
-// All calls of a component share one session. So a message that cannot be made, sent or read fails only the call that it belongs to, and
+// All calls of a worker share one session. So a message that cannot be made, sent or read fails only the call that it belongs to, and
 // such a delivery parks only its invocation.
 
 // beside answers a call on a goroutine of its own. The engine deals with its own panics, so a panic here has changed nothing.
@@ -24,9 +24,9 @@ func (a *agent) beside(c *wire.Call, answer func()) {
 	})
 }
 
-func failQuery(log *slog.Logger, component string, p *bug.Panic) error {
-	log.Error("remote engine: a bug in Pawl failed a query: report it with this stack", "component", component, "panic", p.Value, "stack", p.Stack)
-	return p.InQuery("at worker " + component)
+func failQuery(log *slog.Logger, worker string, p *bug.Panic) error {
+	log.Error("remote engine: a bug in Pawl failed a query: report it with this stack", "component", worker, "panic", p.Value, "stack", p.Stack)
+	return p.InQuery("at worker " + worker)
 }
 
 // replace is stream.replace.
@@ -52,7 +52,7 @@ func parkUndelivered(s engine.Session, d *engine.Delivery, cause error) {
 func (a *agent) refuseUnreadable(kind wire.Kind, c *wire.Call, cause error) error {
 	refusal := &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf("the server cannot read the request: %w", cause)}
 	switch {
-	case kind != wire.KindCall: // the component then sends the outcome as a call
+	case kind != wire.KindCall: // the worker then sends the outcome as a call
 		a.answerPost(c, engine.Refused)
 	case c.Op == wire.OpAnswered:
 		a.answers.answer(c.N, &wire.Call{Error: wire.ErrorOf(refusal)})

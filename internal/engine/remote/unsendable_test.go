@@ -57,7 +57,7 @@ func TestAMessageThatCannotCrossFailsAlone(t *testing.T) {
 		client, err := remote.Connect(ctx, s, s.options)
 		s.must(err)
 		defer client.Close()
-		session, err := client.Join(ctx, engine.Component{Name: "host", Types: []engine.Type{{Name: "A"}}}, inbox)
+		session, err := client.Join(ctx, engine.Worker{Name: "host", Types: []engine.Type{{Name: "A"}}}, inbox)
 		s.must(err)
 		if _, err := session.Reminders(ctx, actorA); err == nil {
 			s.Error("a reply that cannot be sent has no error")

@@ -18,7 +18,7 @@ const (
 )
 
 // window limits the bytes of frames in flight. Further messages wait unencoded, since the
-// engine or the dispatcher holds their content anyway. So a component that is slow to read
+// engine or the dispatcher holds their content anyway. So a worker that is slow to read
 // costs no more than this, and disturbs nobody. It is more than ackBytes, or both ends
 // would wait.
 const window = 8 << 20
@@ -139,7 +139,7 @@ func (s *stream) put(c net.Conn, b []byte) error {
 // farewellTime bounds each of the two waits of farewell.
 const farewellTime = time.Second
 
-// farewell tells the component why its session has ended, and reports whether that was possible. It gives up behind a write that is stuck.
+// farewell tells the worker why its session has ended, and reports whether that was possible. It gives up behind a write that is stuck.
 // A second write would wait for a mutex in TLS, which no deadline interrupts, and which stops a virtual clock.
 func (s *stream) farewell(c net.Conn, why wire.Fenced) bool {
 	select {

@@ -1,8 +1,8 @@
-// Package shards combines the sessions that a component (a worker or a client) has with each shard into one session.
+// Package shards combines the sessions that a worker or client has with each shard into one session.
 //
-// Each shard is reached over a connection, even if this process serves it, so a component learns only of committed records. One
+// Each shard is reached over a connection, even if this process serves it, so a worker learns only of committed records. One
 // dispatcher can therefore work for all shards without comparing their positions. Shard 0 also has the data that belongs to no actor:
-// the limits, the list of the components, and their queries to each other.
+// the limits, the list of the workers, and their queries to each other.
 //
 // # The files
 //

@@ -18,7 +18,7 @@ const (
 	heldUpAfter = 2 * time.Second
 )
 
-// outages reports whether a shard is away: it has no working keeper, while another shard has one.
+// outages reports whether a shard is away: it has no working leader, while another shard has one.
 type outages struct {
 	away   func(shard int) bool
 	shards int

@@ -24,12 +24,12 @@ type link interface {
 // Log is one shard, as a client of package remote offers it.
 type Log interface {
 	// JoinLater returns a session whose calls wait until it has joined, and a channel that gets the result of the join.
-	JoinLater(engine.Component, engine.Handler) (engine.Session, <-chan error)
+	JoinLater(engine.Worker, engine.Handler) (engine.Session, <-chan error)
 }
 
-// Join makes a component a member of each shard. Away reports whether a shard has no working keeper while another shard has one. Join
-// does not wait for such a shard, which the component joins when it is back.
-func Join(ctx context.Context, logs []Log, away func(shard int) bool, c engine.Component, h engine.Handler) (engine.Session, error) {
+// Join makes a worker a member of each shard. Away reports whether a shard has no working leader while another shard has one. Join
+// does not wait for such a shard, which the worker joins when it is back.
+func Join(ctx context.Context, logs []Log, away func(shard int) bool, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	n := len(logs)
 	s := &session{links: make([]link, n), all: make([]engine.Session, n), outages: outages{away, n}, fenced: make(chan struct{})}
 	results := make(chan joinResult, n)
@@ -124,7 +124,7 @@ func each(n int, do func(int) error) []error {
 	return errs
 }
 
-// end ends all sessions, since the first one has ended. While the component leaves, each session ends by itself.
+// end ends all sessions, since the first one has ended. While the worker leaves, each session ends by itself.
 func (s *session) end(first link) {
 	s.ending.Do(func() {
 		s.first = first
@@ -174,7 +174,7 @@ type lister interface {
 	ListShard(here func(engine.Actor) bool, take func([]engine.ListedActor, []engine.ListedWait))
 }
 
-// handler is the handler of a component for one shard, whose next keeper needs only the actors of that shard.
+// handler is the handler of a worker for one shard, whose next leader needs only the actors of that shard.
 type handler struct {
 	lister
 	shard, count int
@@ -184,7 +184,7 @@ func handlerOf(h engine.Handler, shard, count int) engine.Handler {
 	if l, ok := h.(lister); ok {
 		return handler{l, shard, count}
 	}
-	return struct{ engine.Handler }{h} // its sessions end with their keepers
+	return struct{ engine.Handler }{h} // its sessions end with their leaders
 }
 
 // List implements engine.Lister.

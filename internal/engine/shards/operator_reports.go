@@ -39,7 +39,7 @@ var rules = map[engine.Subject]rule{
 	engine.SubjectActor:     operator.ofActor,
 	engine.SubjectFirings:   operator.ofActor, // the runs of a schedule are in the group of its actor
 	engine.SubjectStory:     operator.story,
-	engine.SubjectMembers:   operator.ofLead, // a component joins each shard
+	engine.SubjectMembers:   operator.ofLead, // a worker joins each shard
 	engine.SubjectWaits:     operator.waits,
 	engine.SubjectLimits:    operator.limits,
 	engine.SubjectIndexed:   operator.indexed,
@@ -144,7 +144,7 @@ func (o operator) story(ctx context.Context, q engine.Inquiry) ([]byte, error) {
 	return o.ofInvocation(ctx, q)
 }
 
-// waits leaves a shard out of a picture of the past if its keeper has opened the engine since then.
+// waits leaves a shard out of a picture of the past if its leader has opened the engine since then.
 func (o operator) waits(ctx context.Context, q engine.Inquiry) ([]byte, error) {
 	var lacking atomic.Pointer[error]
 	parts, err := askAvailable(ctx, o, o.all(), func(ctx context.Context, shard int) ([]byte, error) {
@@ -227,7 +227,7 @@ func (o operator) Stats(ctx context.Context) (engine.Stats, error) {
 		sum.Reminders, sum.Questions, sum.Paused = sum.Reminders+p.Reminders, sum.Questions+p.Questions, append(sum.Paused, p.Paused...)
 		sum.Last, sum.Committed, sum.Epoch = sum.Last+p.Last, sum.Committed+p.Committed, sum.Epoch+p.Epoch
 		sum.JournalBytes, sum.Records = sum.JournalBytes+p.JournalBytes, sum.Records+p.Records
-		for _, m := range o.sessions[shard].Members().All() { // a component has another number in each shard
+		for _, m := range o.sessions[shard].Members().All() { // a worker has another number in each shard
 			if session, ok := sessionOf[m.Name]; ok {
 				sum.Live[session] += p.Live[m.Session]
 				if slices.Contains(p.Relayed, m.Session) {

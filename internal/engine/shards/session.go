@@ -54,7 +54,7 @@ func (s *session) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	return nil, errAway
 }
 
-// The component has heard only of committed records.
+// The worker has heard only of committed records.
 
 func (*session) Committed(engine.Position) bool              { return true }
 func (*session) Wait(context.Context, engine.Position) error { return nil }
@@ -116,7 +116,7 @@ func (s *session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome,
 	return s.of(r.Actor).Read(ctx, r)
 }
 
-func (s *session) Load(ctx context.Context, a engine.Actor) ([]engine.Cell, error) {
+func (s *session) Load(ctx context.Context, a engine.Actor) ([]engine.Field, error) {
 	return s.of(a).Load(ctx, a)
 }
 
@@ -124,8 +124,8 @@ func (s *session) Lookup(ctx context.Context, a engine.Actor, k engine.Key) ([]b
 	return s.of(a).Lookup(ctx, a, k)
 }
 
-func (s *session) Scan(ctx context.Context, a engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
-	return s.of(a).Scan(ctx, a, cell, from, limit)
+func (s *session) Scan(ctx context.Context, a engine.Actor, field, from string, limit int) ([]engine.Field, error) {
+	return s.of(a).Scan(ctx, a, field, from, limit)
 }
 
 func (s *session) Reminders(ctx context.Context, a engine.Actor) ([]engine.Reminder, error) {

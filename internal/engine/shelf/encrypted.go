@@ -128,7 +128,7 @@ func (e *Encrypted) encrypt(changes []Change) (out []Change, err error) {
 		id := e.stored(c.ID)
 		size, isOwn := e.sizes[id]
 		switch {
-		case c.Cells != nil:
+		case c.Fields != nil:
 			return nil, errors.New("encrypted data has no readable copy")
 		case c.Data != nil && !isOwn:
 			return nil, fmt.Errorf("append to the file %s: it is removed, or belongs to an earlier tenure, so its key stream may be used", c.ID)
@@ -148,8 +148,8 @@ func (e *Encrypted) encrypt(changes []Change) (out []Change, err error) {
 	return out, nil
 }
 
-// ShowsCells implements Shelf.
-func (e *Encrypted) ShowsCells() bool { return e.keys == nil && e.Shelf.ShowsCells() }
+// ShowsFields implements Shelf.
+func (e *Encrypted) ShowsFields() bool { return e.keys == nil && e.Shelf.ShowsFields() }
 
 // IsEncrypted reports whether there are keys.
 func (e *Encrypted) IsEncrypted() bool { return e.keys != nil }

@@ -27,9 +27,9 @@ type Shelf interface {
 	// Write makes changes, all or none. The error matches ErrTaken, ErrFellBack or ErrFull. After a
 	// success the caller reuses the data.
 	Write(ctx context.Context, changes []Change) error
-	// ShowsCells reports whether the shelf keeps a copy of the state that its users can read. Only then does
-	// Write get changes with Cells.
-	ShowsCells() bool
+	// ShowsFields reports whether the shelf keeps a copy of the state that its users can read. Only then does
+	// Write get changes with Fields.
+	ShowsFields() bool
 	Close() error
 }
 
@@ -48,26 +48,26 @@ type File struct {
 // Change gives a file a name no later than its data, since a shelf may free the data of a file without a name.
 // It is one of: data at the end of a file, which is made if it is new (Data); a name for a file, in the
 // place of the one that had it (Name and ID); the end of a name (Name alone); the end of a file (ID alone);
-// an update of the readable state (Cells), of which a Write has at most one.
+// an update of the readable state (Fields), of which a Write has at most one.
 type Change struct {
 	Name, ID string
 	Data     []byte
-	Cells    *Cells
+	Fields   *Fields
 }
 
-// Cells updates the readable copy of the state, which the engine never reads. The deletions come first.
-type Cells struct {
+// Fields updates the readable copy of the state, which the engine never reads. The deletions come first.
+type Fields struct {
 	Deleted []Range
-	Set     []Cell
+	Set     []Field
 	AsOf    time.Time // if not zero: the copy now has every write that was recorded before this time
 }
 
 // Range is the keys from Begin to before End, in the order of their bytes.
 type Range struct{ Begin, End []byte }
 
-// Cell is a value of an actor's state.
-type Cell struct {
-	Key   []byte // unique among the cells of all actors
+// Field is a value of an actor's state.
+type Field struct {
+	Key   []byte // unique among the durable fields of all actors
 	Actor engine.Actor
 	Name  engine.Key
 	Value []byte

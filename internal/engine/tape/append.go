@@ -33,7 +33,7 @@ func (l *Log) append(parts [][]byte, isTentative bool) (queue.Index, error) {
 	switch {
 	case l.err != nil:
 		return 0, l.err
-	case !l.w.Keeper() || l.resigns:
+	case !l.w.Leader() || l.resigns:
 		return 0, ErrDeposed
 	case int64(n) > l.cfg.CycleBytes:
 		return 0, fmt.Errorf("append %d bytes: %w", n, queue.ErrTooLarge)
@@ -138,7 +138,7 @@ func (l *Log) grownSize(needed int) int {
 	return min(size, headerSize+l.cfg.FrameBytes)
 }
 
-// send hands frames to the tape, until the log is over. A keeper that has nothing to say signs.
+// send hands frames to the tape, until the log is over. A leader that has nothing to say signs.
 func (l *Log) send() {
 	l.mu.Lock()
 	defer l.mu.Unlock()

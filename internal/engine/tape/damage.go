@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/tape/core"
 )
 
-// ErrDamaged is matched when a frame is not what its keeper wrote. Unlike a loss, damage is never accepted by
+// ErrDamaged is matched when a frame is not what its leader wrote. Unlike a loss, damage is never accepted by
 // default: the frames behind it are intact, and the frame can often be put back.
 var ErrDamaged = errors.New("the log is damaged")
 

@@ -69,13 +69,13 @@ func TestDamageIsGivenUpByItsPlace(t *testing.T) {
 		c.Damaged = new(int64(3))
 		l := open(t, d.Open(), tape.Mark{}, c)
 		defer l.Close()
-		if !l.Keeper().Damaged || l.Last().Seq() != 1 {
-			t.Errorf("%+v, the last entry is %v", l.Keeper(), l.Last())
+		if !l.Leader().Damaged || l.Last().Seq() != 1 {
+			t.Errorf("%+v, the last entry is %v", l.Leader(), l.Last())
 		}
 		claim(t, l, "second")
 		at := fill(t, l, 5, 6)
 		open(t, d.Open(), l.MarkOf(at[0]), small).Close()
-		requireDamage(t, d, c, 3) // a reader cannot know what the second keeper has built on
+		requireDamage(t, d, c, 3) // a reader cannot know what the second leader has built on
 	})
 }
 

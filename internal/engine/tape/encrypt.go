@@ -118,5 +118,5 @@ func UnwrapNewest(ctx context.Context, t Tape, keys *encryption.Keys) (bool, err
 	return false, unfit
 }
 
-// mostSearched bounds the frames that UnwrapNewest reads. It has to pass over claims, late frames of a deposed keeper, and the records of other programs.
+// mostSearched bounds the frames that UnwrapNewest reads. It has to pass over claims, late frames of a deposed leader, and the records of other programs.
 const mostSearched = 64

@@ -43,10 +43,10 @@ func TestEncryptedEntriesComeBack(t *testing.T) {
 			}
 			return false
 		}
-		keeper := open(t, d.Open(), tape.Mark{}, withKey("1"))
-		defer keeper.Close()
-		claim(t, keeper, "secret home")
-		at := fill(t, keeper, 0, 500)
+		leader := open(t, d.Open(), tape.Mark{}, withKey("1"))
+		defer leader.Close()
+		claim(t, leader, "secret home")
+		at := fill(t, leader, 0, 500)
 		reader := open(t, d.Open(), tape.Mark{}, withKey("1"))
 		defer reader.Close()
 		for n, i := range at { // most have left memory
@@ -54,7 +54,7 @@ func TestEncryptedEntriesComeBack(t *testing.T) {
 				t.Fatalf("entry %d is %q: %v", n, got, err)
 			}
 		}
-		if home := reader.Keeper().Home; string(home) != "secret home" {
+		if home := reader.Leader().Home; string(home) != "secret home" {
 			t.Errorf("the home is %q", home)
 		}
 	})
@@ -62,12 +62,12 @@ func TestEncryptedEntriesComeBack(t *testing.T) {
 
 func TestKeysThatDoNotFitAreNoDamage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		for name, try := range map[string]struct {
+		for name, attempt := range map[string]struct {
 			d *memtape.Disk
 			c tape.Config
 		}{"no key": {encrypted(t), small}, "a different key": {encrypted(t), withKey("2")}, "not encrypted": {written(t), withKey("1")}} {
-			try.c.Damaged = new(int64(0))
-			_, err := tape.Open(t.Context(), try.d.Open(), tape.Mark{}, try.c)
+			attempt.c.Damaged = new(int64(0))
+			_, err := tape.Open(t.Context(), attempt.d.Open(), tape.Mark{}, attempt.c)
 			if _, ok := errors.AsType[*encryption.KeyError](err); !ok || !strings.Contains(err.Error(), name) {
 				t.Errorf("%s: %v", name, err)
 			}
@@ -96,8 +96,8 @@ func TestNoAlteredFrameCounts(t *testing.T) {
 			if err != nil {
 				continue
 			}
-			if isIntact := at >= 2 && at < 6; (l.Keeper().Lost == 0) != isIntact {
-				t.Errorf("with byte %d altered, the log has %v entries and %+v", at, l.Last(), l.Keeper())
+			if isIntact := at >= 2 && at < 6; (l.Leader().Lost == 0) != isIntact {
+				t.Errorf("with byte %d altered, the log has %v entries and %+v", at, l.Last(), l.Leader())
 			}
 			l.Close()
 		}

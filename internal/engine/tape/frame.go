@@ -16,7 +16,7 @@ import (
 //	"pw" | checksum 4 | version 1 | kind 1 | tenure 8 | number 8 | behind or first 8 | time 8 | total 4 | offset 4 | body
 //
 // The checksum is the CRC-32C of everything after it, in every version; it tells frames from the records of other
-// programs. The body of a claim says how to reach the keeper. That of entries has whole entries, each behind its length;
+// programs. The body of a claim says how to reach the leader. That of entries has whole entries, each behind its length;
 // or, if total is not 0, a part of a single entry of that length, from offset on. encrypt.go has the encrypted form.
 const (
 	frameVersion = 1

@@ -12,8 +12,8 @@ import (
 // ErrRival is the error of a claim when another process has claimed first.
 var ErrRival = errors.New("another process has claimed the log first")
 
-// Keeper is what the log says of its keeper.
-type Keeper struct {
+// Leader is what the log says of its leader.
+type Leader struct {
 	Tenure   core.Tenure   // 0: there was none yet
 	Home     []byte        // how to reach it
 	Frames   uint64        // number of its newest frame that counts
@@ -24,20 +24,20 @@ type Keeper struct {
 	Silent   time.Duration // since its newest frame was read here
 }
 
-// Keeper returns what is known of the keeper: see Follow.
-func (l *Log) Keeper() Keeper {
+// Leader returns what is known of the leader: see Follow.
+func (l *Log) Leader() Leader {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return Keeper{
+	return Leader{
 		Tenure: l.w.Tenure, Home: l.home, Frames: max(l.w.Next, 1) - 1, Seen: l.newestSeen(),
 		Resigned: l.w.Resigned, Lost: atLeast(l.w.Lost), Damaged: l.damage.skipped, Silent: time.Since(l.heard),
 	}
 }
 
-// Claim makes this process the keeper. Home says how to reach it. The error matches ErrRival when another
+// Claim makes this process the leader. Home says how to reach it. The error matches ErrRival when another
 // process has claimed first: then Follow continues.
 //
-// The last keeper may act until its lease is over, so this one waits for that: see Leased.
+// The last leader may act until its lease is over, so this one waits for that: see Leased.
 func (l *Log) Claim(ctx context.Context, home []byte) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -103,7 +103,7 @@ func (l *Log) tick() {
 func (l *Log) Resign(ctx context.Context) error {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	// The next keeper will not wait, so the lease of the previous one has to be over.
+	// The next leader will not wait, so the lease of the previous one has to be over.
 	for l.err == nil && time.Now().Before(l.later) {
 		if err := l.change(ctx, time.Until(l.later)); err != nil {
 			return err
@@ -123,7 +123,7 @@ func (l *Log) Resign(ctx context.Context) error {
 	return l.err
 }
 
-// Leased reports whether the keeper may act on what counts: nobody else can be the keeper yet.
+// Leased reports whether the leader may act on what counts: nobody else can be the leader yet.
 func (l *Log) Leased() bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
@@ -134,7 +134,7 @@ func (l *Log) Leased() bool {
 func (l *Log) leased() time.Duration {
 	now := time.Now()
 	switch {
-	case !l.w.Keeper() || l.resigns || l.err != nil || now.Sub(l.fresh) >= l.cfg.Lease:
+	case !l.w.Leader() || l.resigns || l.err != nil || now.Sub(l.fresh) >= l.cfg.Lease:
 		return time.Minute // until a frame counts
 	default:
 		return max(0, l.later.Sub(now))

@@ -27,12 +27,12 @@ type Config struct {
 	InFlight   int   // frames that are handed to the tape and not safe yet: 4
 
 	CycleAge time.Duration // after which the next cycle begins, so that a quiet log is trimmed too: 5 min
-	Sign     time.Duration // an idle keeper shows this often that it is alive: 250 ms
-	Lease    time.Duration // the keeper acts on nothing when it has heard of none of its frames for so long: 700 ms
+	Sign     time.Duration // an idle leader shows this often that it is alive: 250 ms
+	Lease    time.Duration // the leader acts on nothing when it has heard of none of its frames for so long: 700 ms
 
 	// Damaged is the place of a damaged frame that an operator gives up, with the rest of its tenure; nil: none.
 	Damaged *int64
-	// LeaseOf returns the lease that the keeper with a home may hold, if that can be longer than Lease.
+	// LeaseOf returns the lease that the leader with a home may hold, if that can be longer than Lease.
 	LeaseOf func(home []byte) time.Duration
 
 	// Keys turn encryption on. DataKey is that of the saved state, and is required with a mark; without it the first claim decides.
@@ -58,11 +58,11 @@ func (c Config) filled() Config {
 	return c
 }
 
-// ErrDeposed is the error of a keeper whose tenure is over.
+// ErrDeposed is the error of a leader whose tenure is over.
 var ErrDeposed = errors.New("another process writes the log now")
 
 // Log is one process's part in a log on a tape. It reads what others write, and, once a claim of its own
-// counts, it is the keeper: then entries are appended to it. All methods may be called concurrently.
+// counts, it is the leader: then entries are appended to it. All methods may be called concurrently.
 type Log struct {
 	tape Tape
 	cfg  Config
@@ -77,7 +77,7 @@ type Log struct {
 	work    sync.Cond // of the goroutine that sends
 	w       core.Writer
 	err     error     // why nothing is appended any more
-	home    []byte    // how to reach the keeper
+	home    []byte    // how to reach the leader
 	heard   time.Time // when a frame of another process was read that counted
 	seen    Seen      // the newest frame that counts
 	warned  bool      // of a stranger's frame
@@ -99,7 +99,7 @@ type Log struct {
 
 	resigns  bool          // this process resigns once all is sent
 	fresh    time.Time     // when the newest of my frames that counts was sent
-	later    time.Time     // the lease begins then: until then the last keeper may have one
+	later    time.Time     // the lease begins then: until then the last leader may have one
 	counting waiters.List  // for entries to count
 	news     chan struct{} // closed at the next change; nil: nobody waits for one
 
@@ -180,7 +180,7 @@ var (
 	ErrLost = errors.New("the log has lost records that were acknowledged")
 )
 
-// Close closes the tape, once. A keeper that is to be followed at once resigns first.
+// Close closes the tape, once. A leader that is to be followed at once resigns first.
 func (l *Log) Close() (err error) {
 	l.mu.Lock()
 	l.end(queue.ErrClosed)

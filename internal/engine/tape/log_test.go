@@ -105,7 +105,7 @@ func TestAppendAndRead(t *testing.T) {
 	})
 }
 
-// Another process reads on from any mark and has the same entries, also when it becomes the keeper.
+// Another process reads on from any mark and has the same entries, also when it becomes the leader.
 func TestMarks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := newDisk()
@@ -129,7 +129,7 @@ func TestMarks(t *testing.T) {
 			}
 			check(t, other, at, n)
 			check(t, other, at, 0)
-			if k := other.Keeper(); string(k.Home) != "here" {
+			if k := other.Leader(); string(k.Home) != "here" {
 				t.Errorf("the keeper is at %q", k.Home)
 			}
 			other.Close()
@@ -137,7 +137,7 @@ func TestMarks(t *testing.T) {
 	})
 }
 
-// A keeper that is cut off acts on nothing once another can be the keeper, and none of its entries counts.
+// A leader that is cut off acts on nothing once another can be the leader, and none of its entries counts.
 func TestTakeOver(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := newDisk()
@@ -155,7 +155,7 @@ func TestTakeOver(t *testing.T) {
 		following, stop := context.WithCancel(t.Context())
 		go next.Follow(following)
 		time.Sleep(2 * time.Second)
-		if k := next.Keeper(); k.Silent > 300*time.Millisecond {
+		if k := next.Leader(); k.Silent > 300*time.Millisecond {
 			t.Errorf("an idle keeper is silent for %v", k.Silent)
 		}
 
@@ -164,7 +164,7 @@ func TestTakeOver(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		for next.Keeper().Silent < time.Second {
+		for next.Leader().Silent < time.Second {
 			time.Sleep(10 * time.Millisecond)
 		}
 		if l.Leased() {
@@ -190,7 +190,7 @@ func TestTakeOver(t *testing.T) {
 	})
 }
 
-// A keeper that lives when another claims keeps its lease from overlapping with that of the new one.
+// A leader that lives when another claims keeps its lease from overlapping with that of the new one.
 func TestLeasesDoNotOverlap(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		disk := newDisk()
@@ -226,17 +226,17 @@ func TestRivals(t *testing.T) {
 		for i, l := range logs {
 			go func() { won <- l.Claim(t.Context(), []byte{byte(i)}) }()
 		}
-		keepers := 0
+		leaders := 0
 		for range logs {
 			switch err := <-won; {
 			case err == nil:
-				keepers++
+				leaders++
 			case !errors.Is(err, tape.ErrRival):
 				t.Error(err)
 			}
 		}
-		if keepers != 1 {
-			t.Errorf("%d keepers", keepers)
+		if leaders != 1 {
+			t.Errorf("%d keepers", leaders)
 		}
 	})
 }
@@ -255,7 +255,7 @@ func TestResign(t *testing.T) {
 		}
 		next := open(t, disk.Open(), tape.Mark{}, small)
 		defer next.Close()
-		if k := next.Keeper(); !k.Resigned {
+		if k := next.Leader(); !k.Resigned {
 			t.Errorf("%+v", k)
 		}
 		claim(t, next, "second")
@@ -321,7 +321,7 @@ func TestLostFrames(t *testing.T) {
 		}
 		other := open(t, disk.Open(), tape.Mark{}, small)
 		defer other.Close()
-		if k := other.Keeper(); k.Lost != 3 {
+		if k := other.Leader(); k.Lost != 3 {
 			t.Errorf("another reader sees %+v", k)
 		}
 	})

@@ -75,7 +75,7 @@ func (l *Log) Missing(s Seen) uint32 {
 
 // Has reports whether the tape still has a frame that an earlier Log has seen, or has trimmed it. If the frame is
 // lost and no process has claimed the log since, Has appends a frame that shows the loss to every reader
-// ([Keeper.Lost]).
+// ([Leader.Lost]).
 func (l *Log) Has(ctx context.Context, s Seen) (bool, error) {
 	if s == (Seen{}) {
 		return true, nil
@@ -98,11 +98,11 @@ func (l *Log) Has(ctx context.Context, s Seen) (bool, error) {
 	return false, l.showLoss(ctx, core.Head{Kind: core.Sign, Tenure: view.Tenure, Number: view.Next + lost})
 }
 
-// outOfReach is added to the number of a frame that shows a loss to a living keeper, which must not reach that number.
+// outOfReach is added to the number of a frame that shows a loss to a living leader, which must not reach that number.
 const outOfReach = 1 << 40
 
 // ShowEarlierLoss appends a frame that shows a loss to every reader, although a process has claimed the log since.
-// That process ceases to be the keeper. The frame is void if another claim comes first.
+// That process ceases to be the leader. The frame is void if another claim comes first.
 func (l *Log) ShowEarlierLoss(ctx context.Context) error {
 	l.mu.Lock()
 	view := l.w.View

@@ -36,7 +36,7 @@ func (c *Cycle) info() queue.CycleInfo {
 type Mark struct {
 	core.View
 	Place  int64   `json:"place"`
-	Home   []byte  `json:"home"`   // how to reach the keeper
+	Home   []byte  `json:"home"`   // how to reach the leader
 	Cycles []Cycle `json:"cycles"` // up to the place, the oldest first
 }
 

@@ -10,7 +10,7 @@ import (
 )
 
 // old reads a cycle that is not in memory any more. Its frames are those of its tenure between two places,
-// among which may be some of deposed keepers.
+// among which may be some of deposed leaders.
 type old struct {
 	tape   Tape
 	key    *encryption.DataKey // nil without encryption

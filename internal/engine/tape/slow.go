@@ -52,7 +52,7 @@ func (c *commitTimes) note(took time.Duration) {
 // CommitTime returns the shortest duration of the newest commits of this process, which a busy processor has delayed least. It takes no lock.
 func (l *Log) CommitTime() time.Duration { return time.Duration(l.commits.shortest.Load()) }
 
-// rhythm has the times between the newest frames, by the clock of their keeper. An idle keeper sends a frame every
+// rhythm has the times between the newest frames, by the clock of their leader. An idle leader sends a frame every
 // Config.Sign, or when the last one is committed, so a longer time is that of a commit.
 type rhythm struct {
 	tenure core.Tenure

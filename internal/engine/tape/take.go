@@ -25,7 +25,7 @@ func (l *Log) readTo(ctx context.Context, end int64) error {
 	}
 }
 
-// Refresh reads the log to its end, and forgets the cycles that the keeper has removed from its beginning.
+// Refresh reads the log to its end, and forgets the cycles that the leader has removed from its beginning.
 func (l *Log) Refresh(ctx context.Context) error {
 	first, end, err := l.tape.Ends(ctx)
 	if err != nil {
@@ -45,7 +45,7 @@ func (l *Log) forget(first int64) {
 }
 
 // pace is the least time between two reads of a process that follows the log. Reading each frame of a busy
-// keeper singly would cost this process and the system below more than writing it.
+// leader singly would cost this process and the system below more than writing it.
 const pace = 50 * time.Millisecond
 
 // Follow reads the frames of other processes until ctx ends or the log fails. It must return before Claim is called.
@@ -117,7 +117,7 @@ func (l *Log) take(at Frame) error {
 	switch {
 	case err != nil:
 		return fmt.Errorf("%w, or is another one: at %d %w", ErrLost, at.At, err)
-	case l.w.Lost > 0 && l.w.Keeper():
+	case l.w.Lost > 0 && l.w.Leader():
 		return fmt.Errorf("%w: %d frames", ErrLost, atLeast(l.w.Lost))
 	case verdict != core.Counts:
 		return nil

@@ -34,7 +34,7 @@ func TestFrameThatIsReadCountsOnlyWhenItIsSafe(t *testing.T) {
 		claim(t, l, "a")
 		synctest.Wait()
 		u.answers = make(chan func(), 8) // has room for all frames of the test
-		disk.Write(nil)                  // the keeper has to read the log to judge its next frame
+		disk.Write(nil)                  // the leader has to read the log to judge its next frame
 		first, _ := l.Append([]byte("first"))
 		synctest.Wait()
 		second, _ := l.Append([]byte("second"))

@@ -14,10 +14,10 @@ import (
 type Backoff struct {
 	First, Max time.Duration // of the wait, which doubles; default 100 ms, and LongestWait or First
 	Attempts   int           // 0 for no limit
-	Timeout    time.Duration // of one attempt or try; default none
+	Timeout    time.Duration // of one attempt; default none
 
 	// These three are only for actions.
-	ProgressTimeout time.Duration // ends a try that saves no progress for so long. The binding enforces it, like Timeout
+	ProgressTimeout time.Duration // ends an attempt that saves no progress for so long. The binding enforces it, like Timeout
 	Patient         bool          // undeclared errors are retried like network errors
 	KeyLife         time.Duration // see MayTry
 
@@ -48,7 +48,7 @@ func (b Backoff) Under(d Backoff) Backoff {
 // LongestWait is the default of Backoff.Max.
 const LongestWait = time.Minute
 
-// Wait returns the time between failure n, counted from 1, and the next try.
+// Wait returns the time between failure n, counted from 1, and the next attempt.
 func (b Backoff) Wait(n int) time.Duration {
 	d := cmp.Or(max(b.First, 0), 100*time.Millisecond)
 	most := cmp.Or(max(b.Max, 0), max(LongestWait, d))

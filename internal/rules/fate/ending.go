@@ -2,7 +2,7 @@ package fate
 
 import "time"
 
-// Kind says how the code of a try has ended. The texts are those of docs/reference/protocol.md.
+// Kind says how the code of an attempt has ended. The texts are those of docs/reference/protocol.md.
 type Kind string
 
 // The kinds. Any other text counts as Unknown.
@@ -12,8 +12,8 @@ const (
 	Listed    Kind = "listed"    // an error of a library, whose whole class the application has declared
 	Network   Kind = "network"   // a connection has failed, or the client has timed out
 	Aborted   Kind = "aborted"   // the client has given a request up, or could not read the answer
-	Retry     Kind = "retry"     // the code asks for another try, or has exceeded the time-out of its policy
-	NotDone   Kind = "not_done"  // the code declares that this try has had no effect, and asks for another
+	Retry     Kind = "retry"     // the code asks for another attempt, or has exceeded the time-out of its policy
+	NotDone   Kind = "not_done"  // the code declares that this attempt has had no effect, and asks for another
 	Signal    Kind = "signal"    // an exception that is meant for the framework of an agent
 	Misuse    Kind = "misuse"    // an error of Pawl that only a change of the code ends
 	Abandoned Kind = "abandoned" // the method no longer waits for the action
@@ -33,13 +33,13 @@ const (
 // OfAgent reports whether an adapter for agents has run the code.
 func (p Place) OfAgent() bool { return p == Agent || p == Model }
 
-// Ending describes the end of a try.
+// Ending describes the end of an attempt.
 type Ending struct {
 	Kind  Kind
 	Place Place
 
-	TimedOut bool // with Retry: a time-out or an error of the network has ended the try
-	Idle     bool // with Abandoned: the code of the try has not begun
+	TimedOut bool // with Retry: a time-out or an error of the network has ended the attempt
+	Idle     bool // with Abandoned: the code of the attempt has not begun
 
 	Selected   bool           // the predicate of the action's policy is true for the error
 	Wait       *time.Duration // the wait that the code has named, or nil
@@ -47,7 +47,7 @@ type Ending struct {
 	Status     int            // of an HTTP server's answer, or 0
 	SQLState   string         // "" unless a database has sent the error
 
-	// ForKey is true if a refusal also holds for all other tries with this key: the application says so, or a transaction has closed its key.
+	// ForKey is true if a refusal also holds for all other attempts with this key: the application says so, or a transaction has closed its key.
 	ForKey     bool
 	KeyClosed  bool // a transaction has found its key closed, so that nothing stands or can commit under it
 	Framework  bool // the framework of an agent has raised the error itself

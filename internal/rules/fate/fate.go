@@ -6,35 +6,35 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// Counts has the tries of an action that have ended without an answer.
+// Counts has the attempts of an action that have ended without an answer.
 type Counts struct {
-	Tries      int
+	Attempts   int
 	Named      int // those after which the code has named the wait
-	Unexpected int // the tries that have ended with an undeclared error
+	Unexpected int // the attempts that have ended with an undeclared error
 	Streak     int // those since the last progress, and since the last wait that the code has named
 }
 
-// Past is what an action has done before the end of its present try.
+// Past is what an action has done before the end of its present attempt.
 type Past struct {
 	Counts
-	Doubt   bool          // an earlier try has had no answer
+	Doubt   bool          // an earlier attempt has had no answer
 	KeyAge  time.Duration // with Doubt: the time since the key's earliest possible use
 	KeyLife Life          // as it is recorded
 
 	HasProgress bool // the action has saved progress, so a part of it has happened
-	Progressed  bool // the present try has changed that progress
+	Progressed  bool // the present attempt has changed that progress
 	OpenRequest bool // a request of the action to a run may still have an effect
 }
 
-// Next says what follows a try.
+// Next says what follows an attempt.
 type Next uint8
 
-// The steps that can follow a try.
+// The steps that can follow an attempt.
 const (
 	Record   Next = iota // the value is the action's result
 	TryAgain             // after Fate.Wait
 	Give                 // the code gets the error
-	Park                 // the code never sees the error, and an operator's resume allows further tries
+	Park                 // the code never sees the error, and an operator's resume allows further attempts
 )
 
 // Form says as what the code gets an error.
@@ -51,7 +51,7 @@ const (
 // Fate is the decision on an ending.
 type Fate struct {
 	Next   Next
-	Counts Counts // with the present try
+	Counts Counts // with the present attempt
 
 	Wait   time.Duration // with TryAgain
 	Spread bool          // the wait is the policy's: shorten it at random, so that actions which failed together do not return together
@@ -59,22 +59,22 @@ type Fate struct {
 	OnRelease bool
 
 	Form       Form // with Give; Unconfirmed also with Park
-	Refusal    bool // with Give: the error says that this try has had no effect
+	Refusal    bool // with Give: the error says that this attempt has had no effect
 	Undeclared bool // with Give: if the code lets the error escape, that is a bug like a panic, and sends no undo
 
 	Doubt     bool // the action may have happened
-	KeepsKey  bool // a further try would have the same key, and the undo stays. It is true if Doubt is
-	Unreplied bool // with Doubt: the request of this try may still be on its way
+	KeepsKey  bool // a further attempt would have the same key, and the undo stays. It is true if Doubt is
+	Unreplied bool // with Doubt: the request of this attempt may still be on its way
 }
 
-// unexpectedTries is the number of unexpected errors that park the invocation, unless the policy is patient or bounds all tries. With
+// unexpectedAttempts is the number of unexpected errors that park the invocation, unless the policy is patient or bounds all attempts. With
 // the default waits they take about 50 seconds.
-const unexpectedTries = 10
+const unexpectedAttempts = 10
 
 // TroubleAfter is the Counts.Streak from which an action is a problem of which operators get a notice.
 const TroubleAfter = 10
 
-// Decide returns the fate of an action whose try has ended.
+// Decide returns the fate of an action whose attempt has ended.
 func Decide(e Ending, p Policy, past Past) Fate {
 	m, doubt := meaningOf(e, p), past.Doubt
 	if p.Reads || (m == refused || m == rejected) && e.ForKey {
@@ -121,14 +121,14 @@ func Unconfirm(p Policy, past Past) Fate {
 	return f
 }
 
-// withoutAnswer returns the fate of a try that counts as failed.
+// withoutAnswer returns the fate of an attempt that counts as failed.
 func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 	if mutant.Is(mutant.ActionsImpatient) {
 		p.Patient = false
 	}
 	f := Fate{Next: TryAgain, Counts: past.Counts, Doubt: true, KeepsKey: true}
 	n := &f.Counts
-	if n.Tries++; m == unexpected {
+	if n.Attempts++; m == unexpected {
 		n.Unexpected++
 	}
 	if n.Streak++; past.Progressed || e.Wait != nil {
@@ -138,10 +138,10 @@ func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 	case m == passedOn:
 		f.Next = Give
 	case m == mistaken:
-		f.Next, f.OnRelease = Park, p.Patient && !p.Spent(n.Tries)
-	case m == unexpected && (p.Spent(n.Tries) || p.Attempts == 0 && !p.Patient && n.Unexpected >= unexpectedTries):
+		f.Next, f.OnRelease = Park, p.Patient && !p.Spent(n.Attempts)
+	case m == unexpected && (p.Spent(n.Attempts) || p.Attempts == 0 && !p.Patient && n.Unexpected >= unexpectedAttempts):
 		f.Next = Park
-	case p.Spent(n.Tries):
+	case p.Spent(n.Attempts):
 		f.Next, f.Form = Give, GivenUp
 	case e.Wait != nil:
 		f.Wait, n.Named = *e.Wait, n.Named+1

@@ -26,7 +26,7 @@ func (r *row) set(t *testing.T, word string) {
 		"transaction": &e.Place, "agent": &e.Place, "selected": &e.Selected, "wait": &e.Wait, "retry-after": &e.RetryAfter, "status": &e.Status,
 		"sql": &e.SQLState, "rolled-back": &e.RolledBack, "key-unread": &e.KeyUnread,
 		"attempts": &p.Attempts, "first": &p.First,
-		"doubt": &past.Doubt, "tries": &past.Tries, "named": &past.Named, "unexpected": &past.Unexpected,
+		"doubt": &past.Doubt, "tries": &past.Attempts, "named": &past.Named, "unexpected": &past.Unexpected,
 		"model": &e.Place, "for-key": &e.ForKey, "key-closed": &e.KeyClosed, "framework": &e.Framework,
 		"patient": &p.Patient, "max": &p.Max, "key-life": &p.KeyLife, "reads": &p.Reads, "repeats": &p.Repeats, "commits-key": &p.Transaction,
 		"streak": &past.Streak, "age": &past.KeyAge, "has-progress": &past.HasProgress, "progressed": &past.Progressed, "open-request": &past.OpenRequest,
@@ -116,7 +116,7 @@ func TestOnlyUnexpectedErrorsCountTowardsTen(t *testing.T) {
 		for _, e := range []Ending{{Kind: Network}, {Kind: Retry, Wait: new(time.Second)}, {Kind: Unknown}} {
 			f := Decide(e, Policy{}, past)
 			if past.Counts = f.Counts; f.Next != TryAgain {
-				if want := (Counts{Tries: 30, Named: 10, Unexpected: 10, Streak: 1}); f.Counts != want {
+				if want := (Counts{Attempts: 30, Named: 10, Unexpected: 10, Streak: 1}); f.Counts != want {
 					t.Errorf("the tries end at %+v, want %+v", f.Counts, want)
 				}
 				return

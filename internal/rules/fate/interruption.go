@@ -2,8 +2,8 @@ package fate
 
 import "github.com/pawl-go/pawl/internal/sys/mutant"
 
-// Finishes reports whether only its own time-out interrupts a try. An interrupted request may still land: behind its undo, or
-// without a further try that could confirm it. A try without a bound, and long work, must stay interruptible.
+// Finishes reports whether only its own time-out interrupts an attempt. An interrupted request may still land: behind its undo, or
+// without a further attempt that could confirm it. An attempt without a bound, and long work, must stay interruptible.
 func Finishes(p Policy) bool {
 	if mutant.Is(mutant.UndoOvertakes) || mutant.Is(mutant.OvertakesUnseen) {
 		p.HasUndo = false
@@ -11,7 +11,7 @@ func Finishes(p Policy) bool {
 	return p.Timeout > 0 && p.ProgressTimeout <= 0 && (p.AtMostOnce || p.HasUndo)
 }
 
-// GuardsUndo reports whether the record has to show each try without a reply, since the undo could overtake its request. The undo of a
+// GuardsUndo reports whether the record has to show each attempt without a reply, since the undo could overtake its request. The undo of a
 // transaction closes the key, so no late commit can follow.
 func GuardsUndo(p Policy) bool {
 	if mutant.Is(mutant.OvertakesUnseen) {

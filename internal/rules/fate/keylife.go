@@ -2,7 +2,7 @@ package fate
 
 import "time"
 
-// UsualKeyLife is the life of a key under a patient policy. Stripe may forget a key after 24 hours, and the last try needs some time too.
+// UsualKeyLife is the life of a key under a patient policy. Stripe may forget a key after 24 hours, and the last attempt needs some time too.
 const UsualKeyLife = 23 * time.Hour
 
 // Life is the life of a key as the record of its action has it: a stated duration, Unstated, or zero for no limit. The provider forgets the
@@ -44,14 +44,14 @@ func (p Policy) needsNoMemory() bool {
 	return isSafeToRepeat || p.Transaction || p.AtMostOnce
 }
 
-// ReliesOnKey reports whether a further try is safe only while the provider remembers the action's idempotency key. An action with
+// ReliesOnKey reports whether a further attempt is safe only while the provider remembers the action's idempotency key. An action with
 // progress continues from there, unless the life of its key is stated.
 func ReliesOnKey(p Policy, past Past) bool {
 	goesOn := past.HasProgress && LifeOf(p, past.KeyLife) <= 0
 	return past.Doubt && !p.needsNoMemory() && !goesOn
 }
 
-// MayTry reports whether a try may begin now. If not, the invocation is parked until an operator settles the action.
+// MayTry reports whether an attempt may begin now. If not, the invocation is parked until an operator settles the action.
 func MayTry(p Policy, past Past) bool {
 	return !LifeOf(p, past.KeyLife).IsOver(past.KeyAge) || !ReliesOnKey(p, past)
 }

@@ -7,13 +7,13 @@ type meaning uint8
 
 const (
 	happened   meaning = iota
-	refused            // the try has had no effect
+	refused            // the attempt has had no effect
 	rejected           // likewise, but the application has not declared the error
 	notDone            // likewise, and the trouble is known to pass
 	unanswered         // the trouble is known to pass
 	unexpected         // nothing is known
 	catchable          // as unexpected, but the error reaches the code, which may have a handler for it
-	mistaken           // no further try would differ
+	mistaken           // no further attempt would differ
 	passedOn           // the code gets the error, and the action stays in doubt
 	spent              // the key is of no further use
 )
@@ -69,7 +69,7 @@ func meaningOfUndeclared(e Ending, p Policy) meaning {
 	return unexpected
 }
 
-// isVerdictForAgent reports whether a model has rejected its prompt, or a framework has raised an error, which no further try would
+// isVerdictForAgent reports whether a model has rejected its prompt, or a framework has raised an error, which no further attempt would
 // change. The statuses 401 to 403 pass when the account is in order again.
 func isVerdictForAgent(e Ending) bool {
 	passes := isServerTrouble(e.Status) || e.Status >= 401 && e.Status <= 403

@@ -13,14 +13,14 @@ const (
 	Java       Language = "java"
 )
 
-// Policy has all that a program says about the tries of an action.
+// Policy has all that a program says about the attempts of an action.
 type Policy struct {
 	Language Language
 	Backoff
 
 	Reads, Repeats bool // the action is declared to have no effect, or to be safe to repeat
 	Transaction    bool
-	AtMostOnce     bool // only NotDone leads to another try
+	AtMostOnce     bool // only NotDone leads to another attempt
 	OfTool         bool // the action is the tool of an agent
 	HasUndo        bool
 }
@@ -29,7 +29,7 @@ type Policy struct {
 const longestPatientWait = 15 * time.Minute
 
 // waitAfter is Wait for an action. Under a patient policy the longest wait grows to a tenth of the trouble's age, which is the sum of the
-// waits since its first failure. So an outage of an hour costs about 40 tries, and delays an action by at most 7 further minutes.
+// waits since its first failure. So an outage of an hour costs about 40 attempts, and delays an action by at most 7 further minutes.
 func (p Policy) waitAfter(n Counts) time.Duration {
 	if p.Patient && p.Max <= 0 {
 		p.Max = max(LongestWait, p.First)
@@ -38,5 +38,5 @@ func (p Policy) waitAfter(n Counts) time.Duration {
 			p.Max = min(max(p.Max, age/10), longestPatientWait).Truncate(time.Second)
 		}
 	}
-	return p.Wait(n.Tries - n.Named)
+	return p.Wait(n.Attempts - n.Named)
 }

@@ -11,7 +11,7 @@ import (
 
 // Changes is what follows from the fates of a redo.
 type Changes struct {
-	// Dropped has the results, questions and undos that leave the record, and Renewed the results that get a further try.
+	// Dropped has the results, questions and undos that leave the record, and Renewed the results that get a further attempt.
 	Dropped, Renewed map[engine.ID]bool
 	// Rewritten has the new values of some notes.
 	Rewritten map[engine.ID][]byte

@@ -21,11 +21,11 @@ func (x *redo) repeatsNoStep() bool {
 	if !hasError || changesSteps || changesRecord {
 		return false
 	}
-	return !slices.ContainsFunc(x.StepsAndLoose(), x.getsFurtherTry)
+	return !slices.ContainsFunc(x.StepsAndLoose(), x.getsFurtherAttempt)
 }
 
-// getsFurtherTry reports whether the redo may change the outcome of a step, other than by the plan of a child.
-func (x *redo) getsFurtherTry(s Step) bool {
+// getsFurtherAttempt reports whether the redo may change the outcome of a step, other than by the plan of a child.
+func (x *redo) getsFurtherAttempt(s Step) bool {
 	if x.plan.Dropped[s.ID] {
 		return true
 	}

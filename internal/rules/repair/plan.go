@@ -37,7 +37,7 @@ type Source interface {
 	Read(engine.ID) (*Record, error)
 	// IsFree reports whether a start would begin a new run, since no run has or keeps its id. It returns an error if it cannot know.
 	IsFree(run engine.Actor) (bool, error)
-	// Review returns what the deployed code says of a run, or nil if no component answers.
+	// Review returns what the deployed code says of a run, or nil if no worker answers.
 	Review(*Record) *replay.Review
 	// Outlook returns what the deployed code does behind the steps of a stopped run, or nil if that is unknown.
 	Outlook(*Record) *replay.Outlook
@@ -46,7 +46,7 @@ type Source interface {
 // Plan says what an act does to one invocation.
 type Plan struct {
 	Record *Record
-	// Stay has the results that are not renewed. All other errors and open tries are.
+	// Stay has the results that are not renewed. All other errors and open attempts are.
 	Stay []engine.ID
 	// Notes are added to the record.
 	Notes []engine.Result

@@ -38,7 +38,7 @@ type Record struct {
 	// IsCanceledForGood is true for a delegate that a cancel has ended, and that its parent cannot resume, as after a clean-up.
 	IsCanceledForGood bool
 
-	// Results are in the order of their first tries. The pages of the trail are among them.
+	// Results are in the order of their first attempts. The pages of the trail are among them.
 	Results []Result
 	Undos   []Undo
 	Calls   []Call
@@ -56,7 +56,7 @@ type Record struct {
 
 // derived has what follows from the fields of a Record. Each part is nil until it is needed.
 type derived struct {
-	results   map[uint64]*Result // by the ID.Hi that all tries share
+	results   map[uint64]*Result // by the ID.Hi that all attempts share
 	calls     map[uint64]Call    // likewise
 	undos     map[engine.ID]Undo // by what they take back
 	delegates map[string]*delegate
@@ -80,7 +80,7 @@ const (
 	OfDelegates // the note with the names of a join's delegates
 )
 
-// Result is the recorded state of a step's newest try, or a note.
+// Result is the recorded state of a step's newest attempt, or a note.
 type Result struct {
 	ID   engine.ID
 	Name string
@@ -90,9 +90,9 @@ type Result struct {
 	When int64
 	Kind Kind
 
-	// Stands is true if the step may have an effect, and Doubt if a try has had no answer.
+	// Stands is true if the step may have an effect, and Doubt if an attempt has had no answer.
 	Stands, Doubt bool
-	// Failing is true for an action without an outcome whose last try has failed.
+	// Failing is true for an action without an outcome whose last attempt has failed.
 	Failing bool
 	// Renewed is true for an error or a join that is renewed, and to which the code has not come again.
 	Renewed bool
@@ -154,7 +154,7 @@ func indexBy[T, V any, K comparable](items []T, element func(*T) (K, V)) map[K]V
 	return index
 }
 
-// result returns a result by the id of any of its tries, or nil.
+// result returns a result by the id of any of its attempts, or nil.
 func (r *Record) result(id engine.ID) *Result {
 	if r.results == nil {
 		r.results = indexBy(r.Results, func(k *Result) (uint64, *Result) { return k.ID.Hi, k })

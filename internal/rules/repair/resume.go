@@ -28,8 +28,8 @@ func (r *Record) continues() bool {
 
 // isRenewable reports whether a resume changes a result that is not in Plan.Stay.
 func (k *Result) isRenewable() bool {
-	hasOpenTry := k.Doubt || k.Failing
-	return k.failed() || hasOpenTry || k.Kind == OfJoin
+	hasOpenAttempt := k.Doubt || k.Failing
+	return k.failed() || hasOpenAttempt || k.Kind == OfJoin
 }
 
 func (r *Record) stayToContinue() []engine.ID {
@@ -79,7 +79,7 @@ func (r *Record) TriedOnRelease(why *engine.Failure) []engine.ID {
 // resumedAt is the id of the note that has the place of a run at its last resume.
 var resumedAt = engine.Derive("resumed at")
 
-// place returns a digest of the tries that are on record.
+// place returns a digest of the attempts that are on record.
 func (r *Record) place() string {
 	var sum uint64
 	for i := range r.Results {

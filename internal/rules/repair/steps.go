@@ -13,7 +13,7 @@ import (
 // Step is a step of a trail, with its result.
 type Step struct {
 	replay.Recorded
-	// ID is that of the step's newest try.
+	// ID is that of the step's newest attempt.
 	ID engine.ID
 	// Result is nil if nothing is on record yet, as for an open question, and for a delegate.
 	Result *Result

@@ -16,7 +16,7 @@ import (
 //	settled  version           the code of that version has gone past the recorded patches (SettlePatches)
 //	covers   JSON              the engine.AcceptPlan of the entry accepts before it
 //	former   name              the name that older code has for the step
-//	decoded  flag, digests     the code has decoded the step's answer for the first time, and has lost the members with these digests
+//	decoded  flag, digests     the code has decoded the step's answer for the first time, and has lost the fields with these digests
 //	input    flag, digests     the same for the run's input
 //	resent   text              the two inputs with which the key of the step was sent
 //	began    time              the time of the world at which the step has begun, which only the timeline shows

@@ -13,7 +13,7 @@ import (
 )
 
 // This file drives the attempts of a scenario, as the dispatcher would. A step is "NAME=INPUT>RESULT (WORDS)", of which only the name is needed.
-// It is an action with an input unless a word is a key of kindWords. Further words are declarations, "cleanup", "undo", and how a first try
+// It is an action with an input unless a word is a key of kindWords. Further words are declarations, "cleanup", "undo", and how a first action attempt
 // ends: "refused", "doubt", "unbegun" for an error of Pawl, or "open". The step "fails" ends the code with an error, and "waits" leaves it there.
 //
 // A result is the name of the record that a step takes, after a word that says how, unless the record is simply the step's own.

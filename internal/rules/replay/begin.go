@@ -165,13 +165,13 @@ func (r *Run) take(a *arrival, d *decision) {
 	}
 	s.hasNewUndo = s.Input.Digest != in.Digest && s.Input.Digest == in.own
 	isRetriedInPlace := s.refusedInPlace && s.Kind <= Call && len(s.ends) == 0
-	s.isAdded = s.isAdded || isRetriedInPlace // the recorded steps behind it have waited for its first try too
+	s.isAdded = s.isAdded || isRetriedInPlace // the recorded steps behind it have waited for its first attempt too
 	if s.begin.done, s.isUnbegun = true, false; s.marks&spent != 0 {
 		s.isRenewed = true
 		r.rebind(s, *in)
 	}
 	if s.isRenewed || s.beganAgainAfter > 0 {
-		s.name.noteFurtherTry(in.Digest)
+		s.name.noteFurtherAttempt(in.Digest)
 	}
 	if s.isRenewed && r.mayRenewEarly(s) {
 		r.skipReachedLandmarks()

@@ -7,7 +7,7 @@ import (
 )
 
 // This file compares the input of a step with a record whose digest differs. The two still count as equal if one of them only has
-// further members that are empty or have their defaults (values.go), and if a release has added or corrected the undo.
+// further fields that are empty or have their defaults (values.go), and if a release has added or corrected the undo.
 
 // compare returns the difference between an input and a record. Its reason may be noDifference.
 func (r *Run) compare(s *Step, in Input) *Conflict {
@@ -59,7 +59,7 @@ func (in Input) hasTarget(value []byte, of Input) bool {
 	return Input{}.With(value).To(of.target).Digest == in.Digest
 }
 
-// sameDigest reports whether a value has the very members of a recorded one. For an outline it cannot tell, and returns true.
+// sameDigest reports whether a value has the very fields of a recorded one. For an outline it cannot tell, and returns true.
 func sameDigest(recorded, value []byte) bool {
 	return bytes.Contains(recorded, []byte(encodedDigestMark)) || Input{}.With(recorded).Digest == Input{}.With(value).Digest
 }

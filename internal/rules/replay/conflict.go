@@ -9,17 +9,17 @@ import (
 
 // Conflict is a difference between the code and the trail, for which a run is parked.
 type Conflict struct {
-	Step   *Step // nil for LosesMember in the input of the run
+	Step   *Step // nil for LosesField in the input of the run
 	Reason Reason
 	Input  Input // the present input, or the present subject
 	// InDoubt is true if the step is an action without a result that may have happened. The driver sets it.
 	InDoubt  bool
 	place    place
-	member   string // of LosesMember
+	field    string // of LosesField
 	other    string // the name of the new step, for Renamed, OwnerUnknown, MayBeReplaced, Overtaken and AskedEarlier
 	result   []byte // of that step, for AskedEarlier; nil if a codec may hide it
 	isWait   bool   // the code begins the step, and lacks only the wait for it
-	isUnread bool   // no code has read the member of LosesMember
+	isUnread bool   // no code has read the field of LosesField
 
 	mayBeOfLaterRound bool // the owner of the record may still come behind a clean-up, so the message warns of that
 }
@@ -39,7 +39,7 @@ const (
 	OwnerUnknown   // a new action has the name of a record without an input
 	PromptDiffers  // the run of an agent has borrowed a record that another run could own
 	MayBeReplaced  // a new step comes before a step that a redo has kept, and no dry pass comes to the kept step
-	LosesMember    // the type of an answer or of the input lacks a member that has a value
+	LosesField     // the type of an answer or of the input lacks a field that has a value
 	Overtaken      // a new step comes before a record that the code must reach first
 	AskedEarlier   // a late step has returned a new result since the question was asked
 	noDifference
@@ -47,8 +47,8 @@ const (
 
 // Difference says what differs, without any value, since it reaches logs. Values has the values.
 func (c *Conflict) Difference() string {
-	if c.Reason == LosesMember {
-		return c.lostMember()
+	if c.Reason == LosesField {
+		return c.lostField()
 	}
 	switch c.Reason {
 	case InputDiffers:
@@ -124,7 +124,7 @@ func (c *Conflict) Summary() string {
 		return "the code has a new step before it, or in its place"
 	case MayBeReplaced:
 		return "a new step may replace it"
-	case LosesMember:
+	case LosesField:
 		return "a recorded value has a field that its type lacks"
 	}
 	return "the input differs"

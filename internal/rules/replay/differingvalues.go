@@ -11,7 +11,7 @@ import (
 )
 
 // The message of a failure reaches logs, notices, the output of a check and the role monitor. Only viewers and operators can read its
-// detail. So the message of a conflict names the step and the member, and the detail has the values.
+// detail. So the message of a conflict names the step and the field, and the detail has the values.
 
 // differingValues is that detail. It is stored, and /v1 shows it as the data of the error.
 type differingValues struct {

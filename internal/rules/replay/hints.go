@@ -70,7 +70,7 @@ func (c *Conflict) fixes(to Reader) []string {
 			"  Changed the value?  Keep the old one for open runs, under " + to.Patched + ".",
 			"  Is it a time or a random value?  Use " + to.Now + " or " + to.Random + "; this run then needs pawl runs resume.",
 		}
-	case LosesMember:
+	case LosesField:
 		return []string{"Add the field to the type again. If you renamed the field, keep its old name in JSON."}
 	case OwnerUnknown:
 		return []string{NamesakeAdvice(to.Spelling) + "."}
@@ -103,7 +103,7 @@ func (c *Conflict) remedies(to Reader) []string {
 			to.Resume("If a patch leads to the new step, to continue without that patch", acceptRecorded),
 			to.Resume("To run the new step as well, which may do the same work AGAIN", acceptNew),
 		}
-	case LosesMember:
+	case LosesField:
 		return []string{to.Resume("To continue without the field's value", acceptRecorded)}
 	case OwnerUnknown:
 		return []string{to.Resume("To run the last action with that name, which may be one that already ran", acceptNew)}
@@ -146,7 +146,7 @@ func (c *Conflict) remediesForInput(to Reader) []string {
 
 // isOfSameVersion reports whether code that is not deterministic may be the cause, since no other release is known to have written the record.
 func (c *Conflict) isOfSameVersion() bool {
-	if c.Reason == LosesMember || c.Reason == MayBeReplaced || c.Reason == AskedEarlier {
+	if c.Reason == LosesField || c.Reason == MayBeReplaced || c.Reason == AskedEarlier {
 		return false
 	}
 	return c.Step.isOfThisVersion && !c.Step.isOfEarlierResults
@@ -155,7 +155,7 @@ func (c *Conflict) isOfSameVersion() bool {
 // likelyCause returns a further sentence for the message, beginning with ". ", or "".
 func (c *Conflict) likelyCause() string {
 	switch {
-	case c.Reason == LosesMember || c.Reason == MayBeReplaced:
+	case c.Reason == LosesField || c.Reason == MayBeReplaced:
 	case c.Step.isOfEarlierResults:
 		return ". The run was rewound after it recorded that step, so an earlier step may now have a different result"
 	case c.isOfSameVersion() && c.Step.release != "":

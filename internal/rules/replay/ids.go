@@ -18,7 +18,7 @@ func NoteID(run *engine.Request, what, unique string) engine.ID {
 // WaiverID returns the id of a run's waiver with a number. The waivers are numbered from 0 without a gap, and belong to no step.
 func WaiverID(run *engine.Request, n int) engine.ID { return NoteID(run, "waiver", strconv.Itoa(n)) }
 
-// FirstID returns the id under which the engine keeps the first try of a step.
+// FirstID returns the id under which the engine keeps the first attempt of a step.
 func (s *Step) FirstID(origin engine.Origin, run *engine.Request) engine.ID {
 	switch s.Kind {
 	case Action, ActionWithInput:

@@ -11,7 +11,7 @@ import (
 type Input struct {
 	Digest  uint64
 	Excerpt string // for messages
-	// Defaults describes the typed objects in the value, or is nil. A new member with its default is no difference. It is not recorded.
+	// Defaults describes the typed objects in the value, or is nil. A new field with its default is no difference. It is not recorded.
 	Defaults []byte
 
 	value  []byte // the step's own value; of a record, nil unless an annotation has it, perhaps as an outline
@@ -26,7 +26,7 @@ type Input struct {
 // excerptBytes bounds Input.Excerpt, which is read at each wake.
 const excerptBytes = 120
 
-// With returns the input of a step with an encoded value. Equal JSON values give equal digests, whatever the order of their members.
+// With returns the input of a step with an encoded value. Equal JSON values give equal digests, whatever the order of their fields.
 func (in Input) With(value []byte) Input {
 	in.value, _ = args.CutMarks(value)
 	in = in.add(in.value)

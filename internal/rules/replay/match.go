@@ -63,7 +63,7 @@ func (m *matcher) freeRecord() decision {
 		case s.isUnbegun && len(s.ends) == 0: // its key has never been sent
 			m.want(edit{op: rebinds, step: s})
 			return m.taking(s, nil)
-		case m.name.again[m.in.Digest] && s.marks&waived != 0 && !s.stands(): // a repeated step needs a further try, and the record is of later work
+		case m.name.again[m.in.Digest] && s.marks&waived != 0 && !s.stands(): // a repeated step needs a further attempt, and the record is of later work
 		default:
 			return m.borrowing(s)
 		}

@@ -77,7 +77,7 @@ func (m *matcher) keptOrNewRecord(t timing, before *event) decision {
 		m.wantMarks(s, replaced)
 		return d
 	case !hasOtherInput:
-	case m.isFurtherTry(m.name, m.in), m.isModelCall(s): // the record is of later work, or of another run of an agent
+	case m.isFurtherAttempt(m.name, m.in), m.isModelCall(s): // the record is of later work, or of another run of an agent
 		return d
 	case m.acceptsChanged(s) == 0:
 		return stop(differs, &Conflict{Step: s, Reason: InputDiffers, Input: m.in, mayBeOfLaterRound: m.mayBeOfLaterRound(s)})
@@ -88,8 +88,8 @@ func (m *matcher) keptOrNewRecord(t timing, before *event) decision {
 	return d
 }
 
-// isFurtherTry reports whether a step has the name and the input of the step before it, whose value the code has not got.
-func (r *Run) isFurtherTry(n *name, in Input) bool {
+// isFurtherAttempt reports whether a step has the name and the input of the step before it, whose value the code has not got.
+func (r *Run) isFurtherAttempt(n *name, in Input) bool {
 	last := r.last
 	isSameWork := last != nil && last.name == n && last.Input.Digest == in.Digest
 	return isSameWork && !last.hasValue

@@ -5,17 +5,17 @@ import (
 	"fmt"
 )
 
-// The input of a run and its events come from outside, and may have members that no release has ever read. So the first reading of such
-// a value records the digests of the members that it loses. A later reading that loses a further member shows a changed type.
+// The input of a run and its events come from outside, and may have fields that no release has ever read. So the first reading of such
+// a value records the digests of the fields that it loses. A later reading that loses a further field shows a changed type.
 
 // InputWriter says which code has written the input of a run, and so what the first reading of that input may lose.
 type InputWriter uint8
 
 // The writers of an input.
 const (
-	TrustedWriter  InputWriter = iota // the type may lack any member
+	TrustedWriter  InputWriter = iota // the type may lack any field
 	OtherRelease                      // the present release may have removed a field, but must not have renamed a field
-	UnknownRelease                    // it may be newer, as a web tier that is deployed before its workers, so no member may be lost
+	UnknownRelease                    // it may be newer, as a web tier that is deployed before its workers, so no field may be lost
 )
 
 // readings is the part of a Run for that.
@@ -23,7 +23,7 @@ type readings struct {
 	Writer InputWriter
 
 	inputReading reading
-	unread       map[uint32]bool // the digests of the members, each with the name of its question
+	unread       map[uint32]bool // the digests of the fields, each with the name of its question
 }
 
 // reading says how the code has decoded a value for the first time. The numbers are stored.
@@ -31,12 +31,12 @@ type reading uint8
 
 const (
 	notRead     reading = iota
-	readWhole           // the value has had each member of its type
-	readPartial         // the type has had a member that the value lacks
+	readWhole           // the value has had each field of its type
+	readPartial         // the type has had a field that the value lacks
 )
 
-// Decoded is called when the code has decoded the answer of a question, or the run's input if s is nil. Lost has the members that
-// are not empty, and that the type lacks. Partial is true if the type has a member that the value lacks. The error is a Conflict.
+// Decoded is called when the code has decoded the answer of a question, or the run's input if s is nil. Lost has the fields that
+// are not empty, and that the type lacks. Partial is true if the type has a field that the value lacks. The error is a Conflict.
 func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
 	first, kind, number := &r.inputReading, annotationInput, 0
 	if s != nil {
@@ -50,12 +50,12 @@ func (r *Run) Decoded(s *Step, lost []string, partial bool) error {
 	}
 	mayHaveRemovedField := r.Writer == OtherRelease && !partial
 	mayLose := s != nil || r.Writer == TrustedWriter || mayHaveRemovedField
-	for _, member := range lost {
-		digest := uint32(hash(s.NameInPlan() + "\x00" + member))
+	for _, field := range lost {
+		digest := uint32(hash(s.NameInPlan() + "\x00" + field))
 		if r.unread[digest] {
 			continue
 		}
-		switch c := (&Conflict{Step: s, Reason: LosesMember, member: member, isUnread: isFirst}); {
+		switch c := (&Conflict{Step: s, Reason: LosesField, field: field, isUnread: isFirst}); {
 		case isFirst && mayLose:
 		case r.acceptsChanged(s) == AsRecorded:
 			r.accepted = append(r.accepted, c)
@@ -88,11 +88,11 @@ func (l *loader) readReading(first *reading, body string) {
 	}
 }
 
-// lostMember is Conflict.Difference for LosesMember.
-func (c *Conflict) lostMember() string {
+// lostField is Conflict.Difference for LosesField.
+func (c *Conflict) lostField() string {
 	if c.isUnread {
 		return fmt.Sprintf("the run's input has the field %q, which its type lacks. Other code wrote that input, so a field may be new or renamed. "+
-			"If the input is that of a schedule, set the schedule again for its later firings", c.member)
+			"If the input is that of a schedule, set the schedule again for its later firings", c.field)
 	}
 	value := "the run's input"
 	if c.Step != nil {
@@ -101,5 +101,5 @@ func (c *Conflict) lostMember() string {
 			value = fmt.Sprintf("the event %q", c.Step.Unique)
 		}
 	}
-	return fmt.Sprintf("%s has the field %q, which the code read before, and which its type now lacks", value, c.member)
+	return fmt.Sprintf("%s has the field %q, which the code read before, and which its type now lacks", value, c.field)
 }

@@ -29,7 +29,7 @@ type name struct {
 	count     int                // is the highest number in a unique name
 	records   []*Step            // of earlier attempts, in order, from the first that may be borrowed
 	byInput   map[uint64][]*Step // nil until an input differs
-	byPlain   map[uint64][]*Step // likewise, by the digests of their values without empty members
+	byPlain   map[uint64][]*Step // likewise, by the digests of their values without empty fields
 	openSteps int                // counts the open steps without an input
 	redone    []redone           // that may lack a successor; the first is the last element
 	again     map[uint64]bool    // the inputs of the steps so far that were renewed or repeated
@@ -127,7 +127,7 @@ func (n *name) firstFree() *Step {
 	return nil
 }
 
-func (n *name) noteFurtherTry(digest uint64) {
+func (n *name) noteFurtherAttempt(digest uint64) {
 	if n.again == nil {
 		n.again = map[uint64]bool{}
 	}

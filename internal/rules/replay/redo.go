@@ -222,7 +222,7 @@ func (n *name) skipSucceeded() {
 }
 
 // predecessor returns the redone step whose place a new step takes, or nil: the first with the input, or else the first.
-// A refused step yields to a later try with its input, which may have paid that debt.
+// A refused step yields to a later attempt with its input, which may have paid that debt.
 func (n *name) predecessor(digest uint64) *Step {
 	if n == nil {
 		return nil

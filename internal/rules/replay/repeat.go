@@ -57,10 +57,10 @@ func (s *Step) RanLateBefore(recorded *Step) bool {
 	}
 }
 
-// triesAgainBefore reports whether an input is a further try of a repeated or added step that has just been refused, while a record with
+// triesAgainBefore reports whether an input is a further attempt of a repeated or added step that has just been refused, while a record with
 // the same name belongs to later work: other recorded steps come before that record.
 func (r *Run) triesAgainBefore(record *Step, in Input) bool {
-	if in.Digest == 0 || !r.isFurtherTry(record.name, in) {
+	if in.Digest == 0 || !r.isFurtherAttempt(record.name, in) {
 		return false
 	}
 	if isLate := r.last.isAdded || r.last.refusedInPlace; !isLate {

@@ -9,7 +9,7 @@ import (
 )
 
 // The trail has what the code said of a step when it last came to it. A correction may have added an undo or a declaration since. So the
-// engine asks a component for a dry pass before it plans a redo.
+// engine asks a worker for a dry pass before it plans a redo.
 
 // ReviewQuestion is the name of that engine.Question. Its body is an engine.SavedRun, and its answer a Review, both as JSON.
 const ReviewQuestion = "review"

@@ -9,7 +9,7 @@ import (
 
 // Pause is something for which an attempt waits, and for which it could wait outside of memory.
 type Pause struct {
-	Until  time.Time // the end of a sleep, or the next try of an action; zero for none
+	Until  time.Time // the end of a sleep, or the next attempt of an action; zero for none
 	Answer bool      // an answer may end it at any time
 	Permit bool      // it is an action's wait for a permit
 	Stays  bool      // it keeps the attempt in memory

@@ -50,9 +50,9 @@ type Step struct {
 	// Facts that follow from the trail.
 	marks              mark
 	traits             traits
-	reading            reading // how the code has first decoded the answer, so that a later loss of a member shows
+	reading            reading // how the code has first decoded the answer, so that a later loss of a field shows
 	isAdded            bool    // it runs before the frontier, so the replay waits for its end
-	refusedInPlace     bool    // its last end was a refusal before the frontier, so its next try belongs there too
+	refusedInPlace     bool    // its last end was a refusal before the frontier, so its next attempt belongs there too
 	isUnbegun          bool    // Pawl has refused or skipped it, so it has no effect although it is in the trail
 	keepsEffect        bool    // it is loose, and known to have happened
 	hasUnknownRound    bool    // it has no input, and began while a clean-up before it had yet to run again, so its place shows no round
@@ -65,11 +65,11 @@ type Step struct {
 	isRenewed      bool // it has begun again after a refusal
 	isEarly        bool // it is new before a due record of another branch, so it waits for the frontier
 	isOpen         bool // it has no input, and the code still waits for it; it counts in name.openSteps
-	hasValue       bool // the code has received its value, so a step with the same input is no further try
+	hasValue       bool // the code has received its value, so a step with the same input is no further attempt
 	hasPlaceholder bool // a dry pass has made up its result
 	hasNewUndo     bool // the code gives it an undo, and it was recorded without one
 	correctsUndo   bool // the undo of the present code replaces the recorded undo
-	keepsUndo      bool // that undo would lack a member which a newer release has recorded
+	keepsUndo      bool // that undo would lack a field which a newer release has recorded
 }
 
 // isFree reports whether a step with another input may take the record.

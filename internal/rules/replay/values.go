@@ -12,25 +12,25 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/wording"
 )
 
-// Two JSON values count as equal if one only has further members that are empty: null, false, 0, "", [], Go's zero time, or an object
-// with only such members. An SDK may also describe the typed objects of the present value by a tree of its shape (Input.Defaults). A
-// typed object has the member typedMark there, and the default of each field that has one. The present value may then have further
-// members with their defaults, and the recorded one may have members that the type lacks.
+// Two JSON values count as equal if one only has further JSON fields that are empty: null, false, 0, "", [], Go's zero time, or an object
+// with only such JSON fields. An SDK may also describe the typed objects of the present value by a tree of its shape (Input.Defaults). A
+// typed object has the JSON field typedMark there, and the default of each field that has one. The present value may then have further
+// JSON fields with their defaults, and the recorded one may have JSON fields that the type lacks.
 //
-// A large value is recorded as an outline, in which a string with encodedDigestMark and a plainDigest stands for each large member.
+// A large value is recorded as an outline, in which a string with encodedDigestMark and a plainDigest stands for each large JSON field.
 
 const (
 	typedMark         = ""
 	encodedDigestMark = `"\u0000#`
 	zeroTime          = "0001-01-01T00:00:00Z"
-	shownBytes        = 60 // of a member in a message, and in an outline
+	shownBytes        = 60 // of a field in a message, and in an outline
 )
 
 // difference is the first place at which two values differ.
 type difference struct {
 	path              string // empty for the values as a whole
-	namedPath         string // the same, with wording.Member for each name
-	recorded, present []byte // nil for a member that is absent
+	namedPath         string // the same, with wording.Field for each name
+	recorded, present []byte // nil for a field that is absent
 }
 
 func (d *difference) place() place {
@@ -49,9 +49,9 @@ func (d *difference) place() place {
 	return place{named, fmt.Sprintf("%s is %s, and was %s", strings.TrimPrefix(d.path, "."), shown(d.present), shown(d.recorded))}
 }
 
-// inMember returns the difference for the objects that have the two values as a member.
-func (d *difference) inMember(name string) *difference {
-	d.path, d.namedPath = "."+name+d.path, "."+wording.Member(name)+d.namedPath
+// inField returns the difference for the objects that have the two values as a field.
+func (d *difference) inField(name string) *difference {
+	d.path, d.namedPath = "."+name+d.path, "."+wording.Field(name)+d.namedPath
 	return d
 }
 
@@ -79,8 +79,8 @@ func differenceOf(recorded, present, defaults []byte) *difference {
 		}
 		return whole
 	}
-	if a, b := decoded[members](recorded), decoded[members](present); a != nil && b != nil {
-		return differenceOfMembers(a, b, decoded[members](defaults))
+	if a, b := decoded[fields](recorded), decoded[fields](present); a != nil && b != nil {
+		return differenceOfFields(a, b, decoded[fields](defaults))
 	}
 	a, b, hints := decoded[items](recorded), decoded[items](present), decoded[items](defaults)
 	if len(a) == 0 || len(a) != len(b) {
@@ -100,9 +100,9 @@ func differenceOf(recorded, present, defaults []byte) *difference {
 	return nil
 }
 
-func differenceOfMembers(recorded, present, defaults members) *difference {
+func differenceOfFields(recorded, present, defaults fields) *difference {
 	_, typed := defaults[typedMark]
-	var added, removed string // empty members. Both together are rather another key of a map than two changes of a type
+	var added, removed string // empty fields. Both together are rather another key of a map than two changes of a type
 	all := maps.Clone(recorded)
 	maps.Copy(all, present)
 	for _, name := range slices.Sorted(maps.Keys(all)) {
@@ -119,22 +119,22 @@ func differenceOfMembers(recorded, present, defaults members) *difference {
 			removed = "." + name
 		}
 		if d != nil {
-			return d.inMember(name)
+			return d.inField(name)
 		}
 	}
 	if added != "" && removed != "" && !typed {
-		return (&difference{present: present[added[1:]]}).inMember(added[1:])
+		return (&difference{present: present[added[1:]]}).inField(added[1:])
 	}
 	return nil
 }
 
 type (
-	members = map[string]json.RawMessage
-	items   = []json.RawMessage
+	fields = map[string]json.RawMessage
+	items  = []json.RawMessage
 )
 
-// decoded returns the members or the items of a value, or nil if it has another type.
-func decoded[T members | items](value []byte) (parts T) {
+// decoded returns the fields or the items of a value, or nil if it has another type.
+func decoded[T fields | items](value []byte) (parts T) {
 	if json.Unmarshal(value, &parts) != nil {
 		return nil
 	}
@@ -146,7 +146,7 @@ func isEmpty(value []byte) bool {
 	return empty
 }
 
-// plainDigest returns the digest of a value without its empty members. The digests are stored.
+// plainDigest returns the digest of a value without its empty fields. The digests are stored.
 func plainDigest(value []byte) uint64 {
 	if digest, is := digestIn(value); is {
 		return digest
@@ -158,7 +158,7 @@ func plainDigest(value []byte) uint64 {
 	return digest
 }
 
-// hashPlain is hashJSON without empty members. It takes the digests of an outline for the values that they stand for.
+// hashPlain is hashJSON without empty fields. It takes the digests of an outline for the values that they stand for.
 func hashPlain(b []byte) (digest uint64, empty bool, rest []byte) {
 	b = skipSeparators(b)
 	first := b[0]
@@ -187,9 +187,9 @@ func hashPlain(b []byte) (digest uint64, empty bool, rest []byte) {
 	return mix(digest), empty, b[1:]
 }
 
-// outline returns an object with digests in place of its large members, or the digest of any other value.
+// outline returns an object with digests in place of its large fields, or the digest of any other value.
 func outline(value []byte) []byte {
-	parts := decoded[members](value)
+	parts := decoded[fields](value)
 	for name, part := range parts {
 		if len(part) > shownBytes && !isEmpty(part) {
 			parts[name] = asDigest(part)

@@ -8,12 +8,12 @@ import (
 	"strings"
 )
 
-// Class says whether another try may help.
+// Class says whether another attempt may help.
 type Class int
 
 // The classes.
 const (
-	Final    Class = iota // another try would have the same error
+	Final    Class = iota // another attempt would have the same error
 	Conflict              // a serialization failure or a deadlock
 	Outage                // the connection is lost, or the server accepts none
 	Overload              // a time-out, a lack of resources, or a server that has become a replica

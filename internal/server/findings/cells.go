@@ -67,23 +67,23 @@ func (c cells) outcome(value []byte) (*engine.Outcome, error) {
 	return nil, fmt.Errorf("the finding is %.60q: write happened, not happened or refused", c.byColumn["finding"])
 }
 
-// value returns the JSON of the column value, or of the columns for its members; nil for none.
+// value returns the JSON of the column value, or of the columns for its fields; nil for none.
 func (c cells) value() (_ []byte, err error) {
-	members := map[string]json.RawMessage{}
+	fields := map[string]json.RawMessage{}
 	for _, column := range slices.Sorted(maps.Keys(c.byColumn)) {
-		if name, isMember := strings.CutPrefix(column, memberPrefix); isMember {
-			if members[name], err = c.json(column); err != nil {
+		if name, isField := strings.CutPrefix(column, fieldPrefix); isField {
+			if fields[name], err = c.json(column); err != nil {
 				return nil, err
 			}
 		}
 	}
 	switch {
-	case len(members) == 0:
+	case len(fields) == 0:
 		return c.json("value")
 	case c.byColumn["value"] != "":
 		return nil, errors.New("the row has both a value and fields of a value")
 	}
-	return json.Marshal(members)
+	return json.Marshal(fields)
 }
 
 var (

@@ -77,23 +77,23 @@ func open(text string) (*table, error) {
 	return nil, errors.New("the file has no header with the columns key and finding")
 }
 
-// memberPrefix begins the name of a column that has one member of the value.
-const memberPrefix = "value."
+// fieldPrefix begins the name of a column that has one field of the value.
+const fieldPrefix = "value."
 
 // columnsOf returns the names of the columns, and "" for a column that is not read.
 func columnsOf(header []string) []string {
 	names := make([]string, len(header))
 	for i, cell := range header {
 		cell = trimmed(cell)
-		before, member, _ := strings.Cut(cell, ".")
+		before, field, _ := strings.Cut(cell, ".")
 		switch name := folded(cell); name {
 		case "key", "finding", "value", "code", "message", "detail", "seen", "invocation":
 			names[i] = name
 		case "idempotencykey":
 			names[i] = "key"
 		default:
-			if folded(before) == "value" && member != "" {
-				names[i] = memberPrefix + member
+			if folded(before) == "value" && field != "" {
+				names[i] = fieldPrefix + field
 			}
 		}
 	}

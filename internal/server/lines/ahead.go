@@ -167,7 +167,7 @@ func (w *workflowRun) tookRightly(n int64) bool {
 	case got := <-a.checked:
 		m := want.answer
 		return got.Now == m.Now && got.Replays && bytes.Equal(got.Value, m.Value) && reflect.DeepEqual(got.Error, m.Error) && reflect.DeepEqual(got.Answers, m.Answers)
-	case <-w.try.Done():
+	case <-w.attempt.Done():
 		return false
 	}
 }

@@ -11,8 +11,8 @@ import (
 const helloAhead = `{"op":"hello","v":2,"types":{"A":{"methods":["@workflow"]}}}`
 
 // sends sends a message of a run.
-func (a *app) sends(run *Message, members string, values ...any) {
-	fmt.Fprintf(a, `{"run":%d,%s}`+"\n", run.Run, fmt.Sprintf(members, values...))
+func (a *app) sends(run *Message, fields string, values ...any) {
+	fmt.Fprintf(a, `{"run":%d,%s}`+"\n", run.Run, fmt.Sprintf(fields, values...))
 }
 
 func (a *app) acts(run *Message, n, input int) {

@@ -87,7 +87,7 @@ func (f *Findings) judge(typ string, t *Type, uses []*report.Use) (misfits []str
 			continue
 		}
 		for _, v := range u.Samples {
-			if u.Kind == report.UseCell && t.isLog(u.Name) {
+			if u.Kind == report.UseField && t.isLog(u.Name) {
 				if _, err := live.ParseHead(v.Value); err == nil {
 					continue
 				}
@@ -104,14 +104,14 @@ func (f *Findings) judge(typ string, t *Type, uses []*report.Use) (misfits []str
 	return misfits
 }
 
-func isField(u *report.Use) bool { return u.Kind == report.UseCell || u.Kind == report.UseMap }
+func isField(u *report.Use) bool { return u.Kind == report.UseField || u.Kind == report.UseMap }
 
 // nameOf returns the field or method that a recorded name stands for, or "".
 func (t *Type) nameOf(u *report.Use) string {
 	if !isField(u) {
 		return t.Method(u.Name)
 	}
-	if i := slices.IndexFunc(t.Fields, func(name string) bool { return t.Cell(name) == u.Name }); i >= 0 {
+	if i := slices.IndexFunc(t.Fields, func(name string) bool { return t.Field(name) == u.Name }); i >= 0 {
 		return t.Fields[i]
 	}
 	return ""

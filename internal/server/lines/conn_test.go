@@ -12,13 +12,13 @@ import (
 // narrowOutlet takes a random part of what it is offered without waiting.
 type narrowOutlet struct {
 	io.Reader
-	random        *rand.Rand
-	got           bytes.Buffer
-	tries, writes int
+	random           *rand.Rand
+	got              bytes.Buffer
+	attempts, writes int
 }
 
 func (o *narrowOutlet) Try(b []byte) (int, error) {
-	o.tries++
+	o.attempts++
 	return o.got.Write(b[:min(len(b), o.random.IntN(2*len(b)))])
 }
 
@@ -50,8 +50,8 @@ func TestSenderAndWriterKeepTheOrderOfMessages(t *testing.T) {
 			}
 		}
 		conn.Close()
-		if !bytes.Equal(out.got.Bytes(), want) || out.tries == 0 || out.writes == 0 {
-			t.Errorf("after %d tries and %d writes the application has:\n%s", out.tries, out.writes, &out.got)
+		if !bytes.Equal(out.got.Bytes(), want) || out.attempts == 0 || out.writes == 0 {
+			t.Errorf("after %d tries and %d writes the application has:\n%s", out.attempts, out.writes, &out.got)
 		}
 	})
 }

@@ -11,7 +11,7 @@ import (
 
 // tryAnswer answers engine.InquiryAnswer: the application applies the validators that a JSON Schema
 // cannot express. Only ErrBadPayload refuses the answer. After another error, the next host is asked.
-func (l *link) tryAnswer(ctx context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
+func (l *link) tryAnswer(ctx context.Context, _ *dispatch.Worker, body []byte) ([]byte, error) {
 	var proposed engine.ProposedAnswer
 	var shape struct{ Decoder string }
 	if !l.isFull || json.Unmarshal(body, &proposed) != nil || json.Unmarshal(proposed.Shape, &shape) != nil {

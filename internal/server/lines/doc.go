@@ -2,8 +2,8 @@
 // languages. That process, the application, opens one connection, and each message on it is
 // one line of JSON. docs/reference/protocol.md describes the messages.
 //
-// Each connection is one component (a worker or a client). [Serve] joins the engine when the application sends its hello. If the
-// connection ends without the message leave, the component counts as failed.
+// Each connection is one worker or client. [Serve] joins the engine when the application sends its hello. If the
+// connection ends without the message leave, the worker counts as failed.
 //
 // The goroutine that reads the connection never waits for a method, and a sender never waits for the connection, so neither side can
 // block the other.

@@ -20,7 +20,7 @@ func (r *run) hold(m *Message) error {
 		if err != nil {
 			return err
 		}
-		return r.try.Offer(m.labelled(r.try), o)
+		return r.attempt.Offer(m.labelled(r.attempt), o)
 	case "delegate":
 		return r.delegate(m)
 	case "schedule", "unschedule":
@@ -28,20 +28,20 @@ func (r *run) hold(m *Message) error {
 		if err != nil {
 			return err
 		}
-		return r.try.Remind(m.labelled(r.try), change)
+		return r.attempt.Remind(m.labelled(r.attempt), change)
 	case "subscribe", "unsubscribe":
 		s, err := m.subscription()
 		switch {
 		case err != nil:
 			return err
 		case m.Op == "subscribe":
-			return topics.SubscribeIn(r.try, s)
+			return topics.SubscribeIn(r.attempt, s)
 		}
-		return topics.UnsubscribeIn(r.try, s)
+		return topics.UnsubscribeIn(r.attempt, s)
 	}
 	call, err := m.request()
 	if err == nil {
-		_, err = r.try.Tell(m.labelled(r.try), call)
+		_, err = r.attempt.Tell(m.labelled(r.attempt), call)
 	}
 	return err
 }

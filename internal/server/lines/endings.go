@@ -28,9 +28,9 @@ type Ending struct {
 	Framework  bool       `json:"framework,omitempty"`
 
 	Class string `json:"class,omitempty"` // with fate.Listed: the code that the error has as a refusal
-	Text  string `json:"text,omitempty"`  // stands for the error in the record of a failed try
+	Text  string `json:"text,omitempty"`  // stands for the error in the record of a failed attempt
 
-	Thrown json.RawMessage `json:"thrown,omitempty"` // comes back as Problem.LastThrown if the try spends the attempts
+	Thrown json.RawMessage `json:"thrown,omitempty"` // comes back as Problem.LastThrown if the action attempt spends the attempts
 }
 
 func (s *Seconds) optional() *time.Duration {
@@ -64,8 +64,8 @@ func (m *Message) ending() *Ending {
 	return &Ending{Kind: fate.Refusal}
 }
 
-// failedTry takes an acted with an error. It returns the answer that lets the next try run, or the end of the action.
-func (r *run) failedTry(ctx context.Context, m *Message, a *action) *Message {
+// failedAttempt takes an acted with an error. It returns the answer that lets the next attempt run, or the end of the action.
+func (r *run) failedAttempt(ctx context.Context, m *Message, a *action) *Message {
 	e := m.ending()
 	cause := m.Error.setback()
 	f := a.Decide(e.described(), cause)

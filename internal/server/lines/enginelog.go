@@ -18,13 +18,13 @@ type logRelay struct {
 }
 
 // EmbeddedLog returns the logger for an engine that an application has started as its child. If it is the [Config.Logger], each
-// application gets the records of its own components, and the one with [Config.Parent] those of the engine. fallback gets
+// application gets the records of its own workers, and the one with [Config.Parent] those of the engine. fallback gets
 // only the records that no application takes, since it usually writes to the parent's standard error.
 func EmbeddedLog(fallback slog.Handler) *slog.Logger {
 	return slog.New(logRelay{to: new(atomic.Pointer[link]), next: fallback, embedded: true})
 }
 
-// relayLog returns the logger for the components of an application that has sent its first hello.
+// relayLog returns the logger for the workers of an application that has sent its first hello.
 func (l *link) relayLog() *slog.Logger {
 	if !l.isFull || l.cfg.Stepwise {
 		return l.cfg.Logger

@@ -15,11 +15,11 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// logging connects an application, and returns it with the logger of its component.
+// logging connects an application, and returns it with the logger of its worker.
 func (w *world) logging(cfg Config, isFull bool) (a *app, own *slog.Logger) {
 	here, there := net.Pipe()
 	a = &app{w, here, bufio.NewScanner(here), make(chan struct{})}
-	cfg.Engine, cfg.New = w.eng, func(h Hosting) (*dispatch.Component, error) {
+	cfg.Engine, cfg.New = w.eng, func(h Hosting) (*dispatch.Worker, error) {
 		own = h.Logger
 		return dispatch.New(dispatch.Config{Name: w.client.Session().NewID().String(), Logger: h.Logger})
 	}

@@ -34,7 +34,7 @@ func (m *Message) offer() (dispatch.Offer, error) {
 }
 
 // recordOffer records an offer from outside of methods. The member within bounds the wait for a reply.
-func recordOffer(ctx context.Context, c *dispatch.Component, m outsideRequest) (waiter, error) {
+func recordOffer(ctx context.Context, c *dispatch.Worker, m outsideRequest) (waiter, error) {
 	o, err := m.offer()
 	if err != nil {
 		return nil, err

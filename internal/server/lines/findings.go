@@ -4,7 +4,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// FindingOp has the members with which an application examines an operator's settlement in the place of a try.
+// FindingOp has the members with which an application examines an operator's settlement in the place of an attempt.
 type FindingOp struct {
 	// Finding marks the done that has a value or a refusal to examine, and the acted with the verdict.
 	Finding bool   `json:"finding,omitempty"`

@@ -2,13 +2,13 @@ package lines
 
 import "time"
 
-// reportingTime is the time that an application gets to report a try whose time-out is over.
+// reportingTime is the time that an application gets to report an attempt whose time-out is over.
 const reportingTime = time.Second
 
 // finishingTime returns the longest time for which an attempt that has ended holds back its cancel: a run that is about to be parked, or has timed out,
-// first lets its tries finish. It returns 0 without such a try.
+// first lets its action attempts finish. It returns 0 without such an action attempt.
 func (r *run) finishingTime() (longest time.Duration) {
-	if !r.try.LetsTriesFinish() || !r.l.isFull {
+	if !r.attempt.LetsAttemptsFinish() || !r.l.isFull {
 		return 0
 	}
 	r.mu.Lock()
@@ -23,5 +23,5 @@ func (r *run) finishingTime() (longest time.Duration) {
 
 // sendCancel tells the application that the run no longer counts.
 func (r *run) sendCancel() {
-	r.l.send(&Message{Op: "cancel", Run: r.number, Body: Body{CancelOp: CancelOp{Suspended: r.workflow != nil && r.try.Resting()}}})
+	r.l.send(&Message{Op: "cancel", Run: r.number, Body: Body{CancelOp: CancelOp{Suspended: r.workflow != nil && r.attempt.Resting()}}})
 }

@@ -63,7 +63,7 @@ func (m *Message) labelled(ctx context.Context) context.Context {
 // tail returns the tail call of an end. With inv, it waits for the answer to that question; with all or any, for many.
 func (r *run) tail(m *Message) (*dispatch.Tail, error) {
 	c, err := m.Tail.call()
-	t := &dispatch.Tail{To: c.To, Method: c.Method, Payload: c.Payload, Labels: new(dispatch.LabelsOf(m.labelled(r.try)))}
+	t := &dispatch.Tail{To: c.To, Method: c.Method, Payload: c.Payload, Labels: new(dispatch.LabelsOf(m.labelled(r.attempt)))}
 	if err == nil {
 		t.Join, err = r.join(m)
 	}
@@ -93,7 +93,7 @@ func (r *run) step(ctx context.Context, m *Message) *Message {
 	case "ask":
 		return r.ask(ctx, m)
 	case "answer":
-		return done(m.N, nil, answerQuestion(ctx, r.try.Component(), m))
+		return done(m.N, nil, answerQuestion(ctx, r.attempt.Worker(), m))
 	}
 	r.mu.Lock()
 	q := r.mu.questions[m.Inv]
@@ -107,18 +107,18 @@ func (r *run) step(ctx context.Context, m *Message) *Message {
 
 func (r *run) newAction(m *Message) (*action, error) {
 	undo, err := m.undo()
-	if err = cmp.Or(err, r.try.CheckLimits(m.limits()), r.try.CheckWaits(new(m.Backoff.policy()))); err != nil {
+	if err = cmp.Or(err, r.attempt.CheckLimits(m.limits()), r.attempt.CheckWaits(new(m.Backoff.policy()))); err != nil {
 		return nil, err
 	}
 	if m.AtMostOnce {
-		if err := r.try.CheckAtMostOnce(dispatch.Declaration(m.Declared)); err != nil {
+		if err := r.attempt.CheckAtMostOnce(dispatch.Declaration(m.Declared)); err != nil {
 			return nil, err
 		}
 	}
 	if m.Stay {
-		r.try.Stay()
+		r.attempt.Stay()
 	}
-	a, err := r.try.NewAction(m.Name, m.Input, undo)
+	a, err := r.attempt.NewAction(m.Name, m.Input, undo)
 	if err == nil {
 		a.Declared, a.Backoff, a.Language = dispatch.Declaration(m.Declared), m.Backoff.policy(), r.l.language
 		a.AtMostOnce, a.OfTool = m.AtMostOnce, m.Tool
@@ -151,7 +151,7 @@ func (r *run) actionID(name, key string) string {
 // perform returns the answer that lets the code of an action run.
 func (r *run) perform(m *Message, a *action) *Message {
 	saved, _ := inline("the progress", a.Saved()) // another codec would fail at the input of the run already
-	permit := &Message{Op: "done", N: m.N, Turn: a.Turn(), Fence: a.NewTryToken().String(), Value: saved}
+	permit := &Message{Op: "done", N: m.N, Turn: a.Turn(), Fence: a.NewAttemptToken().String(), Value: saved}
 	if permit.Finishes = a.Finishes() && r.l.isFull; a.ClosesKey() {
 		permit.ClosesUnless = sqlstate.SetupClasses
 	}
@@ -177,7 +177,7 @@ func (r *run) takeAction(m *Message) *action {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	a := r.mu.actions[id]
-	if delete(r.mu.actions, id); r.try.Err() != nil {
+	if delete(r.mu.actions, id); r.attempt.Err() != nil {
 		signal(r.wake) // see finishingTime
 	}
 	return a
@@ -205,7 +205,7 @@ func (r *run) keepValue(m *Message) error {
 func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message) {
 	if m.Happened && m.Error != nil {
 		if err := (&dispatch.FailureError{Failure: m.Error.failure()}); a == nil { // a recorded result, whose action does not run
-			_ = r.try.Fault(m.Name, err)
+			_ = r.attempt.Fault(m.Name, err)
 		} else {
 			_ = a.LoseResult(err)
 			a.Close()
@@ -219,7 +219,7 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 		return takeVerdict(m, a)
 	}
 	defer func() {
-		if reply.Key == "" { // no further try
+		if reply.Key == "" { // no further attempt
 			a.Close()
 		}
 	}()
@@ -228,14 +228,14 @@ func (r *run) acted(ctx context.Context, m *Message, a *action) (reply *Message)
 		if m.Unused != "" {
 			a.LeaveValue(m.Unused)
 		}
-		return done(m.N, o, cmp.Or(a.End(o), a.Withhold(r.try)))
+		return done(m.N, o, cmp.Or(a.End(o), a.Withhold(r.attempt)))
 	}
 	if err := a.Interrupted(); err != nil {
 		reply = done(m.N, nil, err)
 		reply.Unknown = true
 		return reply
 	}
-	return r.failedTry(ctx, m, a)
+	return r.failedAttempt(ctx, m, a)
 }
 
 func (r *run) ask(ctx context.Context, m *Message) *Message {
@@ -246,12 +246,12 @@ func (r *run) ask(ctx context.Context, m *Message) *Message {
 	var q *dispatch.Question
 	switch {
 	case m.Batch != nil:
-		q, err = r.try.AskBatch(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline(), m.Batch.batch())
+		q, err = r.attempt.AskBatch(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline(), m.Batch.batch())
 	case m.Waits && r.workflow != nil:
-		q, err = r.try.AskForWait(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
+		q, err = r.attempt.AskForWait(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
 		r.workflow.receiving = q
 	default:
-		q, err = r.try.Ask(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
+		q, err = r.attempt.Ask(m.labelled(ctx), m.Name, m.Input, expected, m.Within.deadline())
 	}
 	if err != nil {
 		return done(m.N, nil, err)
@@ -272,7 +272,7 @@ func (r *run) remember(m *Message, q *dispatch.Question) *Message {
 
 // answerQuestion answers a question by its id. The SDK has looked that up before (findQuestion),
 // so that an answer which is sent again cannot meet a later question of the same name.
-func answerQuestion(ctx context.Context, c *dispatch.Component, m *Message) error {
+func answerQuestion(ctx context.Context, c *dispatch.Worker, m *Message) error {
 	id, err := engine.ParseID(m.Inv)
 	if err != nil {
 		return engine.NoQuestion(m.Inv)
@@ -281,7 +281,7 @@ func answerQuestion(ctx context.Context, c *dispatch.Component, m *Message) erro
 }
 
 // findQuestion returns the waiter for the id of an actor's open question with a name, or for that of a workflow's run.
-func findQuestion(c *dispatch.Component, m *Message) waiter {
+func findQuestion(c *dispatch.Worker, m *Message) waiter {
 	return func(ctx context.Context) (*engine.Outcome, error) {
 		if m.Method == engine.WorkflowMethod {
 			return valued(c.Session().Origin().RunID(m.actor()).String()), nil

@@ -47,18 +47,18 @@ type Type struct {
 	fieldReports dispatch.FieldReports
 }
 
-// Cell returns the name under which a field is recorded. A renamed field keeps its cell, so
+// Field returns the name under which a field is recorded. A renamed field keeps its durable field, so
 // that two versions of an application can run side by side.
-func (t *Type) Cell(field string) string { return cmp.Or(t.Was[field], field) }
+func (t *Type) Field(field string) string { return cmp.Or(t.Was[field], field) }
 
-// field is the reverse of Cell. It returns false for a cell that a renamed field hides.
-func (t *Type) field(cell string) (string, bool) {
+// field is the reverse of Field. It returns false for a durable field that a renamed field hides.
+func (t *Type) field(field string) (string, bool) {
 	for name, former := range t.Was {
-		if former == cell && !slices.Contains(t.Methods, name) {
+		if former == field && !slices.Contains(t.Methods, name) {
 			return name, true
 		}
 	}
-	return cell, t.Was[cell] == ""
+	return field, t.Was[field] == ""
 }
 
 // defaultRuns is the number of methods that run at once unless the hello names another.
@@ -67,7 +67,7 @@ const defaultRuns = 1000
 // maxWaitingThreads is the dispatch.Method.MaxWaiting of a method in Type.Threads.
 const maxWaitingThreads = 2000
 
-// hello joins the engine. A later hello joins it as a further component, with the new types.
+// hello joins the engine. A later hello joins it as a further worker, with the new types.
 func (l *link) hello(m *Message) error {
 	if err := checkVersion(m.V); err != nil {
 		return err
@@ -131,7 +131,7 @@ func (l *link) join(h Hosting, m *Message) error {
 	if l.slots == nil && len(h.Types) > 0 {
 		l.slots = newSlots(cmp.Or(max(m.Runs, 0), defaultRuns))
 	}
-	l.components = append(l.components, c)
+	l.joined = append(l.joined, c)
 	if err := c.Join(l.ctx, l.cfg.Engine); err != nil {
 		if errors.Is(err, engine.ErrUnavailable) && l.ctx.Err() == nil { // the application gets no bye, and so no reason
 			l.cfg.Logger.Warn("an application cannot join the engine, and may try again", "error", err)

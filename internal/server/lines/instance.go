@@ -32,8 +32,8 @@ type instance struct {
 		known  bool // the application has the object
 		fields []engine.Write
 		maps   map[string]*overlay.Map
-		logs   map[string]*logHead // by cell
-		// Adopted has the fields that were found under their present name, and not in their cell.
+		logs   map[string]*logHead // by durable field
+		// Adopted has the fields that were found under their present name, and not in their durable field.
 		adopted []string
 		// rolledBack is true if the application has undone changes of its fields since the last Discard.
 		rolledBack bool
@@ -44,19 +44,19 @@ type instance struct {
 }
 
 // Load implements dispatch.Instance.
-func (i *instance) Load(cells []engine.Cell) error {
-	cells, err := i.loadLogs(cells)
+func (i *instance) Load(fields []engine.Field) error {
+	fields, err := i.loadLogs(fields)
 	if err != nil {
 		return err
 	}
-	i.state = make(map[string]json.RawMessage, len(cells))
+	i.state = make(map[string]json.RawMessage, len(fields))
 	late := map[string]json.RawMessage{}
-	for _, c := range cells {
-		value, err := inline("the field "+c.Cell, c.Value)
+	for _, c := range fields {
+		value, err := inline("the field "+c.Field, c.Value)
 		if err != nil {
 			return err
 		}
-		if name, ok := i.typ.field(c.Cell); ok && len(value) > 0 {
+		if name, ok := i.typ.field(c.Field); ok && len(value) > 0 {
 			i.state[name] = value
 		} else if len(value) > 0 {
 			late[name] = value
@@ -83,11 +83,11 @@ func (i *instance) adopt(late map[string]json.RawMessage) {
 }
 
 // fresh returns the recorded state if the object does not have it, and otherwise nil.
-func (i *instance) fresh(try *dispatch.Attempt) (map[string]json.RawMessage, error) {
+func (i *instance) fresh(attempt *dispatch.Attempt) (map[string]json.RawMessage, error) {
 	if i.ahead {
-		cells, err := try.Load(try)
+		fields, err := attempt.Load(attempt)
 		if err == nil {
-			err = i.Load(cells)
+			err = i.Load(fields)
 		}
 		if err != nil {
 			return nil, err
@@ -104,14 +104,14 @@ func (i *instance) change(m *Message) {
 	defer i.mu.Unlock()
 	i.mu.rolledBack = i.mu.rolledBack || m.Discarded
 	for name, value := range m.Set {
-		i.mu.fields = append(i.mu.fields, engine.Write{Key: engine.Key{Cell: i.typ.Cell(name)}, Value: value})
+		i.mu.fields = append(i.mu.fields, engine.Write{Key: engine.Key{Field: i.typ.Field(name)}, Value: value})
 	}
 	for _, name := range m.Unset {
-		i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Cell: i.typ.Cell(name)}})
+		i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Field: i.typ.Field(name)}})
 	}
 	for _, name := range i.mu.adopted {
 		if _, set := m.Set[name]; set || slices.Contains(m.Unset, name) {
-			i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Cell: name}})
+			i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Field: name}})
 		}
 	}
 }
@@ -130,7 +130,7 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	i.mu.taken, i.mu.entries = len(i.mu.fields), nil
 	if len(i.mu.maps) > 0 {
 		for _, name := range slices.Sorted(maps.Keys(i.mu.maps)) {
-			dst = i.mu.maps[name].AppendWrites(dst, engine.Key{Cell: name, InMap: true})
+			dst = i.mu.maps[name].AppendWrites(dst, engine.Key{Field: name, InMap: true})
 		}
 	}
 	return dst, nil

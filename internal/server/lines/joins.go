@@ -30,7 +30,7 @@ func (r *run) delegate(m *Message) error {
 	if err != nil {
 		return err
 	}
-	q, err := r.try.Delegate(m.labelled(r.try), m.Name, call)
+	q, err := r.attempt.Delegate(m.labelled(r.attempt), m.Name, call)
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	r.mu.delegates = append(r.mu.delegates, q)

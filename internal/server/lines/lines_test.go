@@ -26,7 +26,7 @@ import (
 type world struct {
 	*testing.T
 	eng    engine.Engine
-	client *dispatch.Component
+	client *dispatch.Worker
 }
 
 var quiet = slog.New(slog.DiscardHandler)
@@ -76,7 +76,7 @@ func (w *world) connect(silence time.Duration, first string) *app {
 	a := &app{w, here, bufio.NewScanner(here), make(chan struct{})}
 	go func() {
 		defer close(a.served)
-		Serve(context.Background(), NewConn(there), Config{Engine: w.eng, Logger: quiet, Silence: silence, New: func(h Hosting) (*dispatch.Component, error) {
+		Serve(context.Background(), NewConn(there), Config{Engine: w.eng, Logger: quiet, Silence: silence, New: func(h Hosting) (*dispatch.Worker, error) {
 			return dispatch.New(dispatch.Config{Name: w.client.Session().NewID().String(), Types: h.Types, Logger: quiet})
 		}})
 	}()
@@ -150,7 +150,7 @@ func TestSilentApplicationLosesItsRun(t *testing.T) {
 			a.gets("ping")
 			io.WriteString(a, `{"op":"pong"}`+"\n")
 		}
-		if m := w.connect(0, hello).gets("run"); m.Try != 2 || m.State == nil {
+		if m := w.connect(0, hello).gets("run"); m.Attempt != 2 || m.State == nil {
 			t.Errorf("%+v", m)
 		}
 	})

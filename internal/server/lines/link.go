@@ -16,11 +16,11 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
-// Config says how the application of a connection becomes a component.
+// Config says how the application of a connection becomes a worker.
 type Config struct {
 	Engine engine.Engine
-	// New makes a component that has not joined yet.
-	New func(Hosting) (*dispatch.Component, error)
+	// New makes a worker that has not joined yet.
+	New func(Hosting) (*dispatch.Worker, error)
 	// Hosted is called after the application has begun to host types. It may be nil.
 	Hosted func(ctx context.Context, s engine.Session, types map[string]*Type)
 	// Console answers a request for the web console, given as JSON. It may be nil.
@@ -36,9 +36,9 @@ type Config struct {
 	Logger *slog.Logger
 }
 
-// Hosting describes the component of an application.
+// Hosting describes the worker of an application.
 type Hosting struct {
-	SDK     string // the language, for the name of the component
+	SDK     string // the language, for the name of the worker
 	Version string
 	Types   []*dispatch.Type
 	Drain   func(grace time.Duration)  // asks the application to leave
@@ -62,7 +62,7 @@ type link struct {
 	wg   sync.WaitGroup
 
 	// The first hello sets these.
-	client      *dispatch.Component // makes the requests from outside of methods
+	client      *dispatch.Worker // makes the requests from outside of methods
 	slots       *slots
 	isFull      bool // see HelloOp.Full
 	hasDefaults bool // its types may have default values, which it describes if a run has describes
@@ -71,8 +71,8 @@ type link struct {
 	owner       func() string // see dispatch.KeyOwner
 
 	// Only the reader uses these.
-	components []*dispatch.Component
-	hosted     map[string]bool
+	joined []*dispatch.Worker
+	hosted map[string]bool
 
 	readers readers
 	workers workers
@@ -162,8 +162,8 @@ func (l *link) take(m *Message) error {
 		if l.slots != nil {
 			l.slots.drain()
 		}
-		components := l.components
-		l.wg.Go(func() { l.leave(components, cmp.Or(m.Within.Duration(), leaveWait)) })
+		workers := l.joined
+		l.wg.Go(func() { l.leave(workers, cmp.Or(m.Within.Duration(), leaveWait)) })
 	case m.Op == "follow" || m.Op == "watch":
 		l.takeReader(m)
 	case m.Op == "forget":
@@ -191,11 +191,11 @@ func unknownOp(m *Message) error {
 }
 
 // leave lets the running methods end, and then ends the connection.
-func (l *link) leave(components []*dispatch.Component, grace time.Duration) {
+func (l *link) leave(workers []*dispatch.Worker, grace time.Duration) {
 	ctx, cancel := context.WithTimeout(l.ctx, grace)
 	defer cancel()
 	var draining sync.WaitGroup
-	for _, c := range components { // at the same time, or the later ones would begin actions for which no time is left
+	for _, c := range workers { // at the same time, or the later ones would begin actions for which no time is left
 		draining.Go(func() {
 			if err := c.Drain(ctx); err != nil {
 				l.log.Warn("not all methods have ended in time; they will run again", "error", err)
@@ -203,7 +203,7 @@ func (l *link) leave(components []*dispatch.Component, grace time.Duration) {
 		})
 	}
 	draining.Wait()
-	for _, c := range components {
+	for _, c := range workers {
 		c.Deactivate()
 	}
 	l.left.Store(l.ctx.Err() == nil)
@@ -211,13 +211,13 @@ func (l *link) leave(components []*dispatch.Component, grace time.Duration) {
 	l.end()
 }
 
-// close ends the components. If the application has died, its attempts count as lost, so that
+// close ends the workers. If the application has died, its attempts count as lost, so that
 // a method that kills its process is parked in the end.
 func (l *link) close(died bool) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(l.ctx), leaveWait)
 	defer cancel()
 	l.awaitLastRecords(ctx)
-	for _, c := range l.components {
+	for _, c := range l.joined {
 		end := c.Close
 		if died {
 			end = c.Fail

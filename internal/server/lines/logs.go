@@ -16,30 +16,30 @@ type logHead struct {
 	taken             live.Head // Writes has returned it
 }
 
-// isLog reports whether a cell is that of a log.
-func (t *Type) isLog(cell string) bool {
-	return slices.ContainsFunc(t.Logs, func(field string) bool { return t.Cell(field) == cell })
+// isLog reports whether a durable field is that of a log.
+func (t *Type) isLog(durableField string) bool {
+	return slices.ContainsFunc(t.Logs, func(field string) bool { return t.Field(field) == durableField })
 }
 
-// loadLogs takes the cells of logs, and returns the others.
-func (i *instance) loadLogs(cells []engine.Cell) ([]engine.Cell, error) {
+// loadLogs takes the durable fields of logs, and returns the others.
+func (i *instance) loadLogs(fields []engine.Field) ([]engine.Field, error) {
 	if len(i.typ.Logs) == 0 {
-		return cells, nil
+		return fields, nil
 	}
-	logs, others := map[string]*logHead{}, []engine.Cell{}
+	logs, others := map[string]*logHead{}, []engine.Field{}
 	for _, field := range i.typ.Logs {
-		logs[i.typ.Cell(field)] = &logHead{}
+		logs[i.typ.Field(field)] = &logHead{}
 	}
-	for _, c := range cells {
-		if logs[c.Cell] == nil {
+	for _, c := range fields {
+		if logs[c.Field] == nil {
 			others = append(others, c)
 			continue
 		}
 		h, err := live.ParseHead(c.Value)
 		if err != nil {
-			return nil, errorf(engine.ErrBadState, "the field %s: %w", c.Cell, err)
+			return nil, errorf(engine.ErrBadState, "the field %s: %w", c.Field, err)
 		}
-		logs[c.Cell] = &logHead{h, h, h}
+		logs[c.Field] = &logHead{h, h, h}
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
@@ -49,7 +49,7 @@ func (i *instance) loadLogs(cells []engine.Cell) ([]engine.Cell, error) {
 
 // log returns the bounds of the log that a message names. mu is held.
 func (i *instance) log(m *Message) (*logHead, error) {
-	if h := i.mu.logs[i.typ.Cell(m.Map)]; h != nil {
+	if h := i.mu.logs[i.typ.Field(m.Map)]; h != nil {
 		return h, nil
 	}
 	return nil, errorf(engine.ErrBadMethod, "the type %s has no log %q", i.actor.Type, m.Map)
@@ -72,7 +72,7 @@ func (i *instance) writeLog(m *Message) error {
 	default:
 		h.present.Append(&writes, m.Value)
 	}
-	for _, w := range writes.AppendWrites(nil, engine.Key{Cell: i.typ.Cell(m.Map), InMap: true}) {
+	for _, w := range writes.AppendWrites(nil, engine.Key{Field: i.typ.Field(m.Map), InMap: true}) {
 		i.mu.entries = append(i.mu.entries, w)
 		i.overlay(w)
 	}
@@ -85,9 +85,9 @@ func (i *instance) clearState(m *Message) {
 	i.change(m)
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	for _, cell := range slices.Sorted(maps.Keys(i.mu.logs)) {
-		i.mu.logs[cell].present = live.Head{}
-		w := engine.Write{Op: engine.Clear, Key: engine.Key{Cell: cell, InMap: true}}
+	for _, field := range slices.Sorted(maps.Keys(i.mu.logs)) {
+		i.mu.logs[field].present = live.Head{}
+		w := engine.Write{Op: engine.Clear, Key: engine.Key{Field: field, InMap: true}}
 		i.mu.entries = append(i.mu.entries, w)
 		i.overlay(w)
 	}
@@ -98,10 +98,10 @@ func (i *instance) logWrites(dst []engine.Write) []engine.Write {
 	if len(i.mu.logs) == 0 {
 		return dst
 	}
-	for _, cell := range slices.Sorted(maps.Keys(i.mu.logs)) {
-		h := i.mu.logs[cell]
+	for _, field := range slices.Sorted(maps.Keys(i.mu.logs)) {
+		h := i.mu.logs[field]
 		if h.taken = h.present; h.present != h.recorded {
-			dst = append(dst, h.present.Write(cell))
+			dst = append(dst, h.present.Write(field))
 		}
 	}
 	return dst
@@ -117,12 +117,12 @@ type logPage struct {
 // readLog returns the waiter for entries: up to limit from a position on, or from the last so many if it is
 // negative. It sees the writes that came before it.
 func (r *run) readLog(m *Message) waiter {
-	cell := r.inst.typ.Cell(m.Map)
+	field := r.inst.typ.Field(m.Map)
 	var over overlay.Map
 	var h live.Head
 	r.inst.mu.Lock()
 	log, err := r.inst.log(m)
-	if own := r.inst.mu.maps[cell]; own != nil {
+	if own := r.inst.mu.maps[field]; own != nil {
 		over = own.Snapshot()
 	}
 	if err == nil {
@@ -134,14 +134,14 @@ func (r *run) readLog(m *Message) waiter {
 		if m.Position < 0 {
 			from = h.Last(int(-m.Position))
 		}
-		var found []engine.Cell
+		var found []engine.Field
 		if limit := min(int64(m.Limit), int64(h.Page(from)), h.Next-from); err == nil && limit > 0 {
-			found, err = r.scan(ctx, &over, cell, live.Key(from), int(limit))
+			found, err = r.scan(ctx, &over, field, live.Key(from), int(limit))
 		}
 		if err != nil {
 			return nil, err
 		}
-		found = slices.DeleteFunc(found, func(c engine.Cell) bool { p := live.Position(c.Entry); return p == 0 || p >= h.Next })
+		found = slices.DeleteFunc(found, func(c engine.Field) bool { p := live.Position(c.Entry); return p == 0 || p >= h.Next })
 		page := logPage{First: max(h.First, 1), Next: max(h.Next, 1)}
 		page.Entries, err = entryList(found)
 		for n, entry := range page.Entries {
@@ -151,7 +151,7 @@ func (r *run) readLog(m *Message) waiter {
 	}
 }
 
-// preview takes text of an action whose code runs. Its turn tells it from an earlier try.
+// preview takes text of an action whose code runs. Its turn tells it from an earlier attempt.
 func (r *run) preview(m *Message) error {
 	if !slices.Contains(r.inst.typ.Logs, m.Map) {
 		return errorf(engine.ErrBadMethod, "the type %s has no log %q", r.inst.actor.Type, m.Map)
@@ -160,7 +160,7 @@ func (r *run) preview(m *Message) error {
 	a := r.mu.actions[m.Name]
 	r.mu.Unlock()
 	if a != nil {
-		a.Preview(m.Turn, r.inst.typ.Cell(m.Map), m.Text)
+		a.Preview(m.Turn, r.inst.typ.Field(m.Map), m.Text)
 	}
 	return nil
 }

@@ -12,5 +12,5 @@ func (r *run) reportMachineClock() {
 	if r.l.cfg.Stepwise || !reports.IsDue(dispatch.ClockSubject) {
 		return
 	}
-	r.beside(func(context.Context) { reports.SendMachineClock(r.try.Component(), r.try.Self()) })
+	r.beside(func(context.Context) { reports.SendMachineClock(r.attempt.Worker(), r.attempt.Self()) })
 }

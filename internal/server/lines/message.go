@@ -22,21 +22,21 @@ const (
 	OldestVersion = 2
 )
 
-// Message is a message of either direction. docs/reference/protocol.md says which members each op has.
+// Message is a message of either direction. docs/reference/protocol.md says which fields each op has.
 type Message struct {
 	Op  string `json:"op"`
 	N   int64  `json:"n,omitempty"`   // numbers a request of the application
 	Run int64  `json:"run,omitempty"` // numbers an attempt
 	Obj int64  `json:"obj,omitempty"` // numbers an instance
 	Target
-	Key   string          `json:"key,omitempty"`
-	Inv   string          `json:"inv,omitempty"`
-	Step  int64           `json:"step,omitempty"`
-	Try   int64           `json:"try,omitempty"`
-	Value json.RawMessage `json:"value,omitempty"`
-	Turn  int             `json:"turn,omitempty"`  // see dispatch.Action.Turn
-	Fence string          `json:"fence,omitempty"` // of a done that allows a try: the text of a dispatch.TryToken
-	Quiet bool            `json:"quiet,omitempty"` // the value of this try may come in an acted without n
+	Key     string          `json:"key,omitempty"`
+	Inv     string          `json:"inv,omitempty"`
+	Step    int64           `json:"step,omitempty"`
+	Attempt int64           `json:"try,omitempty"`
+	Value   json.RawMessage `json:"value,omitempty"`
+	Turn    int             `json:"turn,omitempty"`  // see dispatch.Action.Turn
+	Fence   string          `json:"fence,omitempty"` // of a done that allows an attempt: the text of a dispatch.AttemptToken
+	Quiet   bool            `json:"quiet,omitempty"` // the value of this attempt may come in an acted without n
 
 	Now     int64  `json:"now,omitempty"`     // the recorded clock of a workflow's run, in Unix milliseconds
 	Replays bool   `json:"replays,omitempty"` // an earlier attempt has run the code that follows
@@ -52,7 +52,7 @@ func (s Seconds) Duration() time.Duration {
 	return time.Duration(min(max(s, 0), 200*365*86400) * Seconds(time.Second))
 }
 
-// Within is the member within, whose absence differs from 0.
+// Within is the field within, whose absence differs from 0.
 type Within Seconds
 
 // Duration returns w as Seconds.Duration does, and 0 if it is absent.
@@ -160,7 +160,7 @@ func (m *Message) Append(b []byte) []byte {
 	text(`,"key":`, m.Key)
 	text(`,"inv":`, m.Inv)
 	number(`,"step":`, m.Step)
-	number(`,"try":`, m.Try)
+	number(`,"try":`, m.Attempt)
 	value(`,"value":`, m.Value)
 	number(`,"turn":`, int64(m.Turn))
 	text(`,"fence":`, m.Fence)
@@ -175,7 +175,7 @@ func (m *Message) Append(b []byte) []byte {
 	return append(m.Body.append(b), '}', '\n')
 }
 
-// append appends the members of r, each behind a comma.
+// append appends the fields of r, each behind a comma.
 func (r *Body) append(b []byte) []byte {
 	others := *r
 	if r.State != nil && len(r.State) == 0 { // that of a new actor
@@ -185,13 +185,13 @@ func (r *Body) append(b []byte) []byte {
 		return b
 	}
 	object := encode(new(others))
-	if members := object[1 : len(object)-1]; len(members) > 0 {
-		b = append(append(b, ','), members...)
+	if fields := object[1 : len(object)-1]; len(fields) > 0 {
+		b = append(append(b, ','), fields...)
 	}
 	return b
 }
 
-// isBlank reports whether all bytes of r are zero, so that it has no member. Reflection over its
+// isBlank reports whether all bytes of r are zero, so that it has no field. Reflection over its
 // fields would cost more than the rest of a message.
 func (r *Body) isBlank() bool {
 	type memory = [unsafe.Sizeof(Body{})]byte
@@ -246,7 +246,7 @@ func (m *Message) attachMarks() {
 	m.Marks = nil
 }
 
-// detachMarks returns a message for the application, with the marks in their own member. It
+// detachMarks returns a message for the application, with the marks in their own field. It
 // does not change m.
 func (m *Message) detachMarks() *Message {
 	out := m

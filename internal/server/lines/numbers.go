@@ -11,10 +11,10 @@ import (
 // byNumber reads a map whose keys are decimal integers in the order of the numbers. The function
 // reads in the order of the keys' bytes, which is the same for keys of one length and sign, so
 // there is a pass for each length. It returns fewer than limit entries only at the end.
-type byNumber func(from string, limit int) ([]engine.Cell, error)
+type byNumber func(from string, limit int) ([]engine.Field, error)
 
 // scan returns the first entries from a key on, or behind it if it ends with a zero byte.
-func (read byNumber) scan(from string, limit int) (found []engine.Cell, err error) {
+func (read byNumber) scan(from string, limit int) (found []engine.Field, err error) {
 	first, behind := strings.CutSuffix(from, "\x00")
 	if first == "" || first[0] == '-' {
 		if found, err = read.negative(first, limit+1); err != nil {
@@ -38,7 +38,7 @@ func (read byNumber) scan(from string, limit int) (found []engine.Cell, err erro
 
 // pass appends the entries whose keys have a length and no sign, until there are limit. Next is
 // a greater length up to which there are no further keys, or 0 if no key is longer.
-func (read byNumber) pass(found []engine.Cell, length int, from string, limit int) (_ []engine.Cell, next int, _ error) {
+func (read byNumber) pass(found []engine.Field, length int, from string, limit int) (_ []engine.Field, next int, _ error) {
 	if from > "0" {
 		next = length + 1 // the keys before from are not seen
 	}
@@ -67,7 +67,7 @@ func (read byNumber) pass(found []engine.Cell, length int, from string, limit in
 
 // negative returns the first entries with a sign from a key on. Their order is the reverse of
 // that of the bytes, so it reads ever wider ranges that end at the key, and at last all of them.
-func (read byNumber) negative(first string, limit int) ([]engine.Cell, error) {
+func (read byNumber) negative(first string, limit int) ([]engine.Field, error) {
 	for n := len(first) - 1; n > 0; n-- {
 		found, err := read.longest(first[:n], first, limit, func(key string) bool { return len(key) == len(first) })
 		if err != nil || len(found) == limit {
@@ -78,7 +78,7 @@ func (read byNumber) negative(first string, limit int) ([]engine.Cell, error) {
 }
 
 // longest returns the first of the wanted entries in a range of keys, in the order of longerFirst.
-func (read byNumber) longest(from, last string, limit int, wanted func(key string) bool) (found []engine.Cell, _ error) {
+func (read byNumber) longest(from, last string, limit int, wanted func(key string) bool) (found []engine.Field, _ error) {
 	for {
 		page, err := read(from, maxPage)
 		if err != nil {
@@ -89,7 +89,7 @@ func (read byNumber) longest(from, last string, limit int, wanted func(key strin
 				found = append(found, c)
 			}
 		}
-		slices.SortFunc(found, func(a, b engine.Cell) int { return longerFirst(a.Entry, b.Entry) })
+		slices.SortFunc(found, func(a, b engine.Field) int { return longerFirst(a.Entry, b.Entry) })
 		if found = found[:min(len(found), limit)]; len(page) < maxPage || page[maxPage-1].Entry >= last {
 			return found, nil
 		}

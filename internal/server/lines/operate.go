@@ -12,7 +12,7 @@ import (
 )
 
 // operation is a function of operators that applications reach with the op operate.
-type operation func(ctx context.Context, c *dispatch.Component, input json.RawMessage) (any, error)
+type operation func(ctx context.Context, c *dispatch.Worker, input json.RawMessage) (any, error)
 
 // operations has them by their names.
 var operations = map[string]operation{
@@ -28,7 +28,7 @@ var operations = map[string]operation{
 	"backfill_schedule": withInput(backfillSchedule),
 }
 
-func operate(c *dispatch.Component, m *Message) waiter {
+func operate(c *dispatch.Worker, m *Message) waiter {
 	return func(ctx context.Context) (*engine.Outcome, error) {
 		do := operations[m.Name]
 		if do == nil {
@@ -43,8 +43,8 @@ func operate(c *dispatch.Component, m *Message) waiter {
 }
 
 // withInput decodes the input of an operation. It refuses unknown members, since a filter without them would select too much.
-func withInput[In any](do func(context.Context, *dispatch.Component, *In) (any, error)) operation {
-	return func(ctx context.Context, c *dispatch.Component, input json.RawMessage) (any, error) {
+func withInput[In any](do func(context.Context, *dispatch.Worker, *In) (any, error)) operation {
+	return func(ctx context.Context, c *dispatch.Worker, input json.RawMessage) (any, error) {
 		var in In
 		d := json.NewDecoder(bytes.NewReader(input))
 		d.DisallowUnknownFields()
@@ -61,7 +61,7 @@ type runName struct {
 	ID       string `json:"id"`
 }
 
-func stepsOfRun(ctx context.Context, c *dispatch.Component, run *runName) (any, error) {
+func stepsOfRun(ctx context.Context, c *dispatch.Worker, run *runName) (any, error) {
 	t, err := dispatch.Timeline[report.Timeline](ctx, c, engine.Actor{Type: run.Workflow, ID: run.ID})
 	return t.Steps, err
 }
@@ -75,7 +75,7 @@ type redoInput struct {
 	Digest string `json:"digest"`
 }
 
-func redoRun(ctx context.Context, c *dispatch.Component, in *redoInput) (any, error) {
+func redoRun(ctx context.Context, c *dispatch.Worker, in *redoInput) (any, error) {
 	run, op := engine.Actor{Type: in.Workflow, ID: in.ID}, c.Session().Operator()
 	id := c.Session().Origin().RunID(run)
 	ctx = engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: in.RedoChoices})

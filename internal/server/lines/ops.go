@@ -69,7 +69,7 @@ type HelloOp struct {
 	Build string `json:"version,omitempty"`
 	Runs  int    `json:"runs,omitempty"`
 
-	// Full says that the application handles the ops log, interrupt, again and decode, examines settlements, lets tries
+	// Full says that the application handles the ops log, interrupt, again and decode, examines settlements, lets attempts of actions
 	// finish, and names the steps that have caused an error. A small SDK leaves all that out.
 	Full bool `json:"full,omitempty"`
 }
@@ -88,7 +88,7 @@ type RunOp struct {
 	Read      bool            `json:"read,omitempty"`
 	Answer    bool            `json:"answer,omitempty"`
 	Deferred  bool            `json:"deferred,omitempty"`  // the method was deferred
-	Retrying  bool            `json:"retrying,omitempty"`  // an action of the run may have to wait for its next try
+	Retrying  bool            `json:"retrying,omitempty"`  // an action of the run may have to wait for its next attempt
 	Root      string          `json:"root,omitempty"`      // a caller may repeat the run with the same keys
 	Owner     string          `json:"owner,omitempty"`     // of the keys that its transactions write
 	Prefix    string          `json:"prefix,omitempty"`    // of those keys, in an exploration
@@ -121,9 +121,9 @@ type DoneOp struct {
 
 	Began *bool `json:"began,omitempty"` // the start of a client has created the run
 
-	// ClosesUnless is set if a refusal closes the key of this try (dispatch.Action.ClosesKey). It has the classes of SQLSTATE that are no refusals.
+	// ClosesUnless is set if a refusal closes the key of this attempt (dispatch.Action.ClosesKey). It has the classes of SQLSTATE that are no refusals.
 	ClosesUnless string `json:"closes_unless,omitempty"`
-	Finishes     bool   `json:"finishes,omitempty"` // only its time-out interrupts this try
+	Finishes     bool   `json:"finishes,omitempty"` // only its time-out interrupts this attempt
 }
 
 // CancelOp has the members of cancel, from either side.
@@ -151,14 +151,14 @@ type ActOp struct {
 	Tool        bool     `json:"tool,omitempty"` // of an agent
 }
 
-// ActedOp has the members of acted, which ends a try of an action.
+// ActedOp has the members of acted, which ends an attempt of an action.
 type ActedOp struct {
 	Happened bool            `json:"happened,omitempty"` // the error is about the result of the action
 	Ending   *Ending         `json:"ending,omitempty"`
 	Unused   dispatch.Unused `json:"unused,omitempty"`
 
 	// A small SDK may send these, and Retry, in place of Ending.
-	RolledBack bool `json:"rolled_back,omitempty"` // the try whose error is reported has certainly had no effect
+	RolledBack bool `json:"rolled_back,omitempty"` // the attempt whose error is reported has certainly had no effect
 	Unexpected bool `json:"unexpected,omitempty"`  // with Retry: the program has not declared the error
 }
 

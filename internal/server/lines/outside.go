@@ -139,7 +139,7 @@ func (l *link) record(request *outsideRequest, alone bool) (waiter, error) {
 }
 
 // recordStart records the op start or publish.
-func (r *outsideRequest) recordStart(ctx context.Context, c *dispatch.Component, call dispatch.Call) (waiter, error) {
+func (r *outsideRequest) recordStart(ctx context.Context, c *dispatch.Worker, call dispatch.Call) (waiter, error) {
 	answer, err := c.SendStart(ctx, call)
 	return func(ctx context.Context) (_ *engine.Outcome, err error) {
 		r.started, err = answer(ctx)
@@ -161,7 +161,7 @@ func (m *Message) request() (call dispatch.Call, err error) {
 	return call, cmp.Or(err, engine.CheckName("key", m.Key, engine.KeyLimit))
 }
 
-func attach(c *dispatch.Component, m *Message) waiter {
+func attach(c *dispatch.Worker, m *Message) waiter {
 	return func(ctx context.Context) (*engine.Outcome, error) {
 		id, err := engine.ParseID(m.Inv)
 		if err != nil {
@@ -171,8 +171,8 @@ func attach(c *dispatch.Component, m *Message) waiter {
 	}
 }
 
-// readOnly reports whether a living component has the method of a call as read-only.
-func readOnly(c *dispatch.Component, call *dispatch.Call) bool {
+// readOnly reports whether a living worker has the method of a call as read-only.
+func readOnly(c *dispatch.Worker, call *dispatch.Call) bool {
 	for _, t := range c.Session().Members().Hosting(call.To.Type) {
 		if t.Reads(call.Method) {
 			return true

@@ -36,7 +36,7 @@ type Problem struct {
 // asThrown is the message of the cause whose detail is Problem.Thrown.
 const asThrown = "the exception as it was thrown"
 
-// lastThrown is the message of the cause whose detail is Problem.LastThrown. It is a cause of the last try's error.
+// lastThrown is the message of the cause whose detail is Problem.LastThrown. It is a cause of the last attempt's error.
 // stored text: it identifies that cause in recorded errors
 const lastThrown = "the exception of the last try as it was thrown"
 

@@ -30,7 +30,7 @@ type spoiledOperator struct {
 	spoil func(*engine.Info)
 }
 
-func (e spoiledEngine) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (e spoiledEngine) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	s, err := e.Engine.Join(ctx, c, h)
 	return spoiledSession{s, e.spoil}, err
 }
@@ -76,10 +76,10 @@ func (w *world) connectReader() *app {
 	return a
 }
 
-// asks sends a request with these members, and returns its answer.
-func (a *app) asks(members string) *Message {
+// asks sends a request with these fields, and returns its answer.
+func (a *app) asks(fields string) *Message {
 	a.Helper()
-	fmt.Fprintf(a, `{"n":1,%s}`+"\n", members)
+	fmt.Fprintf(a, `{"n":1,%s}`+"\n", fields)
 	return a.gets("done")
 }
 

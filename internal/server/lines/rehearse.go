@@ -64,7 +64,7 @@ func (i *instance) slots() *slots {
 
 // describeReplay adds to the message that begins a run what its code must know about other releases.
 func (w *workflowRun) describeReplay(first *Message) {
-	first.Dry = w.try.Rehearsed() && w.inst.rehearsal == nil
+	first.Dry = w.attempt.Rehearsed() && w.inst.rehearsal == nil
 	first.FromNewer = w.steps.FromNewer()
 	w.describes = w.l.hasDefaults && w.steps.WantsDefaults()
 	first.Describes = w.describes

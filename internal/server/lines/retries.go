@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// Backoff is a dispatch.Backoff on the wire. The SDK selects the errors, and times the tries of actions.
+// Backoff is a dispatch.Backoff on the wire. The SDK selects the errors, and times the attempts of actions.
 type Backoff struct {
 	Attempts int     `json:"attempts,omitempty"`
 	First    Seconds `json:"first,omitempty"`
@@ -47,10 +47,10 @@ func (m *Message) limits() (uses []dispatch.Use) {
 func (r *run) failed(m *Message) dispatch.Result {
 	p := m.Error
 	if m.InActivate {
-		r.try.FailedInActivate()
+		r.attempt.FailedInActivate()
 	}
 	if temporary := p.Pawl && engine.Code(p.Code).Retryable(); m.Retry || temporary {
-		if again := r.try.Retry(&dispatch.FailureError{Failure: r.l.withSource(p.setback(), p)}, m.wait(), !temporary); again != nil {
+		if again := r.attempt.Retry(&dispatch.FailureError{Failure: r.l.withSource(p.setback(), p)}, m.wait(), !temporary); again != nil {
 			return dispatch.Result{Retry: again}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 type run struct {
 	l        *link
 	inst     *instance
-	try      *dispatch.Attempt
+	attempt  *dispatch.Attempt
 	number   int64
 	method   *dispatch.Method
 	wake     chan struct{}    // the inbox has something
@@ -42,12 +42,12 @@ type run struct {
 }
 
 // Invoke implements dispatch.Instance.
-func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payload []byte) dispatch.Result {
+func (i *instance) Invoke(attempt *dispatch.Attempt, method *dispatch.Method, payload []byte) dispatch.Result {
 	l := i.l
-	r := &run{l: l, inst: i, try: try, number: l.numbers.Add(1), method: method, wake: make(chan struct{}, 1)}
-	if !try.ReadOnly() {
+	r := &run{l: l, inst: i, attempt: attempt, number: l.numbers.Add(1), method: method, wake: make(chan struct{}, 1)}
+	if !attempt.ReadOnly() {
 		var err error
-		if r.mu.slot, err = i.slots().takeFirst(try, method); err != nil {
+		if r.mu.slot, err = i.slots().takeFirst(attempt, method); err != nil {
 			return again(Refusal(err))
 		}
 	}
@@ -56,14 +56,14 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 		r.release()
 		return failed(Refusal(err))
 	}
-	if try.Run() != nil {
+	if attempt.Run() != nil {
 		r.workflow = newWorkflowRun(r, m)
 	}
 	l.mu.Lock()
 	l.mu.runs[r.number] = r
 	l.mu.Unlock()
 	outer := i.top.Swap(r)
-	try.StartTimeout()
+	attempt.StartTimeout()
 	l.send(m)
 	end := r.attend()
 	r.release()
@@ -72,7 +72,7 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 	}
 	if r.cancel != nil {
 		_ = r.awaitRecords() // result reports the error
-		try.Run().Returned()
+		attempt.Run().Returned()
 		r.cancel()
 		r.helpers.Wait()
 	}
@@ -85,24 +85,24 @@ func (i *instance) Invoke(try *dispatch.Attempt, method *dispatch.Method, payloa
 
 // first returns the message that begins the run.
 func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err error) {
-	try, self := r.try, r.try.Self()
+	attempt, self := r.attempt, r.attempt.Self()
 	if !utf8.ValidString(self.ID) {
 		return nil, errorf(engine.ErrBadPayload, "the actor id %q is not UTF-8", self.ID)
 	}
-	m = &Message{Op: "run", Run: r.number, Inv: try.ID().String(), Step: int64(try.Step()), Try: int64(try.Number())}
+	m = &Message{Op: "run", Run: r.number, Inv: attempt.ID().String(), Step: int64(attempt.Step()), Attempt: int64(attempt.Number())}
 	m.To, m.Method, m.Read = [2]string{self.Type, self.ID}, method.Name, method.ReadOnly
-	describeFlow(m, try.Request())
-	m.Owner, m.FromNewer = r.l.owner(), try.FromNewer()
-	if err := describeUndone(m, try.Request()); err != nil {
+	describeFlow(m, attempt.Request())
+	m.Owner, m.FromNewer = r.l.owner(), attempt.FromNewer()
+	if err := describeUndone(m, attempt.Request()); err != nil {
 		return nil, err
 	}
-	if u := try.Request().Undo; u != nil {
+	if u := attempt.Request().Undo; u != nil {
 		m.Progress, _ = inline("the progress", u.Progress) // an undo that does not read it must run, whatever its codec
 	}
-	if m.Retrying = try.Retrying(); r.inst.rehearsal != nil {
+	if m.Retrying = attempt.Retrying(); r.inst.rehearsal != nil {
 		m.Rehearsal = r.inst.rehearsal.number
 	}
-	if all, err := describeJoin(m, try.Request()); err != nil {
+	if all, err := describeJoin(m, attempt.Request()); err != nil {
 		return nil, err
 	} else if all {
 		payload = nil
@@ -110,19 +110,19 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	if m.Input, err = inline("the input", args.AsValue(payload)); err != nil {
 		return nil, err
 	}
-	if !try.ReadOnly() {
+	if !attempt.ReadOnly() {
 		m.Obj = r.inst.number
 		r.inst.mu.Lock()
 		r.inst.mu.known = true
 		r.inst.mu.Unlock()
 	}
-	m.State, err = r.inst.fresh(try)
+	m.State, err = r.inst.fresh(attempt)
 	return m, err
 }
 
 // lost ends a run whose connection has ended. It returns when no outcome can be recorded.
 func (r *run) lost() dispatch.Result {
-	<-r.try.Component().Fenced()
+	<-r.attempt.Worker().Fenced()
 	return dispatch.Result{Failure: engine.Fail(engine.ErrFenced, "the application has ended")}
 }
 
@@ -159,21 +159,21 @@ func (r *run) take(m *Message) error {
 		r.answer(m, r.readEntries(m))
 	case "attach":
 		r.release()
-		r.answer(m, attach(r.try.Component(), m))
+		r.answer(m, attach(r.attempt.Worker(), m))
 	case "select", "count":
-		r.answer(m, search(r.try.Component(), m))
+		r.answer(m, search(r.attempt.Worker(), m))
 	case "holders", "stop":
-		r.answer(m, cancelRequest(r.try.Component(), r.try, m))
+		r.answer(m, cancelRequest(r.attempt.Worker(), r.attempt, m))
 	case "operate":
-		r.answer(m, operate(r.try.Component(), m))
+		r.answer(m, operate(r.attempt.Worker(), m))
 	case "status":
-		r.answer(m, status(r.try.Component(), m))
+		r.answer(m, status(r.attempt.Worker(), m))
 	case "defer":
 		r.deferMethod(m)
 	case "find":
-		r.answer(m, findQuestion(r.try.Component(), m))
+		r.answer(m, findQuestion(r.attempt.Worker(), m))
 	case "close", "reply", "wait", "sleep", "patched", "drop_undos", "request", "refuse", "began":
-		_, err := r.try.RunFor("use "+m.Op, "continue in another method")
+		_, err := r.attempt.RunFor("use "+m.Op, "continue in another method")
 		r.l.send(done(m.N, nil, err))
 	case "act", "acted", "ask", "await", "answer":
 		if m.Op == "acted" && m.N == 0 && m.Error == nil {
@@ -195,7 +195,7 @@ func (r *run) beside(f func(context.Context)) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.ctx == nil {
-		r.ctx, r.cancel = context.WithCancel(r.try)
+		r.ctx, r.cancel = context.WithCancel(r.attempt)
 	}
 	r.l.workers.run(&r.helpers, func() { f(r.ctx) })
 }

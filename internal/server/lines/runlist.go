@@ -92,7 +92,7 @@ type runPage struct {
 	Next string            `json:"next,omitempty"`
 }
 
-func readRuns(ctx context.Context, c *dispatch.Component, q engine.Query, mostBytes int) (page runPage, err error) {
+func readRuns(ctx context.Context, c *dispatch.Worker, q engine.Query, mostBytes int) (page runPage, err error) {
 	page.Runs = []json.RawMessage{}
 	page.Next, err = view.ReadPage(ctx, c.Invocations, q, mostBytes, func(in *engine.Info) (int, error) {
 		run := listedRun{
@@ -116,7 +116,7 @@ func readRuns(ctx context.Context, c *dispatch.Component, q engine.Query, mostBy
 }
 
 // listRuns returns a list without a cursor. Its caller could not tell that runs are missing, so it fails if they do not fit a line.
-func listRuns(ctx context.Context, c *dispatch.Component, f *runFilter) (any, error) {
+func listRuns(ctx context.Context, c *dispatch.Worker, f *runFilter) (any, error) {
 	q, err := f.query()
 	if err != nil {
 		return nil, err
@@ -132,7 +132,7 @@ type pageFilter struct {
 	Values bool   `json:"values"`
 }
 
-func pageOfRuns(ctx context.Context, c *dispatch.Component, f *pageFilter) (any, error) {
+func pageOfRuns(ctx context.Context, c *dispatch.Worker, f *pageFilter) (any, error) {
 	q, err := f.query()
 	if err == nil {
 		q.Behind, err = view.ParseCursor(f.Cursor, c.Session())

@@ -39,7 +39,7 @@ type schedulePage struct {
 	Next      string           `json:"next,omitempty"`
 }
 
-func listSchedules(ctx context.Context, c *dispatch.Component, f *scheduleFilter) (_ any, err error) {
+func listSchedules(ctx context.Context, c *dispatch.Worker, f *scheduleFilter) (_ any, err error) {
 	page := schedulePage{Schedules: []listedSchedule{}}
 	var list []engine.Reminder
 	if s := c.Session(); f.ID == nil {
@@ -69,7 +69,7 @@ type pauseInput struct {
 	Paused bool `json:"paused"`
 }
 
-func pauseSchedule(ctx context.Context, c *dispatch.Component, in *pauseInput) (any, error) {
+func pauseSchedule(ctx context.Context, c *dispatch.Worker, in *pauseInput) (any, error) {
 	return nil, c.Session().Operator().PauseReminder(ctx, in.actor(), in.Name, in.Paused)
 }
 
@@ -78,7 +78,7 @@ type triggerInput struct {
 	Key string `json:"key"`
 }
 
-func triggerSchedule(ctx context.Context, c *dispatch.Component, in *triggerInput) (any, error) {
+func triggerSchedule(ctx context.Context, c *dispatch.Worker, in *triggerInput) (any, error) {
 	if in.Key == "" { // the next connection would fire again
 		return nil, errorf(engine.ErrBadPayload, "the key of a trigger is empty")
 	}
@@ -92,7 +92,7 @@ type backfillInput struct {
 	Until time.Time `json:"until"`
 }
 
-func backfillSchedule(ctx context.Context, c *dispatch.Component, in *backfillInput) (any, error) {
+func backfillSchedule(ctx context.Context, c *dispatch.Worker, in *backfillInput) (any, error) {
 	done, err := c.Backfill(ctx, dispatch.Backfill{Actor: in.actor(), Name: in.Name, From: in.From, Until: in.Until, Key: in.Key})
 	return dispatch.Backfilled{Started: done.Started, Found: done.Found}, err // the protocol has these two lists
 }

@@ -18,13 +18,13 @@ func (t *Type) indexes(name string) (list []engine.Index, err error) {
 		if t.Fields != nil && !slices.Contains(t.Fields, field) {
 			return nil, errorf(engine.ErrBadMethod, "the indexes of %s name %s, which is none of its fields", name, field)
 		}
-		list = append(list, engine.Index{Name: field, Cells: []string{t.Cell(field)}})
+		list = append(list, engine.Index{Name: field, Fields: []string{t.Field(field)}})
 	}
 	return list, nil
 }
 
 // search returns the waiter for a select or a count.
-func search(c *dispatch.Component, m *Message) waiter {
+func search(c *dispatch.Worker, m *Message) waiter {
 	s := engine.Search{Type: m.Type, Index: m.Name, Value: m.Value, From: m.From, Below: m.Below, Cursor: m.Cursor, Limit: m.Limit}
 	if s.Count = m.Op == "count"; !s.Count {
 		s.Limit = cmp.Or(s.Limit, 100)

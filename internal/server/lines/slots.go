@@ -32,7 +32,7 @@ type lane struct {
 }
 
 type claim struct {
-	try     *dispatch.Attempt
+	attempt *dispatch.Attempt
 	place   *list.Element // nil once it is granted
 	granted chan struct{}
 }
@@ -46,32 +46,32 @@ func newSlots(size int) *slots {
 // takeFirst returns the slot with which the code of an attempt begins. While the attempt has waited for that slot, its method may have
 // come to its bound of waits, each of which may keep a thread of the application. A drain moves an attempt that waits here, since
 // the holders of the slots may be slow.
-func (s *slots) takeFirst(try *dispatch.Attempt, method *dispatch.Method) (*lane, error) {
+func (s *slots) takeFirst(attempt *dispatch.Attempt, method *dispatch.Method) (*lane, error) {
 	for {
-		n := s.take(try, method, func(granted <-chan struct{}) {
+		n := s.take(attempt, method, func(granted <-chan struct{}) {
 			select {
 			case <-granted:
-			case <-try.Done():
+			case <-attempt.Done():
 			case <-s.draining.Done():
-				try.AwaitInDrain(granted)
+				attempt.AwaitInDrain(granted)
 			}
 		})
-		if err := try.Check(); err != nil {
+		if err := attempt.Check(); err != nil {
 			s.free(n)
 			return nil, err
 		}
-		if try.HasRoom() {
+		if attempt.HasRoom() {
 			return n, nil
 		}
 		s.free(n)
-		if err := try.AwaitRoom(); err != nil {
+		if err := attempt.AwaitRoom(); err != nil {
 			return nil, err
 		}
 	}
 }
 
 // take returns the lane of a slot. If none is free, it calls wait, and returns nil if wait returns before the grant.
-func (s *slots) take(try *dispatch.Attempt, method *dispatch.Method, wait func(granted <-chan struct{})) *lane {
+func (s *slots) take(attempt *dispatch.Attempt, method *dispatch.Method, wait func(granted <-chan struct{})) *lane {
 	s.mu.Lock()
 	n := s.lanes[method]
 	if n == nil {
@@ -84,11 +84,11 @@ func (s *slots) take(try *dispatch.Attempt, method *dispatch.Method, wait func(g
 		s.mu.Unlock()
 		return n
 	}
-	c := &claim{try: try, granted: make(chan struct{})}
+	c := &claim{attempt: attempt, granted: make(chan struct{})}
 	if c.place = n.claims.PushBack(c); n.turn == nil {
 		n.turn = s.turns.PushBack(n)
 	}
-	s.crowd.Changed(try.Component(), s)
+	s.crowd.Changed(attempt.Worker(), s)
 	s.mu.Unlock()
 	wait(c.granted)
 	s.mu.Lock()
@@ -130,7 +130,7 @@ func (s *slots) remove(n *lane, c *claim) {
 		s.turns.Remove(n.turn)
 		n.turn = nil
 	}
-	s.crowd.Changed(c.try.Component(), s)
+	s.crowd.Changed(c.attempt.Worker(), s)
 }
 
 // Waiting implements dispatch.Bound.
@@ -141,7 +141,7 @@ func (s *slots) Waiting(most int) (size, waiting int, first []engine.ID) {
 		claims := &turn.Value.(*lane).claims
 		waiting += claims.Len()
 		for e := claims.Front(); e != nil && len(first) < most; e = e.Next() {
-			first = append(first, e.Value.(*claim).try.ID())
+			first = append(first, e.Value.(*claim).attempt.ID())
 		}
 	}
 	return s.size, waiting, first
@@ -157,7 +157,7 @@ func (r *run) release() {
 	r.mu.slot = nil
 }
 
-// retake follows the release for the next try of an action. It waits for a slot, unless the run
+// retake follows the release for the next attempt of an action. It waits for a slot, unless the run
 // has had another kind of wait, or is in one.
 func (r *run) retake(ctx context.Context, idly func(wait func())) {
 	r.mu.Lock()
@@ -167,12 +167,12 @@ func (r *run) retake(ctx context.Context, idly func(wait func())) {
 	if !due {
 		return
 	}
-	slot := r.inst.slots().take(r.try, r.method, func(granted <-chan struct{}) {
+	slot := r.inst.slots().take(r.attempt, r.method, func(granted <-chan struct{}) {
 		idly(func() {
 			select {
 			case <-granted:
 			case <-ctx.Done():
-			case <-r.try.Done():
+			case <-r.attempt.Done():
 			}
 		})
 	})

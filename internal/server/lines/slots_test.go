@@ -15,8 +15,8 @@ import (
 
 const oneSlot = `{"op":"hello","v":2,"runs":1,"types":{"A":{"methods":["m","other","r"],"readonly":["r"]}}}`
 
-func (a *app) says(run *Message, members string) {
-	fmt.Fprintf(a, `{"run":%d,"n":1,%s}`+"\n", run.Run, members)
+func (a *app) says(run *Message, fields string) {
+	fmt.Fprintf(a, `{"run":%d,"n":1,%s}`+"\n", run.Run, fields)
 }
 
 // getsNothing fails if the application has a message.
@@ -52,7 +52,7 @@ func TestWaitForATryHoldsNoSlot(t *testing.T) {
 			t.Errorf("after %v: %s", time.Since(began), why) //nolint:forbidigo // virtual time
 		}
 		time.Sleep(2 * time.Minute) //nolint:forbidigo // virtual time
-		a.getsNothing()             // the next try needs the slot
+		a.getsNothing()             // the next attempt needs the slot
 		a.ends(second)
 		if m := a.gets("done"); m.Key == "" {
 			t.Errorf("%+v", m)

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// canceller is a component outside of methods, and an attempt in one.
+// canceller is a worker outside of methods, and an attempt in one.
 type canceller interface {
 	Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error)
 	Stop(ctx context.Context, ids []engine.ID, reason string) error
@@ -16,7 +16,7 @@ type canceller interface {
 
 // cancelRequest returns the waiter for a holders or a stop. An SDK cancels by ids, so that a line
 // which is sent again cannot meet a later invocation of the actor.
-func cancelRequest(c *dispatch.Component, by canceller, m *Message) waiter {
+func cancelRequest(c *dispatch.Worker, by canceller, m *Message) waiter {
 	return func(ctx context.Context) (*engine.Outcome, error) {
 		if m.Op == "holders" {
 			ids, err := by.Holders(ctx, m.actor())
@@ -39,7 +39,7 @@ func cancelRequest(c *dispatch.Component, by canceller, m *Message) waiter {
 
 // status returns the waiter for the description of an invocation. It leaves out the input and the
 // result, which only attach decodes.
-func status(c *dispatch.Component, m *Message) waiter {
+func status(c *dispatch.Worker, m *Message) waiter {
 	return func(ctx context.Context) (*engine.Outcome, error) {
 		id, err := idOfHandle(ctx, c, m.Inv, m.RunToken)
 		if err != nil {
@@ -59,11 +59,11 @@ func status(c *dispatch.Component, m *Message) waiter {
 func (r *run) deferMethod(m *Message) {
 	r.recordInOrder(func() error {
 		_, err := m.call()
-		if err == nil && m.actor() != r.try.Self() {
+		if err == nil && m.actor() != r.attempt.Self() {
 			err = errorf(engine.ErrBadMethod, "only a method of the same actor can be deferred: defer one that tells %v", m.actor())
 		}
 		if err == nil {
-			err = r.try.Defer(m.labelled(r.try), m.Method)
+			err = r.attempt.Defer(m.labelled(r.attempt), m.Method)
 		}
 		return err
 	})

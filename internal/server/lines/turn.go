@@ -27,8 +27,8 @@ func (r *run) post(m *Message) {
 // the connection has ended. A cancelled run keeps its actor until its code has returned.
 func (r *run) attend() *Message {
 	var cancelDue <-chan time.Time
-	for over := r.try.Done(); ; {
-		if len(r.calls) > 0 && r.try.Err() == nil {
+	for over := r.attempt.Done(); ; {
+		if len(r.calls) > 0 && r.attempt.Err() == nil {
 			r.yield()
 		} else {
 			select {
@@ -55,7 +55,7 @@ func (r *run) attend() *Message {
 			case "end":
 				return m
 			case opSettled:
-				r.collect(r.try, m.N)
+				r.collect(r.attempt, m.N)
 			default:
 				if err := r.begin(m); err != nil {
 					r.l.send(done(m.N, nil, err))
@@ -68,7 +68,7 @@ func (r *run) attend() *Message {
 // yield gives up the actor's turn, so that a nested call may come back to it, until the
 // inbox has a message.
 func (r *run) yield() {
-	ctx, cancel := context.WithCancel(r.try)
+	ctx, cancel := context.WithCancel(r.attempt)
 	defer cancel()
 	r.mu.Lock()
 	empty := len(r.mu.inbox) == 0
@@ -95,7 +95,7 @@ func (r *run) collect(ctx context.Context, n int64) {
 	delete(r.calls, n)
 	m := done(n, o, err)
 	if err == nil {
-		if m.State, err = r.inst.fresh(r.try); err != nil {
+		if m.State, err = r.inst.fresh(r.attempt); err != nil {
 			m = done(n, nil, err)
 		}
 	}
@@ -104,7 +104,7 @@ func (r *run) collect(ctx context.Context, n int64) {
 
 // begin records a request of the run. The requests so enter the flow in the order of their lines.
 func (r *run) begin(m *Message) error {
-	c := r.try.Component()
+	c := r.attempt.Worker()
 	call, err := m.nestedCall()
 	if err = cmp.Or(err, r.awaitRecords()); err != nil {
 		return err
@@ -112,12 +112,12 @@ func (r *run) begin(m *Message) error {
 	switch {
 	case m.Op == "start":
 		call.AtOnce = true
-		id, err := r.try.Tell(m.labelled(r.try), call)
+		id, err := r.attempt.Tell(m.labelled(r.attempt), call)
 		r.l.send(done(m.N, valued(id.String()), err))
 	case readOnly(c, &call):
 		r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return c.Read(m.labelled(ctx), call) })
 	default:
-		p, err := r.try.Go(m.labelled(r.try), call)
+		p, err := r.attempt.Go(m.labelled(r.attempt), call)
 		if err != nil {
 			return err
 		}

@@ -85,7 +85,7 @@ func (l *link) awaitLastRecords(ctx context.Context) {
 		l.wg.Go(func() {
 			defer close(recorded)
 			if r.awaitRecords() == nil {
-				r.try.RecordResults()
+				r.attempt.RecordResults()
 			}
 		})
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// beginsAction asks for the first try of an action, and returns the answer.
+// beginsAction asks for the first attempt of an action, and returns the answer.
 func (a *app) beginsAction(run *Message, name string) *Message {
 	a.Helper()
 	fmt.Fprintf(a, `{"op":"act","n":1,"run":%d,"name":%q}`+"\n", run.Run, name)
@@ -24,7 +24,7 @@ func (a *app) reportsValue(run *Message, name, value string) {
 // distantEngine is an engine in another process at its worst: no lazy message arrives before the session ends.
 type distantEngine struct{ engine.Engine }
 
-func (e distantEngine) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (e distantEngine) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	s, err := e.Engine.Join(ctx, c, h)
 	return distantSession{s, s.(dispatch.Mortal)}, err
 }
@@ -57,8 +57,8 @@ func TestQuietValueSurvivesDeathInNextLine(t *testing.T) {
 			w.call(fmt.Sprint(i), "m", "")
 			a := w.connect(0, hello)
 			run := a.gets("run")
-			if try := a.beginsAction(run, "charge"); !try.Quiet {
-				t.Fatalf("the try %+v is not quiet", try)
+			if attempt := a.beginsAction(run, "charge"); !attempt.Quiet {
+				t.Fatalf("the try %+v is not quiet", attempt)
 			}
 			a.reportsValue(run, "charge", "paid")
 			a.die()

@@ -34,6 +34,6 @@ func describeUndone(m *Message, r *engine.Request) (err error) {
 	return err
 }
 
-func waitForUndos(ctx context.Context, c *dispatch.Component, run *runName) (any, error) {
+func waitForUndos(ctx context.Context, c *dispatch.Worker, run *runName) (any, error) {
 	return nil, c.WaitUndos(ctx, engine.Actor{Type: run.Workflow, ID: run.ID})
 }

@@ -21,8 +21,8 @@ func (r *run) reportUnknownField(m *Message) {
 		return
 	}
 	r.beside(func(context.Context) {
-		reports.Send(r.try.Component(), dispatch.UnknownField{
-			Actor: r.try.Self(), Cell: m.Name, Stored: m.Stored, Own: m.Own, Both: m.Both, Path: m.Path, Language: r.l.language,
+		reports.Send(r.attempt.Worker(), dispatch.UnknownField{
+			Actor: r.attempt.Self(), Field: m.Name, Stored: m.Stored, Own: m.Own, Both: m.Both, Path: m.Path, Language: r.l.language,
 		})
 	})
 }

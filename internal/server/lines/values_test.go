@@ -45,16 +45,16 @@ func TestIntegerKeysAreScannedAsNumbers(t *testing.T) {
 		}
 		slices.Sort(want)
 		want = slices.Compact(want)
-		var cells []engine.Cell
+		var fields []engine.Field
 		for _, n := range want {
-			cells = append(cells, engine.Cell{Key: engine.Key{Entry: strconv.FormatInt(n, 10)}})
+			fields = append(fields, engine.Field{Key: engine.Key{Entry: strconv.FormatInt(n, 10)}})
 		}
-		slices.SortFunc(cells, func(a, b engine.Cell) int { return strings.Compare(a.Entry, b.Entry) })
+		slices.SortFunc(fields, func(a, b engine.Field) int { return strings.Compare(a.Entry, b.Entry) })
 		reads := 0
-		read := byNumber(func(from string, limit int) ([]engine.Cell, error) {
-			i, _ := slices.BinarySearchFunc(cells, from, func(c engine.Cell, key string) int { return strings.Compare(c.Entry, key) })
+		read := byNumber(func(from string, limit int) ([]engine.Field, error) {
+			i, _ := slices.BinarySearchFunc(fields, from, func(c engine.Field, key string) int { return strings.Compare(c.Entry, key) })
 			reads++
-			return cells[i:min(i+limit, len(cells))], nil
+			return fields[i:min(i+limit, len(fields))], nil
 		})
 		middle := len(want) / 3
 		for from, want := range map[string][]int64{"": want, strconv.FormatInt(want[middle], 10): want[middle:]} {

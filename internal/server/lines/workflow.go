@@ -38,10 +38,10 @@ type later func()
 
 // newWorkflowRun adds the clock and the seed to first, the message that begins the run.
 func newWorkflowRun(r *run, first *Message) *workflowRun {
-	w := &workflowRun{run: r, steps: r.try.Run(), waits: map[int64]abandonable{}}
+	w := &workflowRun{run: r, steps: r.attempt.Run(), waits: map[int64]abandonable{}}
 	w.steps.SetHost(&dispatch.Host{AskIdle: w.askIdle, HasDefaults: r.l.hasDefaults})
 	w.describeReplay(first)
-	first.UniqueID = r.try.Request().UniqueID()
+	first.UniqueID = r.attempt.Request().UniqueID()
 	w.stamp(first)
 	first.Seed = w.steps.Seed()
 	first.Waived, first.Accepts = w.steps.Waivers()
@@ -163,7 +163,7 @@ func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused erro
 	if refused != nil {
 		return nil, refused
 	}
-	switch c := w.try.Component(); m.Op {
+	switch c := w.attempt.Worker(); m.Op {
 	case "act":
 		return w.beginAct(ctx, m)
 	case "call", "start":
@@ -199,7 +199,7 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 	case "close", "reply":
 		err = w.onQuestion(m)
 	case "refuse":
-		err = w.try.RefuseRequests(m.Name)
+		err = w.attempt.RefuseRequests(m.Name)
 	case "sleep":
 		return w.sleep(m)
 	case "drop_undos":
@@ -211,13 +211,13 @@ func (w *workflowRun) answerAtOnce(ctx context.Context, m *Message) *Message {
 	case "note":
 		o, err = w.note(m)
 	case "answer":
-		err = answerQuestion(ctx, w.try.Component(), m)
+		err = answerQuestion(ctx, w.attempt.Worker(), m)
 	case "progress":
 		err = w.saveProgress(ctx, m)
 	case "find":
-		o, err = w.l.failingAlone(m, findQuestion(w.try.Component(), m))(ctx)
+		o, err = w.l.failingAlone(m, findQuestion(w.attempt.Worker(), m))(ctx)
 	case "holders", "stop":
-		o, err = w.l.failingAlone(m, cancelRequest(w.try.Component(), w.try, m))(ctx)
+		o, err = w.l.failingAlone(m, cancelRequest(w.attempt.Worker(), w.attempt, m))(ctx)
 	default:
 		err = w.takeUnanswered(m)
 	}
@@ -239,7 +239,7 @@ func (w *workflowRun) prompt(reply *Message) later {
 
 // deliver sends the answer of a wait.
 func (w *workflowRun) deliver(h *dispatch.Handover, reply *Message) {
-	if w.try.Resting() && !reply.Finishes { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
+	if w.attempt.Resting() && !reply.Finishes { // the error of its wait must not overtake the cancel, or the workflow's code would handle it
 		return
 	}
 	if w.ahead.checks(h) {

@@ -33,11 +33,11 @@ func (w *workflowRun) beginActed(ctx context.Context, m *Message) later {
 
 func (w *workflowRun) beginCall(ctx context.Context, m *Message) (later, error) {
 	call, err := m.nestedCall()
-	switch c := w.try.Component(); {
+	switch c := w.attempt.Worker(); {
 	case err != nil:
 		return nil, err
 	case m.Op == "start":
-		id, err := w.try.Tell(m.labelled(ctx), call)
+		id, err := w.attempt.Tell(m.labelled(ctx), call)
 		if w.starts == nil {
 			w.starts = map[int64]*dispatch.Start{}
 		}
@@ -50,7 +50,7 @@ func (w *workflowRun) beginCall(ctx context.Context, m *Message) (later, error) 
 		}
 		return w.awaitOutcome(ctx, m, reading.Await(func(ctx context.Context) (*engine.Outcome, error) { return c.Read(ctx, call) })), nil
 	}
-	p, err := w.try.Go(m.labelled(ctx), call)
+	p, err := w.attempt.Go(m.labelled(ctx), call)
 	if err != nil {
 		return nil, err
 	}
@@ -75,7 +75,7 @@ func (w *workflowRun) beginRead(ctx context.Context, m *Message, read waiter) (l
 func (w *workflowRun) outcomeOf(m *Message) waiter {
 	id, err := engine.ParseID(m.Inv)
 	if err != nil {
-		return attach(w.try.Component(), m) // it has the error
+		return attach(w.attempt.Worker(), m) // it has the error
 	}
 	start := w.starts[m.Start]
 	return func(ctx context.Context) (*engine.Outcome, error) { return w.steps.OutcomeOf(ctx, id, start) }
@@ -94,7 +94,7 @@ func (w *workflowRun) sleep(m *Message) *Message {
 	if m.due().IsZero() {
 		return done(m.N, nil, errorf(engine.ErrBadMethod, "the sleep %q needs a duration or a time", m.Name))
 	}
-	q, err := w.steps.Sleep(m.labelled(w.try), m.Name, m.due())
+	q, err := w.steps.Sleep(m.labelled(w.attempt), m.Name, m.due())
 	if err != nil {
 		return done(m.N, nil, err)
 	}

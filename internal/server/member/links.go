@@ -17,7 +17,7 @@ import (
 // silence is the time after which a silent application on TCP has failed.
 const silence = 10 * time.Second
 
-// links are the connections of applications in other languages. Each becomes a component of
+// links are the connections of applications in other languages. Each becomes a worker of
 // its own, on the member's engine and with its limits.
 type links struct {
 	cfg  lines.Config
@@ -33,16 +33,16 @@ type links struct {
 func newLinks(eng engine.Engine, of *Config, log *slog.Logger) *links {
 	ls := &links{cfg: lines.Config{Engine: eng, Hosted: of.Hosted, Logger: log}}
 	ls.ctx, ls.end = context.WithCancel(context.Background())
-	ls.cfg.New = func(h lines.Hosting) (*dispatch.Component, error) {
-		m, err := New(eng, Config{API: v1.Config{App: of.API.App, Schema: h.Schema}, Drain: h.Drain, guest: true, Component: dispatch.Config{
+	ls.cfg.New = func(h lines.Hosting) (*dispatch.Worker, error) {
+		m, err := New(eng, Config{API: v1.Config{App: of.API.App, Schema: h.Schema}, Drain: h.Drain, guest: true, Worker: dispatch.Config{
 			Name: fmt.Sprintf("%.12s-%s", h.SDK, newName()), Version: h.Version, Types: h.Types, Answers: h.Answers, Logger: h.Logger,
-			Depth: of.Component.Depth, PayloadLimit: of.Component.PayloadLimit, OutcomeLimit: of.Component.OutcomeLimit, Linger: of.Component.Linger,
+			Depth: of.Worker.Depth, PayloadLimit: of.Worker.PayloadLimit, OutcomeLimit: of.Worker.OutcomeLimit, Linger: of.Worker.Linger,
 			EndsProcess: h.EndsProcess,
 		}})
 		if err != nil {
 			return nil, err
 		}
-		return m.Component, nil
+		return m.Worker, nil
 	}
 	return ls
 }
@@ -107,7 +107,7 @@ func (ls *links) accept(ctx context.Context, conn io.ReadWriteCloser, distant bo
 	}
 }
 
-// close ends the connections, and waits for the end of their components.
+// close ends the connections, and waits for the end of their workers.
 func (ls *links) close() {
 	ls.end()
 	ls.open.Lock()

@@ -1,4 +1,4 @@
-// Package member makes a process, or a part of one, a component of an application, in
+// Package member makes a process, or a part of one, a worker of an application, in
 // one way for the Go SDK, pawl run and pawl serve.
 //
 // A [Member] hosts actor types, and with them those of topics. It joins an engine, answers
@@ -33,26 +33,26 @@ const VersionVariable = "PAWL_APP_VERSION"
 
 // Config describes a member.
 type Config struct {
-	// Component describes the dispatcher. The default of Name is made of the names of host
+	// Worker describes the dispatcher. The default of Name is made of the names of host
 	// and process, and a random part.
-	Component dispatch.Config
+	Worker dispatch.Config
 	// API has the application's name, and the descriptions of the types for /v1. The rest is
 	// set by New.
 	API v1.Config
-	// Drain is called when an operator wants the component drained, within grace; 0 stands
-	// for the component's own. It returns at once. Without it operators are refused.
+	// Drain is called when an operator wants the worker drained, within grace; 0 stands
+	// for the worker's own. It returns at once. Without it operators are refused.
 	Drain func(grace time.Duration)
 	// Hosted is [lines.Config.Hosted] for the applications that connect to /v1.
 	Hosted func(context.Context, engine.Session, map[string]*lines.Type)
-	// Webhook is the URL of package webhook, which the member serves beside its component; empty for none.
+	// Webhook is the URL of package webhook, which the member serves beside its worker; empty for none.
 	Webhook string
 
 	guest bool // another member speaks for this process
 }
 
-// Member is a component with its control socket.
+// Member is a worker with its control socket.
 type Member struct {
-	*dispatch.Component
+	*dispatch.Worker
 	Name string
 	API  *v1.Handler // answers /v1
 
@@ -78,7 +78,7 @@ func newName() string {
 // New makes a member of the application whose engine is eng, which stays the caller's.
 // Requests come from Join on.
 func New(eng engine.Engine, cfg Config) (*Member, error) {
-	c := cfg.Component
+	c := cfg.Worker
 	if c.Name == "" {
 		c.Name = newName()
 	}
@@ -106,7 +106,7 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 		answers[v1.QuestionDrain] = v1.AnswerDrain(cfg.Drain)
 	}
 	if kept, ok := eng.(engine.Kept); ok && !cfg.guest {
-		answers[v1.QuestionKeepers] = v1.AnswerKeepers(kept)
+		answers[v1.QuestionLeaders] = v1.AnswerLeaders(kept)
 		answers[v1.QuestionRelease] = v1.AnswerRelease
 	}
 	if cfg.API.Schema != nil {
@@ -116,11 +116,11 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	c.Answers = answers
 	m := &Member{Name: c.Name, eng: eng, log: c.Logger, webhook: webhook.Config{URL: cfg.Webhook, App: cfg.API.App, Logger: c.Logger}, stopWebhook: func() {}}
 	var err error
-	if m.Component, err = dispatch.New(c); err != nil {
+	if m.Worker, err = dispatch.New(c); err != nil {
 		return nil, err
 	}
 	api := cfg.API
-	api.Runtime, api.Logger, api.PayloadLimit = v1.Of(m.Component), c.Logger, int64(c.PayloadLimit)
+	api.Runtime, api.Logger, api.PayloadLimit = v1.Of(m.Worker), c.Logger, int64(c.PayloadLimit)
 	api.Archive, _ = eng.(engine.Exporter)
 	m.links = newLinks(eng, &cfg, c.Logger)
 	api.Lines, m.links.cfg.Console = m.links.accept, m.relay
@@ -130,11 +130,11 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	return m, nil
 }
 
-// Join makes the component a member, and opens the control socket if the engine's data
-// are in this process: DIR/pawl.sock (0600). Without it the component works, and only the
+// Join makes the worker a member, and opens the control socket if the engine's data
+// are in this process: DIR/pawl.sock (0600). Without it the worker works, and only the
 // command line does not reach it, which is logged.
 func (m *Member) Join(ctx context.Context) error {
-	if err := m.Component.Join(ctx, m.eng); err != nil {
+	if err := m.Worker.Join(ctx, m.eng); err != nil {
 		return err
 	}
 	m.stopWebhook = webhook.Start(m.eng, m.webhook)
@@ -149,14 +149,14 @@ func (m *Member) Join(ctx context.Context) error {
 	return nil
 }
 
-// Close ends the control socket and leaves the application, as [dispatch.Component.Close]
+// Close ends the control socket and leaves the application, as [dispatch.Worker.Close]
 // does.
 func (m *Member) Close(ctx context.Context) error {
-	return errors.Join(m.Abandon(), m.Component.Close(ctx))
+	return errors.Join(m.Abandon(), m.Worker.Close(ctx))
 }
 
 // Abandon ends only the control socket, the webhook and the connections of applications.
-// The component has failed when its engine is closed.
+// The worker has failed when its engine is closed.
 func (m *Member) Abandon() error {
 	m.stopWebhook()
 	m.links.close()

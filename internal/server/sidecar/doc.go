@@ -5,6 +5,6 @@
 //	application  <- /kar/impl/v1 ---  app port         (package host)
 //	application  <---- starts -----   this process     (package pair)
 //
-// The two live and die together. The runtime is one component of the
+// The two live and die together. The runtime is one worker of the
 // application, with the actor types and the service that [Config] names.
 package sidecar

@@ -107,7 +107,7 @@ func TestExitCodePasses(t *testing.T) {
 
 // The death of the process is a failure, not an outcome: the attempt is made
 // again by the next pair, what it had written stands, and a promise is answered by
-// any component.
+// any worker.
 func TestDeathIsRetried(t *testing.T) {
 	url := "local:" + t.TempDir()
 	same := func(c *sidecar.Config) { c.Engine = url }

@@ -87,7 +87,7 @@ func servedPair(t *testing.T) (p *running, restart func(givenUp bool)) {
 		}
 		next := local.Crash(t)
 		if givenUp {
-			if _, err := next.Join(t.Context(), engine.Component{Name: "embedded"}, nil); err != nil {
+			if _, err := next.Join(t.Context(), engine.Worker{Name: "embedded"}, nil); err != nil {
 				t.Fatal(err)
 			}
 		}

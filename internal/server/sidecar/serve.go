@@ -26,7 +26,7 @@ const maxStreams = 10_000
 // the loopback interface.
 func (s *sidecar) serve(ctx context.Context) {
 	s.kar = kar.New(kar.Config{
-		Component: s.member.Component, Host: s.host, Name: s.member.Name, Actors: s.cfg.Actors, Logger: s.cfg.Logger,
+		Worker: s.member.Worker, Host: s.host, Name: s.member.Name, Actors: s.cfg.Actors, Logger: s.cfg.Logger,
 		Shutdown: func() { s.end(ending{byItself: true}) },
 	})
 	s.server = v1.Serve(s.listener, paths(s.kar, s.member.API, s.metrics()), web.Config{

@@ -57,7 +57,7 @@ func TestNewMethodBesideTheOldRelease(t *testing.T) {
 	after.want("DELETE", thing+"a", ``, 202, `OK`)
 }
 
-// A promise is an invocation, and any component may wait for it: also for one that a
+// A promise is an invocation, and any worker may wait for it: also for one that a
 // method has made, which waits itself.
 func TestPromiseIsAwaitedElsewhere(t *testing.T) {
 	host, other := two(t)

@@ -177,7 +177,7 @@ func (s *sidecar) died(ctx context.Context) {
 	s.stop(s.member.Drain(now) == nil)
 }
 
-// idleNotice is more than a component needs to say that nothing runs.
+// idleNotice is more than a worker needs to say that nothing runs.
 const idleNotice = 10 * time.Millisecond
 
 // start does it all, in order: the runtime listens and is a member before the
@@ -239,7 +239,7 @@ func (s *sidecar) join(ctx context.Context) error {
 	}
 	rc.Version = os.Getenv(member.VersionVariable)
 	m, err := member.New(s.eng, member.Config{
-		Component: rc, API: v1.Config{App: s.cfg.App},
+		Worker: rc, API: v1.Config{App: s.cfg.App},
 		Drain: func(grace time.Duration) { s.end(ending{grace: grace}) },
 	})
 	if err != nil {
@@ -301,7 +301,7 @@ func (s *sidecar) drain(ctx context.Context, how ending) {
 // closeTimeout limits the time for closing the runtime itself.
 const closeTimeout = 2 * time.Second
 
-// stop ends the runtime. Without leave the component does not say goodbye: its running
+// stop ends the runtime. Without leave the worker does not say goodbye: its running
 // attempts count as failed.
 func (s *sidecar) stop(leave bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)

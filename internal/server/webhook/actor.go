@@ -15,10 +15,10 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
-// The actor has one cell, and one method.
+// The actor has one durable field, and one method.
 const (
-	causesCell = "causes"
-	announce   = "announce"
+	causesField = "causes"
+	announce    = "announce"
 )
 
 // The method returns when it should be called again with the same causes. Processes of other releases know true and false.
@@ -29,7 +29,7 @@ var theActor = engine.Actor{Type: topics.Reserved + "webhook", ID: "all"}
 // remembered is the time for which a cause that is gone is not announced again.
 const remembered = 10 * time.Minute
 
-// cause is an entry of the cell.
+// cause is an entry of the durable field.
 type cause struct {
 	Notice string    `json:"notice"` // the id
 	Sent   bool      `json:"sent,omitempty"`
@@ -41,16 +41,16 @@ type cause struct {
 	Told    extent  `json:"told,omitzero"`
 
 	// Each notice has its own retries, so that one which the receiver refuses holds no other back.
-	Pause time.Duration `json:"pause_ns,omitempty"` // after the last try
+	Pause time.Duration `json:"pause_ns,omitempty"` // after the last attempt
 	Retry time.Time     `json:"retry,omitzero"`
 	Short bool          `json:"short,omitempty"` // the receiver has answered 413
 }
 
-// announcer is the part of a component that its instances share.
+// announcer is the part of a worker that its instances share.
 type announcer struct {
 	*Config
-	component *dispatch.Component
-	life      context.Context
+	worker *dispatch.Worker
+	life   context.Context
 }
 
 func (a *announcer) actorType() *dispatch.Type {
@@ -142,12 +142,12 @@ func (a *announcer) note(causes map[string]*cause, problems *report.Problems, no
 // instance implements dispatch.Instance.
 type instance struct {
 	*announcer
-	recorded, changed []byte // the cell
+	recorded, changed []byte // the durable field
 }
 
-func (i *instance) Load(cells []engine.Cell) error {
-	for _, c := range cells {
-		if c.Cell == causesCell {
+func (i *instance) Load(fields []engine.Field) error {
+	for _, c := range fields {
+		if c.Field == causesField {
 			i.recorded = c.Value
 		}
 	}
@@ -156,7 +156,7 @@ func (i *instance) Load(cells []engine.Cell) error {
 
 func (i *instance) Invoke(*dispatch.Attempt, *dispatch.Method, []byte) dispatch.Result {
 	causes := map[string]*cause{}
-	if i.recorded != nil && json.Unmarshal(i.recorded, &causes) != nil || causes == nil { // an operator has edited the cell
+	if i.recorded != nil && json.Unmarshal(i.recorded, &causes) != nil || causes == nil { // an operator has edited the durable field
 		causes = map[string]*cause{}
 	}
 	next, err := i.advance(causes, time.Now())
@@ -171,7 +171,7 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	if i.changed == nil {
 		return dst, nil
 	}
-	return append(dst, engine.Write{Op: engine.Put, Key: engine.Key{Cell: causesCell}, Value: i.changed}), nil
+	return append(dst, engine.Write{Op: engine.Put, Key: engine.Key{Field: causesField}, Value: i.changed}), nil
 }
 
 func (i *instance) Recorded() {

@@ -63,7 +63,7 @@ func (a *announcer) noticeOf(id, name string, p *report.Problem) *Notice {
 	if p.InTrouble > 0 {
 		n.Event, n.Step = eventFailing, p.Action
 	} else if id, err := engine.ParseID(p.ID); err == nil {
-		if in, _ := a.component.Session().Operator().Invocation(a.life, id); len(in.At) > 0 { // it may have been resumed
+		if in, _ := a.worker.Session().Operator().Invocation(a.life, id); len(in.At) > 0 { // it may have been resumed
 			n.Step = in.At[0]
 		}
 	}

@@ -112,7 +112,7 @@ func (a *announcer) countParked(c *cause) (n int, _ error) {
 	if q.Method == engine.WorkflowMethod {
 		q.At = c.Action.Name
 	}
-	for in, err := range a.component.Session().Operator().Invocations(a.life, q) {
+	for in, err := range a.worker.Session().Operator().Invocations(a.life, q) {
 		if err != nil {
 			return 0, fmt.Errorf("list the parked invocations: %w", err)
 		}

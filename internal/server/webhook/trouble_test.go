@@ -20,15 +20,15 @@ type patientShop struct {
 	ctx     context.Context
 	answers sync.Map
 
-	attempts int32 // 0 for no bound
-	tries    atomic.Int32
-	lastTry  chan struct{} // lets the last of the attempts end
+	attempts       int32 // 0 for no bound
+	actionAttempts atomic.Int32
+	lastAttempt    chan struct{} // lets the last of the attempts end
 }
 
 func (s *patientShop) ship(ctx context.Context, id string) (string, error) {
-	if s.tries.Add(1) == s.attempts {
+	if s.actionAttempts.Add(1) == s.attempts {
 		select {
-		case <-s.lastTry:
+		case <-s.lastAttempt:
 		case <-ctx.Done():
 		}
 	}
@@ -40,7 +40,7 @@ func (s *patientShop) ship(ctx context.Context, id string) (string, error) {
 
 func openPatientShop(t *testing.T, attempts int32) *patientShop {
 	t.Parallel()
-	s := &patientShop{receiver: newReceiver(t), attempts: attempts, lastTry: make(chan struct{})}
+	s := &patientShop{receiver: newReceiver(t), attempts: attempts, lastAttempt: make(chan struct{})}
 	eng, err := engine.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", engine.Options{App: "shop", Logger: quiet})
 	must(t, err)
 	made, err := probe.NewApp(eng, pawl.Config{App: "shop", Logger: quiet})
@@ -80,7 +80,7 @@ func TestATroubleThatParksItsRunsIsNotOver(t *testing.T) {
 	s := openPatientShop(t, 15)
 	s.fail(t, "ann", "no address")
 	s.next(t, "keeps failing")
-	close(s.lastTry)
+	close(s.lastAttempt)
 	if a, b := s.next(t, "parked"), s.next(t, "parked"); a.Event != "given_up" && b.Event != "given_up" {
 		t.Errorf("the notices are %+v and %+v", a, b)
 	}

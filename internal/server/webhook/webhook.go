@@ -1,7 +1,7 @@
 // Package webhook tells a team that invocations are parked or blocked, that reports wait or that an action keeps failing, by a POST to a URL, once for each cause.
 //
-// Each process with a URL joins the application with a component of its own, and watches the problems. If their causes have changed,
-// it calls one actor, of which these components host the type. The actor's state has the causes that were announced, so neither a
+// Each process with a URL joins the application with a worker of its own, and watches the problems. If their causes have changed,
+// it calls one actor, of which these workers host the type. The actor's state has the causes that were announced, so neither a
 // restart nor a second process repeats an announcement:
 //
 //	a cause appears   it is recorded, with the id of its notice
@@ -39,7 +39,7 @@ type Config struct {
 	Interval time.Duration
 }
 
-// longestPause bounds the time between two tries of a notice.
+// longestPause bounds the time between two attempts of a notice.
 const longestPause = time.Minute
 
 // Check returns an error unless a text is empty, or a URL of HTTP. The error does not have the text, which is often a secret.
@@ -78,7 +78,7 @@ func pause(ctx context.Context, d time.Duration) {
 	}
 }
 
-// watch watches the problems for the life of one component.
+// watch watches the problems for the life of one worker.
 func (cfg *Config) watch(ctx context.Context, eng engine.Engine) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -87,14 +87,14 @@ func (cfg *Config) watch(ctx context.Context, eng engine.Engine) error {
 	if err != nil {
 		return err
 	}
-	a.component = c
+	a.worker = c
 	if err := c.Join(ctx, eng); err != nil {
 		return err
 	}
 	defer func() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), postTimeout)
 		defer cancel()
-		_ = c.Close(ctx) // a component that cannot leave counts as failed
+		_ = c.Close(ctx) // a worker that cannot leave counts as failed
 	}()
 	var settled []string // the causes with which the actor has last had nothing to do
 	for wait := cfg.Interval; ctx.Err() == nil; pause(ctx, wait) {
@@ -130,7 +130,7 @@ func (a *announcer) settle(ctx context.Context, settled []string) ([]string, err
 		return settled, nil
 	}
 	for {
-		o, err := a.component.Call(ctx, dispatch.Call{To: theActor, Method: announce})
+		o, err := a.worker.Call(ctx, dispatch.Call{To: theActor, Method: announce})
 		switch {
 		case err != nil:
 			return nil, err
@@ -145,7 +145,7 @@ func (a *announcer) settle(ctx context.Context, settled []string) ([]string, err
 }
 
 func (a *announcer) problems(ctx context.Context) (report.Problems, error) {
-	p, err := engine.Inquire[report.Problems](ctx, a.component.Session().Operator(), engine.Inquiry{Subject: engine.SubjectProblems})
+	p, err := engine.Inquire[report.Problems](ctx, a.worker.Session().Operator(), engine.Inquiry{Subject: engine.SubjectProblems})
 	if err != nil {
 		err = fmt.Errorf("read the problems: %w", err)
 	}

@@ -3,7 +3,7 @@
 // must run in their order, each once, and none may be left behind.
 //
 // A gate holds back the requests in memory that have a stored one before them. It is not recorded:
-// a new keeper knows only that the actor may have stored tells.
+// a new leader knows only that the actor may have stored tells.
 package backlog
 
 import (

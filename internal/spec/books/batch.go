@@ -34,7 +34,7 @@ type Batch struct {
 		booked, undone, everBegun bool // in the history
 	}
 	stopped, canceled bool // the join is closed or cancelled; a client's cancel has returned
-	interrupted       bool // the components have been told to stop the running delegates
+	interrupted       bool // the workers have been told to stop the running delegates
 	crashed           bool
 
 	beganMarked, falseDoubt bool // in the history

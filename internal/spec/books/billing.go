@@ -10,18 +10,18 @@ const (
 )
 
 const (
-	months       = 2
-	triesAMonth  = 2
-	mostRenewals = 2
+	months         = 2
+	attemptsAMonth = 2
+	mostRenewals   = 2
 )
 
 // Billing models a run that pays a debt for each month. All its actions have one name, so each attempt finds their records by
-// counting. All refusals have the same text. The run fails or asks for a retry when the tries of a month are used up.
+// counting. All refusals have the same text. The run fails or asks for a retry when the action attempts of a month are used up.
 type Billing struct {
-	Waits bool // the run sleeps between the tries of a month
+	Waits bool // the run sleeps between the attempts of a month
 
 	// Recorded.
-	action [months * triesAMonth]struct {
+	action [months * attemptsAMonth]struct {
 		result result
 		waited bool // a sleep has followed it
 		month  int8 // the debt that it has paid, which no rule reads
@@ -30,7 +30,7 @@ type Billing struct {
 	ended    bool
 
 	// In the memory of the attempt.
-	month, tries, next int8
+	month, attempts, next int8
 
 	// The bank, and the history.
 	paid                   [months]int8
@@ -43,7 +43,7 @@ func (b Billing) Steps(m model.Mutant, step func(string, Billing)) {
 		return
 	}
 	rule := model.Rules(b, step)
-	charges := b.month < months && b.tries < triesAMonth
+	charges := b.month < months && b.attempts < attemptsAMonth
 	fresh := charges && b.action[b.next].result == none
 	rule("find the result", charges && !fresh, (*Billing).goOn)
 	rule("the bank pays", fresh, func(b *Billing) {
@@ -66,14 +66,14 @@ func (b *Billing) goOn() {
 	b.next++
 	if a.result == value {
 		b.wrongReceipt = b.wrongReceipt || a.month != b.month
-		b.month, b.tries = b.month+1, 0
+		b.month, b.attempts = b.month+1, 0
 		return
 	}
-	b.tries++
-	a.waited = b.Waits && b.tries < triesAMonth
+	b.attempts++
+	a.waited = b.Waits && b.attempts < attemptsAMonth
 }
 
-func (b *Billing) replay() { b.month, b.tries, b.next = 0, 0, 0 }
+func (b *Billing) replay() { b.month, b.attempts, b.next = 0, 0, 0 }
 
 // renew forgets the refusals that no effect or wait has followed, and begins the next attempt.
 func (b *Billing) renew(m model.Mutant, alsoFinal bool) {

@@ -16,7 +16,7 @@ const (
 	OnlySuccessSettles   model.Mutant = "only-success-settles"    // rule 2: an error leaves an unused effect unreported
 	OnlyAttemptsSettle   model.Mutant = "only-attempts-settle"    // rule 2: so does an end between two attempts
 	DoubtFromCode        model.Mutant = "doubt-from-code"         // rule 3: an end between two attempts has no doubt
-	BeginsUnannounced    model.Mutant = "begins-unannounced"      // rule 3: a try begins before it is on record
+	BeginsUnannounced    model.Mutant = "begins-unannounced"      // rule 3: an attempt begins before it is on record
 	WaitersAreCut        model.Mutant = "waiters-are-cut"         // rules 3 and 5: a crash puts an action in doubt that has not begun
 	CancelLetsRun        model.Mutant = "cancel-lets-run"         // rule 4: a cancel lets the next attempt begin its action
 )
@@ -57,7 +57,7 @@ type Purchase struct {
 	card [cards]struct {
 		key      int8 // counts the keys of the action
 		result   result
-		doubt    bool // a try has had no answer, or is announced
+		doubt    bool // an attempt has had no answer, or is announced
 		inherits bool // an earlier repetition may have paid with the key
 		owed     bool // its undo is on record
 		renewed  bool
@@ -71,13 +71,13 @@ type Purchase struct {
 	// In the memory of the attempt.
 	place, at int8
 	reached   [cards]bool
-	doubted   bool // the running action was in doubt before its try
+	doubted   bool // the running action was in doubt before its attempt
 
 	// The bank, and the history, which no rule reads.
 	charged, refunded       [cards]uint8 // sets of keys
 	unanswered              [cards]uint8
 	crashes                 int8
-	everCut                 bool // a try has ended without an answer
+	everCut                 bool // an attempt has ended without an answer
 	askedAgain, beganMarked bool
 }
 

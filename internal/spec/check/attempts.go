@@ -70,8 +70,8 @@ func (c *Checker) begin(e *trace.Event) error {
 			return edge("attempt %s begins, but depends on record %d, which is not committed", e.Attempt, rests)
 		}
 	}
-	if len(e.Cells) > 0 {
-		return broken(10, "attempt %s begins on an instance with %d unrecorded writes", e.Attempt, len(e.Cells))
+	if len(e.Fields) > 0 {
+		return broken(10, "attempt %s begins on an instance with %d unrecorded writes", e.Attempt, len(e.Fields))
 	}
 	if d := c.descendant(a.ID); d != "" {
 		return broken(4, "attempt %s begins, but %s, called by an earlier attempt of it or of a callee, has not ended", e.Attempt, d)
@@ -84,7 +84,7 @@ func (c *Checker) begin(e *trace.Event) error {
 	return nil
 }
 
-// beginsElsewhere applies the rule begin for a component that may be in another
+// beginsElsewhere applies the rule begin for a worker that may be in another
 // process. There an attempt may begin before the process learns that an operator has
 // ended the invocation: then the attempt is a zombie, or has the operator's outcome.
 func (c *Checker) beginsElsewhere(e *trace.Event, a spec.Attempt) error {
@@ -132,7 +132,7 @@ func (c *Checker) reads(e *trace.Event, whole bool) error {
 	if e.Op != "read" && (!c.sessions[e.Session] || p == nil || p.Zombie) {
 		return nil
 	}
-	if err := c.cells.holds(e.Actor, e.At, e.Cells, whole); err != nil {
+	if err := c.fields.holds(e.Actor, e.At, e.Fields, whole); err != nil {
 		return broken(10, "attempt %s reads state that is not recorded: %v", e.Attempt, err)
 	}
 	return nil

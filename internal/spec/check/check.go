@@ -23,7 +23,7 @@ type Report struct {
 	Lives    int `json:"lives"`    // of processes
 	Attempts int `json:"attempts"` // that began
 	Outcomes int `json:"outcomes"` // final ones
-	Failures int `json:"failures"` // of components, beside the ends of lives
+	Failures int `json:"failures"` // of workers, beside the ends of lives
 	Cut      int `json:"cut"`      // records undone by a crash
 	Refused  int `json:"refused"`  // actions of attempts that were no longer valid
 	Pending  int `json:"pending"`  // requests in the flow at the end
@@ -88,7 +88,7 @@ type Checker struct {
 	recent recent
 
 	s          spec.State
-	cells      cells                    // S, by hashes
+	fields     fields                   // S, by hashes
 	sessions   map[uint64]bool          // sessions that have joined; true while they live
 	seen       map[seenKey]uint64       // a bit for each numbered event
 	of         map[spec.Attempt]uint64  // the session of an attempt in E
@@ -127,7 +127,7 @@ type outcome struct{ value spec.Value }
 func New(o Options) *Checker {
 	return &Checker{
 		o:          o,
-		cells:      cells{},
+		fields:     fields{},
 		sessions:   map[uint64]bool{},
 		seen:       map[seenKey]uint64{},
 		of:         map[spec.Attempt]uint64{},

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/spec"
 )
 
-// story builds a trace: of one component, with session 1, unless an event has another.
+// story builds a trace: of one worker, with session 1, unless an event has another.
 type story struct {
 	events []trace.Event
 	at     uint64
@@ -131,8 +131,8 @@ func tails(a, actor, to string, inPlace bool) func(*story) {
 	return event(e)
 }
 
-func writes(a, actor, cell, hash string) trace.Event {
-	return trace.Event{Kind: trace.Write, By: try(a), Actor: actor, Cells: []trace.Cell{{Cell: cell, Hash: hash}}}
+func writes(a, actor, field, hash string) trace.Event {
+	return trace.Event{Kind: trace.Write, By: try(a), Actor: actor, Fields: []trace.Field{{Field: field, Hash: hash}}}
 }
 
 func answers(id, hash string, at uint64) func(*story) {
@@ -203,7 +203,7 @@ func TestRefused(t *testing.T) {
 		"a begin on unrecorded writes": {tell(asks("i", "A/a"), begins("i.1#1", "A/a"), calls("i.1#1", "j", "A/a"), waits("i.1#1", "A/a", "j"),
 			func(s *story) {
 				e := of(trace.Begin, "j.1#1", "A/a")
-				e.Under, e.Cells = try("i.1#1"), write.Cells
+				e.Under, e.Fields = try("i.1#1"), write.Fields
 				s.add(e)
 			}), 10, ""},
 		"an error with writes": {tell(asks("i", "A/a"), begins("i.1#1", "A/a"), func(s *story) {
@@ -213,7 +213,7 @@ func TestRefused(t *testing.T) {
 		}), 9, ""},
 		"a read of state that is not recorded": {tell(asks("i", "A/a"), begins("i.1#1", "A/a"), event(write, outcomeOf("i.1#1", "A/a", "v")),
 			asks("j", "A/a"), begins("j.1#1", "A/a"),
-			event(trace.Event{Kind: trace.Load, Attempt: try("j.1#1"), Actor: "A/a", At: 5, Cells: []trace.Cell{{Cell: "n", Hash: "2"}}})), 10, ""},
+			event(trace.Event{Kind: trace.Load, Attempt: try("j.1#1"), Actor: "A/a", At: 5, Fields: []trace.Field{{Field: "n", Hash: "2"}}})), 10, ""},
 		"an answer before its commit": {tell(asks("i", "A/a"), begins("i.1#1", "A/a"), lazily, ends("i.1#1", "A/a", "v"), answers("i", "v", 4)), 12, ""},
 		"another answer":              {tell(asks("i", "A/a"), begins("i.1#1", "A/a"), ends("i.1#1", "A/a", "v"), answers("i", "w", 4)), 2, ""},
 		"a committed record is lost":  {tell(asks("i", "A/a"), begins("i.1#1", "A/a"), ends("i.1#1", "A/a", "v"), opens(3)), 8, ""},

@@ -33,7 +33,7 @@
 // the trace without the undone records is a trace of the first machine.
 //
 // If the opening keeps the sessions, their attempts continue. The checker then also undoes the
-// events that followed the first undone record, and the components repeat them.
+// events that followed the first undone record, and the workers repeat them.
 //
 // # Not checked
 //

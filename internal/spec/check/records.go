@@ -241,7 +241,7 @@ func (c *Checker) write(e *trace.Event) error {
 			return broken(9, "attempt %s runs on %s, but writes to %s", e.By, p.Actor, e.Actor)
 		}
 	}
-	c.undoes(c.cells.of(e.Actor).write(e.At, e.Cells))
+	c.undoes(c.fields.of(e.Actor).write(e.At, e.Fields))
 	return nil
 }
 
@@ -358,7 +358,7 @@ func (c *Checker) drop(id spec.ID) error {
 
 // purge deletes an actor. No request may be left that would create it again.
 func (c *Checker) purge(e *trace.Event) error {
-	c.undoes(c.cells.of(e.Actor).clear(e.At))
+	c.undoes(c.fields.of(e.Actor).clear(e.At))
 	for k := range c.reminders {
 		if k.actor == e.Actor {
 			take(c, c.reminders, k)

@@ -152,11 +152,11 @@ func (m *Machine) agrees(s *spec.State, last int) error {
 }
 
 // replay applies the records up to last to the requests and the state of a base.
-func replay(base *spec.State, path []step, last int) ([]string, map[spec.Cell]spec.Value) {
+func replay(base *spec.State, path []step, last int) ([]string, map[spec.Field]spec.Value) {
 	flow := slices.Clone(base.F)
 	state := maps.Clone(base.S)
 	if state == nil {
-		state = map[spec.Cell]spec.Value{}
+		state = map[spec.Field]spec.Value{}
 	}
 	for at := range path {
 		s := &path[at]
@@ -165,9 +165,9 @@ func replay(base *spec.State, path []step, last int) ([]string, map[spec.Cell]sp
 		}
 		for _, wr := range s.delta.Writes {
 			if wr.Value == "" {
-				delete(state, wr.Cell)
+				delete(state, wr.Field)
 			} else {
-				state[wr.Cell] = wr.Value
+				state[wr.Field] = wr.Value
 			}
 		}
 		flow = moved(flow, &s.delta)

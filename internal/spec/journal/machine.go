@@ -11,7 +11,7 @@ import (
 type Machine struct {
 	// World is the state after all records, committed or not.
 	World *spec.World
-	// Outside holds the actors hosted by components in other processes.
+	// Outside holds the actors hosted by workers in other processes.
 	Outside []spec.Actor
 	// ActionsOnly holds the actors whose methods touch the outside world only in actions.
 	ActionsOnly []spec.Actor

@@ -67,7 +67,7 @@ func tell(by, i spec.ID, a spec.Actor) spec.Event {
 
 func write(i spec.ID, a spec.Actor, v spec.Value) spec.Event {
 	e := of(spec.RuleStep, i, 1)
-	e.Writes = []spec.Write{{Cell: spec.Cell{Actor: a}, Value: v}}
+	e.Writes = []spec.Write{{Field: spec.Field{Actor: a}, Value: v}}
 	return e
 }
 

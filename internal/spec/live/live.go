@@ -2,10 +2,10 @@
 // order of their moves, with failures at every point.
 //
 // An invocation has two steps. Each has an action that shows two pieces of text, and then appends
-// one entry. A piece and an entry are the digit of the try that has made them. The properties are:
+// one entry. A piece and an entry are the digit of the attempt that has made them. The properties are:
 //
 //   - Prefix: the reader has a prefix of the committed log, and gets a gap only after a purge.
-//   - OneTry: it never shows the text of two tries.
+//   - OneTry: it never shows the text of two attempts.
 //   - EntriesFirst: it has the entry of a step before it shows text of the next one.
 //   - CatchesUp: when nothing can move, it has the whole log and shows no text.
 package live
@@ -69,9 +69,9 @@ type state struct {
 	board              board
 	counter            int8 // of marks, numbers and ids
 
-	step, try, shown int8 // of the invocation; shown is pieces+1 once the step is recorded
-	firstTry         int8 // of the second step
-	zombie           int8 // the try of a fenced component, which may show one more piece
+	step, attempt, shown int8 // of the invocation; shown is pieces+1 once the step is recorded
+	firstAttempt         int8 // of the second step
+	zombie               int8 // the attempt of a fenced worker, which may show one more piece
 
 	phase             int8
 	taken, view, past view
@@ -89,7 +89,7 @@ func Explore(m Mutant, failures int8) (states int, err error) {
 		before *state
 		move   string
 	}
-	first := state{failures: failures, step: 1, try: 1}
+	first := state{failures: failures, step: 1, attempt: 1}
 	seen, queue := map[state]origin{first: {}}, []state{first}
 	for ; len(queue) > 0; queue = queue[1:] {
 		s, quiet := queue[0], true
@@ -118,7 +118,7 @@ func (s *state) violation(quiet bool) string {
 		return "Prefix"
 	case s.text != "" && strings.Trim(s.text, s.text[:1]) != "":
 		return "OneTry"
-	case s.text != "" && s.firstTry > 0 && s.text >= digit(s.firstTry) && s.entries == "" && !s.purged:
+	case s.text != "" && s.firstAttempt > 0 && s.text >= digit(s.firstAttempt) && s.entries == "" && !s.purged:
 		return "EntriesFirst"
 	case quiet && (s.entries != s.committed.entries || s.text != ""):
 		return "CatchesUp"
@@ -126,4 +126,4 @@ func (s *state) violation(quiet bool) string {
 	return ""
 }
 
-func digit(try int8) string { return string(rune('0' + try)) }
+func digit(attempt int8) string { return string(rune('0' + attempt)) }

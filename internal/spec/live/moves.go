@@ -17,7 +17,7 @@ func (s *state) moves(m Mutant, yield func(move string, failure bool, next state
 	}
 	running, settled := s.step <= steps && s.shown <= pieces, s.written == s.committed
 
-	move("show", running && s.shown < pieces && settled, func(s *state) { s.show(s.try); s.shown++ })
+	move("show", running && s.shown < pieces && settled, func(s *state) { s.show(s.attempt); s.shown++ })
 	move("record", running && s.shown == pieces, (*state).record)
 	move("commit", !settled, func(s *state) { s.committed = s.written })
 	move("end", s.shown > pieces, func(s *state) { s.end(m) })
@@ -40,9 +40,9 @@ func (s *state) moves(m Mutant, yield func(move string, failure bool, next state
 			s.clear()
 		}
 	})
-	fail("the component dies", running && s.shown > 0, func(s *state) { s.zombie = s.try; s.again(); s.clear() })
-	fail("the keeper changes", true, func(s *state) { s.changeKeeper(m) })
-	fail("all crash", running && settled, func(s *state) { s.again(); s.clear(); s.changeKeeper(m) })
+	fail("the component dies", running && s.shown > 0, func(s *state) { s.zombie = s.attempt; s.again(); s.clear() })
+	fail("the keeper changes", true, func(s *state) { s.changeLeader(m) })
+	fail("all crash", running && settled, func(s *state) { s.again(); s.clear(); s.changeLeader(m) })
 	fail("reconnect", m == StaleFeed, func(s *state) { s.update(m, s.past) })
 	fail("purge", s.shown == 0 && settled && s.written.id != 0, func(s *state) {
 		if s.written, s.committed, s.purged = (log{}), (log{}), true; m != SilentPurge {
@@ -53,22 +53,22 @@ func (s *state) moves(m Mutant, yield func(move string, failure bool, next state
 
 func (s *state) draw() int8 { s.counter++; return s.counter }
 
-func (s *state) show(try int8) {
+func (s *state) show(attempt int8) {
 	if s.board.number == 0 {
 		s.board.number = s.draw()
 	}
-	s.board.text += digit(try)
+	s.board.text += digit(attempt)
 }
 
 func (s *state) clear() { s.board.number, s.board.text = 0, "" }
 
-func (s *state) again() { s.try, s.shown = s.try+1, 0 }
+func (s *state) again() { s.attempt, s.shown = s.attempt+1, 0 }
 
 func (s *state) record() {
 	if s.written.id == 0 {
-		s.written.id = s.try
+		s.written.id = s.attempt
 	}
-	s.written.entries += digit(s.try)
+	s.written.entries += digit(s.attempt)
 	s.board.mark, s.shown = s.draw(), pieces+1
 }
 
@@ -78,20 +78,20 @@ func (s *state) end(m Mutant) {
 		s.clear()
 	}
 	if s.again(); s.step == 1 {
-		s.firstTry = s.try
+		s.firstAttempt = s.attempt
 	}
 	s.step++
 }
 
-// changeKeeper loses the records that are not committed, the board, and the feed's round. A component
-// that still runs its try shows its text again.
-func (s *state) changeKeeper(m Mutant) {
+// changeLeader loses the records that are not committed, the board, and the feed's round. A worker
+// that still runs its attempt shows its text again.
+func (s *state) changeLeader(m Mutant) {
 	if s.written != s.committed {
 		if s.shown <= pieces {
 			s.step--
 		}
 		if s.step == 1 {
-			s.firstTry = 0
+			s.firstAttempt = 0
 		}
 		s.again()
 		s.clear()

@@ -89,7 +89,7 @@ func inRetries(pc int) Instr {
 	}}
 }
 
-// timesOut may begin a try of the named action that gets no answer.
+// timesOut may begin an attempt of the named action that gets no answer.
 func timesOut(name spec.ID) Instr {
 	return Instr{Next: func(v View) []spec.Event {
 		events := let(X).Next(v)

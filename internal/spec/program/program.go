@@ -103,7 +103,7 @@ type Final struct {
 }
 
 // State returns the recorded state of an actor.
-func (f Final) State(a spec.Actor) spec.Value { return f.World.State.S[spec.Cell{Actor: a}] }
+func (f Final) State(a spec.Actor) spec.Value { return f.World.State.S[spec.Field{Actor: a}] }
 
 // Answers returns the outcomes of the clients' calls that were ended by their code, in
 // the order of the clients.

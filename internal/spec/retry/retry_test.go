@@ -22,10 +22,10 @@ func holds[S model.Model[S]](t *testing.T, start S, mutants map[model.Mutant]str
 	}
 }
 
-func TestTries(t *testing.T) {
+func TestAttempts(t *testing.T) {
 	t.Parallel()
-	holds(t, Tries{}, map[model.Mutant]string{
-		CountInMemory: "more tries", GivingUpForgotten: "more tries", TimeInMemory: "a try is early", TriesOverlap: "two tries",
+	holds(t, Attempts{}, map[model.Mutant]string{
+		CountInMemory: "more tries", GivingUpForgotten: "more tries", TimeInMemory: "a try is early", AttemptsOverlap: "two tries",
 		RestIsRetry: "a refused action", RestCounts: "a wait counts", SleeperIsLost: "a wait counts",
 		RestRepeats: "something is repeated", RestBesideAction: "something is repeated", RestIsCaught: "a rest has ended",
 	})

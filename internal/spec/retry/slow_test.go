@@ -8,24 +8,24 @@ import (
 
 // The mutants of slowPartner.
 const (
-	cancelCutsTry    model.Mutant = "cancel-cuts-try"
-	undoDoesNotWait  model.Mutant = "undo-does-not-wait" // after a crash
-	replyEndsSilence model.Mutant = "reply-ends-silence" // of an earlier try
-	retryUnannounced model.Mutant = "retry-unannounced"
-	notDoneEndsDoubt model.Mutant = "not-done-ends-doubt"
-	markInCode       model.Mutant = "mark-in-code" // a roll-back loses the declaration at most once
+	cancelCutsAttempt model.Mutant = "cancel-cuts-try"
+	undoDoesNotWait   model.Mutant = "undo-does-not-wait" // after a crash
+	replyEndsSilence  model.Mutant = "reply-ends-silence" // of an earlier attempt
+	retryUnannounced  model.Mutant = "retry-unannounced"
+	notDoneEndsDoubt  model.Mutant = "not-done-ends-doubt"
+	markInCode        model.Mutant = "mark-in-code" // a roll-back loses the declaration at most once
 )
 
 // slowPartner models one action whose requests land at any time, with an undo that takes back only the requests that have landed.
 type slowPartner struct {
 	atMostOnce bool // and the partner ignores keys
-	punctual   bool // a request lands within the time-out of its try
+	punctual   bool // a request lands within the time-out of its attempt
 
 	doubt, silent, canceled, succeeded, ended, reported bool // on record
 	trying, hadDoubt, wasSilent, rolledBack             bool // in the process
-	timeoutRuns                                         bool // of a try that a crash has cut off
+	timeoutRuns                                         bool // of an attempt that a crash has cut off
 
-	tries, underWay, effects int8
+	attempts, underWay, effects int8
 }
 
 func (s *slowPartner) land() {
@@ -36,10 +36,10 @@ func (s *slowPartner) land() {
 
 func (s slowPartner) Steps(m model.Mutant, step func(string, slowPartner)) {
 	rule, idle := model.Rules(s, step), !s.trying && !s.ended
-	mayTry := !s.succeeded && !s.canceled && s.tries < 3 && (!s.atMostOnce || !s.doubt || s.rolledBack && m == markInCode)
+	mayTry := !s.succeeded && !s.canceled && s.attempts < 3 && (!s.atMostOnce || !s.doubt || s.rolledBack && m == markInCode)
 	rule("a try begins", idle && mayTry, func(s *slowPartner) {
 		s.trying, s.hadDoubt, s.wasSilent = true, s.doubt, s.silent && m != replyEndsSilence
-		if s.tries++; s.tries == 1 || m != retryUnannounced {
+		if s.attempts++; s.attempts == 1 || m != retryUnannounced {
 			s.doubt, s.silent = true, true
 		}
 	})
@@ -53,7 +53,7 @@ func (s slowPartner) Steps(m model.Mutant, step func(string, slowPartner)) {
 		s.trying, s.doubt, s.silent = false, s.hadDoubt && m != notDoneEndsDoubt, s.wasSilent
 	})
 	rule("an error behind the effect", s.trying, func(s *slowPartner) { s.land(); s.trying, s.doubt, s.silent = false, true, s.wasSilent })
-	rule("the try is cut off", s.trying && (!s.punctual || s.canceled && m == cancelCutsTry), func(s *slowPartner) {
+	rule("the try is cut off", s.trying && (!s.punctual || s.canceled && m == cancelCutsAttempt), func(s *slowPartner) {
 		s.trying, s.doubt, s.silent, s.underWay = false, true, true, s.underWay+1
 	})
 	rule("a crash and a roll-back", s.trying, func(s *slowPartner) {
@@ -85,7 +85,7 @@ func (s slowPartner) Done() bool { return s.ended }
 
 func TestSlowPartner(t *testing.T) {
 	t.Parallel()
-	holds(t, slowPartner{punctual: true}, map[model.Mutant]string{cancelCutsTry: "the undo has overtaken", undoDoesNotWait: "the undo has overtaken"})
+	holds(t, slowPartner{punctual: true}, map[model.Mutant]string{cancelCutsAttempt: "the undo has overtaken", undoDoesNotWait: "the undo has overtaken"})
 	holds(t, slowPartner{}, map[model.Mutant]string{replyEndsSilence: "an effect stands", retryUnannounced: "an effect stands", notDoneEndsDoubt: "an effect stands"})
 	holds(t, slowPartner{atMostOnce: true}, map[model.Mutant]string{markInCode: "it happens twice"})
 }

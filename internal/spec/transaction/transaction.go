@@ -1,13 +1,13 @@
 // Package transaction is a small model of a transaction as an action (package database, and its twins in the other
 // SDKs). Package model explores every path of it.
 //
-// One action has one key and up to three tries. The engine gives up on a try after a crash, a time-out or a lost answer,
-// and that try continues in the database all the same. The invocation may fail at any moment, which sends its undo; the
-// undo has up to two tries. A caller may repeat the invocation with the same key. A pruner reads whether the row is
-// needed, and deletes it later. The code of the action may commit by itself, or refuse. After a refusal, or when a try
+// One action has one key and up to three attempts. The engine gives up on an attempt after a crash, a time-out or a lost answer,
+// and that attempt continues in the database all the same. The invocation may fail at any moment, which sends its undo; the
+// undo has up to two attempts. A caller may repeat the invocation with the same key. A pruner reads whether the row is
+// needed, and deletes it later. The code of the action may commit by itself, or refuse. After a refusal, or when an attempt
 // finds the row closed, the engine drops the undo and may continue under a new key, so this key must never have an effect.
 //
-// The model assumes that no try outlives the time for which the pruner keeps a row after the end of its invocations.
+// The model assumes that no attempt outlives the time for which the pruner keeps a row after the end of its invocations.
 // Each rule has a mutant that breaks it, and for which the exploration finds a violation.
 package transaction
 
@@ -51,7 +51,7 @@ const (
 	over
 )
 
-type try struct {
+type attempt struct {
 	stage stage
 	found row
 }
@@ -68,7 +68,7 @@ const (
 	parked
 )
 
-const actionTries = 3 // the further tries are those of the undo
+const actionAttempts = 3 // the further attempts are those of the undo
 
 // State is the database, the engine and the pruner.
 type State struct {
@@ -77,8 +77,8 @@ type State struct {
 	effects int // commits of the statements, less those of the undo
 
 	invocation invocation
-	tries      [actionTries + 2]try
-	awaited    int // the try whose answer counts, plus one; 0 for none
+	attempts   [actionAttempts + 2]attempt
+	awaited    int // the attempt whose answer counts, plus one; 0 for none
 
 	doomed bool // the pruner has decided to delete the row
 }
@@ -87,8 +87,8 @@ type State struct {
 func (s State) Steps(m model.Mutant, step func(string, State)) {
 	rule := model.Rules(s, step)
 	quiet := true
-	for i, t := range s.tries {
-		s.trySteps(m, i, rule)
+	for i, t := range s.attempts {
+		s.attemptSteps(m, i, rule)
 		quiet = quiet && (t.stage == unbegun || t.stage == over)
 	}
 	rule("give up the try", s.awaited != 0, func(s *State) { s.awaited = 0 })
@@ -102,17 +102,17 @@ func (s State) Steps(m model.Mutant, step func(string, State)) {
 	rule("delete the row", s.doomed && !s.locked, func(s *State) { s.row, s.doomed = absent, false })
 }
 
-func (s State) trySteps(m model.Mutant, i int, rule func(string, bool, func(*State))) {
-	t, isUndo := s.tries[i], i >= actionTries
+func (s State) attemptSteps(m model.Mutant, i int, rule func(string, bool, func(*State))) {
+	t, isUndo := s.attempts[i], i >= actionAttempts
 	wanted := !isUndo && s.invocation == running || isUndo && s.invocation == undoing
-	inOrder := i == 0 || i == actionTries || s.tries[i-1].stage != unbegun
+	inOrder := i == 0 || i == actionAttempts || s.attempts[i-1].stage != unbegun
 	rule(fmt.Sprint("begin ", i), t.stage == unbegun && wanted && inOrder && s.awaited == 0, func(s *State) {
-		s.tries[i].stage, s.awaited = begun, i+1
+		s.attempts[i].stage, s.awaited = begun, i+1
 	})
 	rule(fmt.Sprint("claim ", i), t.stage == begun && !s.locked, func(s *State) {
-		s.tries[i], s.locked = try{claimed, s.row}, m != KeyIsOnlyRead
+		s.attempts[i], s.locked = attempt{claimed, s.row}, m != KeyIsOnlyRead
 	})
-	rule(fmt.Sprint("roll back ", i), t.stage == claimed || t.stage == keyPending, func(s *State) { s.tries[i], s.locked = try{stage: over}, false })
+	rule(fmt.Sprint("roll back ", i), t.stage == claimed || t.stage == keyPending, func(s *State) { s.attempts[i], s.locked = attempt{stage: over}, false })
 	rule(fmt.Sprint("write the key ", i), t.stage == keyPending, func(s *State) { s.row = withResult; s.answer(i, succeeded) })
 	rule(fmt.Sprint("the code commits ", i), t.stage == claimed && t.found == absent && !isUndo, func(s *State) {
 		s.row, s.effects = open, s.effects+1
@@ -133,7 +133,7 @@ func (s State) trySteps(m model.Mutant, i int, rule func(string, bool, func(*Sta
 			s.answer(i, undone)
 		case t.found == absent && m == KeyCommitsLate:
 			s.effects++
-			s.tries[i].stage = keyPending
+			s.attempts[i].stage = keyPending
 		case t.found == absent:
 			s.effects++
 			s.row = withResult
@@ -155,9 +155,9 @@ func (s *State) revert(m model.Mutant, found row) {
 	}
 }
 
-// answer ends a try. The engine hears of it only if it has not given the try up, which also stands for a lost answer.
+// answer ends an attempt. The engine hears of it only if it has not given the attempt up, which also stands for a lost answer.
 func (s *State) answer(i int, next invocation) {
-	if s.tries[i], s.locked = (try{stage: over}), false; s.awaited == i+1 {
+	if s.attempts[i], s.locked = (attempt{stage: over}), false; s.awaited == i+1 {
 		s.invocation, s.awaited = next, 0
 	}
 }
@@ -179,7 +179,7 @@ func (s State) Violation() string {
 	return ""
 }
 
-// Done implements model.Model. The undo may also have used up the tries of the model.
+// Done implements model.Model. The undo may also have used up the attempts of the model.
 func (s State) Done() bool {
-	return s.invocation == succeeded || s.invocation == undone || s.invocation == refused || s.invocation == parked || s.tries[len(s.tries)-1].stage == over
+	return s.invocation == succeeded || s.invocation == undone || s.invocation == refused || s.invocation == parked || s.attempts[len(s.attempts)-1].stage == over
 }

@@ -70,9 +70,9 @@ type choice struct {
 	// alone is true if the event commutes with all others and does not affect them: it
 	// is enough to take it first.
 	alone bool
-	// try is true if a refusal is expected, because a zombie acts. It is the last
+	// attempt is true if a refusal is expected, because a zombie acts. It is the last
 	// action of the zombie.
-	try bool
+	attempt bool
 }
 
 // take applies a choice to a node.
@@ -130,7 +130,7 @@ func (w *walker) runs(cs []choice, s *spec.State, p *spec.Process) []choice {
 			if instr.Got != nil {
 				e.Next = instr.Got(p.Point, r.Value)
 			}
-			cs = append(cs, choice{event: e, alone: !instr.Deadline && onlyOut(s, p, i) && s.Limits == nil, try: p.Zombie})
+			cs = append(cs, choice{event: e, alone: !instr.Deadline && onlyOut(s, p, i) && s.Limits == nil, attempt: p.Zombie})
 		}
 		if instr.Deadline && !p.Zombie {
 			e := spec.Event{Rule: spec.RuleGoOn, By: p.Attempt, Next: p.Point, At: true}
@@ -145,7 +145,7 @@ func (w *walker) runs(cs []choice, s *spec.State, p *spec.Process) []choice {
 	})
 	for _, e := range events {
 		w.complete(&e, s, p)
-		cs = append(cs, choice{event: e, alone: len(events) == 1 && local(&e) && (e.Rule != spec.RuleWait || s.Limits == nil), try: p.Zombie})
+		cs = append(cs, choice{event: e, alone: len(events) == 1 && local(&e) && (e.Rule != spec.RuleWait || s.Limits == nil), attempt: p.Zombie})
 	}
 	return cs
 }
@@ -176,7 +176,7 @@ func (w *walker) complete(e *spec.Event, s *spec.State, p *spec.Process) {
 		e.Rule = spec.RuleEnd // with the operator's outcome, whatever the code returns
 	}
 	for at := range e.Writes {
-		e.Writes[at].Cell.Actor = p.Actor
+		e.Writes[at].Field.Actor = p.Actor
 	}
 	switch e.Rule {
 	case spec.RuleWait:

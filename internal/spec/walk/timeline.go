@@ -143,11 +143,11 @@ func Format(lines []Line) string {
 	slices.Sort(columns)
 	var b strings.Builder
 	row := func(number string, text func(spec.Actor) string) {
-		cells := []string{fmt.Sprintf("%4s", number)}
+		fields := []string{fmt.Sprintf("%4s", number)}
 		for _, c := range columns {
-			cells = append(cells, text(c)+strings.Repeat(" ", width[c]-utf8.RuneCountInString(text(c))))
+			fields = append(fields, text(c)+strings.Repeat(" ", width[c]-utf8.RuneCountInString(text(c))))
 		}
-		b.WriteString(strings.TrimRight(strings.Join(cells, "  "), " ") + "\n")
+		b.WriteString(strings.TrimRight(strings.Join(fields, "  "), " ") + "\n")
 	}
 	row("", func(a spec.Actor) string {
 		if a == "" {

@@ -140,13 +140,13 @@ func (w *walker) expand(at int32, n *node) *wrong {
 // one.
 func (w *walker) alone(at int32, n *node, cs []choice) (bool, *wrong) {
 	for c := range cs {
-		if !cs[c].alone && !cs[c].try || keepsPermit(n.world.State, cs[c].event.By) {
+		if !cs[c].alone && !cs[c].attempt || keepsPermit(n.world.State, cs[c].event.By) {
 			continue
 		}
 		next := n.clone()
 		err := next.take(&cs[c])
 		if _, refused := errors.AsType[*spec.Refusal](err); refused {
-			if !cs[c].try {
+			if !cs[c].attempt {
 				continue
 			}
 			// The zombie is removed after the refusal.
@@ -173,7 +173,7 @@ func (w *walker) takeAll(at int32, n, spare *node, cs []choice, first int) (*nod
 		}
 		err := spare.take(&cs[c])
 		if _, refused := errors.AsType[*spec.Refusal](err); refused {
-			if cs[c].try {
+			if cs[c].attempt {
 				w.visit(gone(n, &cs[c]), edge{at, 0, uint16(first + c)})
 				moved = true
 			}

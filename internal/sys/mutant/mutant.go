@@ -20,7 +20,7 @@
 //     though the inner one's outcome rests on them.
 //   - TellBeforeCommit: a tell begins before its record is committed: a cut of
 //     the log takes the cause and leaves the effects outside.
-//   - FailureBeforeRecord: the actors of a failed component are placed anew
+//   - FailureBeforeRecord: the actors of a failed worker are placed anew
 //     before the failure is committed: after a cut both run.
 //   - WaitForOneCallee: a retry begins when one callee of the earlier attempt has
 //     ended, beside the others.
@@ -28,7 +28,7 @@
 //     actor's line: others see the middle of the chain.
 //   - CompletionForgotten: an opening does not apply the outcomes that it reads: ended
 //     invocations run again.
-//   - FencedWriteAccepted: the engine accepts records of a failed component.
+//   - FencedWriteAccepted: the engine accepts records of a failed worker.
 package mutant
 
 // Fault is one of the mutants.
@@ -81,12 +81,12 @@ const (
 	PlaceAtOnce       // the next engine does not wait for the sessions
 	ListIgnored       // listed requests are delivered again
 	ListedByName      // a listed request is recognised by id and step, without its record
-	ListingTwice      // a component sends its listing again over another connection
+	ListingTwice      // a worker sends its listing again over another connection
 	LateSession       // a session that was given up is accepted
 	LostNotCounted    // the attempts of a session that was given up are not counted
 	NoAwait           // their retries do not wait for their callees
 	OrphansUndecided  // orphans are cancelled without regard to the listings
-	EndedAtOnce       // a cancelled request is ended as if no component had it
+	EndedAtOnce       // a cancelled request is ended as if no worker had it
 	AnswersFirst      // replies precede the deliveries that were lost
 	ForgetLast        // deliveries precede Forget
 	NoForget          // an operator's write is not told again
@@ -105,14 +105,14 @@ const (
 	OldConnection     // the answer to a question of the last server goes to the next
 	ReleaseLate       // a request begins on an idle actor before its Release is sent
 
-	// Faults of shards. The programs on shards, or the tests of package keeper, refute them.
-	ShownUnconfirmed      // components learn of a record before its parcels are confirmed
+	// Faults of shards. The programs on shards, or the tests of package leader, refute them.
+	ShownUnconfirmed      // workers learn of a record before its parcels are confirmed
 	ShownUncleared        // a parcel is delivered before the other parcels of its record have arrived
-	OpensVisible          // a new keeper shows its records before it has heard from the other shards
+	OpensVisible          // a new leader shows its records before it has heard from the other shards
 	ParcelBeforeCommit    // a parcel is sent before its record is committed
 	ConfirmedBeforeCommit // a parcel is confirmed before the receiver has committed it
 	ParcelTellsAgain      // each attempt sends a tell made once to another shard again
-	LossUnnoticed         // a new keeper does not compare its numbers
+	LossUnnoticed         // a new leader does not compare its numbers
 	CopiedUnpaused        // the parts of a backup have different moments
 
 	// Faults of the places of runs. The programs whose runs take turns refute them.
@@ -128,10 +128,10 @@ const (
 	SettledUnexamined // a settlement counts before the code has accepted it
 	ActionsImpatient  // ten errors that the code has not declared park the invocation
 
-	// Faults at the end of a try. The programs of sim/unkind refute them.
-	UndoOvertakes    // a cancel interrupts the try of an action with an undo
+	// Faults at the end of an attempt. The programs of sim/unkind refute them.
+	UndoOvertakes    // a cancel interrupts the attempt of an action with an undo
 	OvertakesUnseen  // the same, and no report says that the request may land behind its undo
-	LateValueDropped // a value that comes after the time-out of its try does not count
+	LateValueDropped // a value that comes after the time-out of its attempt does not count
 	LosersOverlap    // a wait for any ends while the delegates that have lost it still work
 	RepeatsReported  // an interrupted step is reported although it is safe to repeat
 
@@ -143,8 +143,8 @@ const (
 	StepsRunLate
 
 	// Faults of a drain. The programs with rolling deployments refute them.
-	DrainCutsTry     // an attempt moves while one of its tries runs
-	DrainKeepsHalted // a halted attempt stays until its component leaves
+	DrainCutsAttempt // an attempt moves while one of its action attempts runs
+	DrainKeepsHalted // a halted attempt stays until its worker leaves
 
 	end
 )
@@ -204,7 +204,7 @@ func OfShards() []Fault { return between(ShownUnconfirmed, FreedBeforeUndos) }
 func OfPlaces() []Fault { return between(FreedBeforeUndos, SettledUnexamined) }
 
 // OfDrains lists the mutants of a drain.
-func OfDrains() []Fault { return between(DrainCutsTry, end) }
+func OfDrains() []Fault { return between(DrainCutsAttempt, end) }
 
 func between(first, limit Fault) (list []Fault) {
 	for f := first; f < limit; f++ {

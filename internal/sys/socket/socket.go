@@ -143,7 +143,7 @@ func throughLink(path string) (short string, release func(), err error) {
 // The sockets of a server in its data directory. Either socket names the server.
 const (
 	APIName    = "pawl.sock"   // for the HTTP API
-	EngineName = "engine.sock" // for the components in Go
+	EngineName = "engine.sock" // for the workers in Go
 )
 
 // Beside returns the path of the socket with a name, and true, if path is that of either socket of a server.

@@ -35,7 +35,7 @@ func TestBadDays(t *testing.T) {
 	playAlone(t, "queue-with-paused-keeper", walled, func(p *platform) { notificationQueue(p, true) })
 }
 
-// crashOfDatabase lasts longer than the 15 s for which a session outlives its keeper.
+// crashOfDatabase lasts longer than the 15 s for which a session outlives its leader.
 func crashOfDatabase(p *platform) {
 	p.outage(p.startHosts(4), 20*time.Second, p.primary.Kill, func() { must(p.t, p.primary.Start(p.t.Context())) })
 }
@@ -53,13 +53,13 @@ func failover(p *platform) {
 	})
 }
 
-// endedSessions ends all connections of a standby, of a further worker and of the keeper, each three times.
+// endedSessions ends all connections of a standby, of a further worker and of the leader, each three times.
 func endedSessions(p *platform) {
 	all := p.startHosts(4)
 	charges := p.beginSlowCharges(all, all)
 	customers := p.startTraffic(usualBytes, 0, all...)
-	keeper, workers := p.roles(all)
-	for _, c := range []*process{workers[0], workers[2], keeper} {
+	leader, workers := p.roles(all)
+	for _, c := range []*process{workers[0], workers[2], leader} {
 		for range 3 {
 			p.endSessionsOf(c)
 			p.order(usualBytes, all...)
@@ -100,34 +100,34 @@ func encryptedShards(p *platform) {
 	customers.stop()
 }
 
-// connectionLimit kills the keeper of processes that have no connection to spare, and replaces it.
+// connectionLimit kills the leader of processes that have no connection to spare, and replaces it.
 func connectionLimit(p *platform) {
 	const processes = 6
 	p.sql(fmt.Sprintf("ALTER ROLE %s CONNECTION LIMIT %d", owner, sessionsOfShard+processes*sessionsOfRelayed))
 	all := p.startHosts(processes)
-	keeper, workers := p.roles(all)
+	leader, workers := p.roles(all)
 	charges := p.beginSlowCharges(workers, all)
 	customers := p.startTraffic(usualBytes, 0, workers...)
-	p.kill(keeper)
+	p.kill(leader)
 	p.order(usualBytes, append(workers, p.start(host))...)
 	lasts(5 * time.Second) // a session that is given up late repeats its charges too
 	charges.finish()
 	customers.stop()
 }
 
-// notificationQueue pauses a standby or the keeper under large orders. PostgreSQL keeps all notifications of the server from the oldest that some listener has
+// notificationQueue pauses a standby or the leader under large orders. PostgreSQL keeps all notifications of the server from the oldest that some listener has
 // not taken, and fails each NOTIFY when they fill its queue of 8 GiB.
-func notificationQueue(p *platform, pausesKeeper bool) {
+func notificationQueue(p *platform, pausesLeader bool) {
 	const (
 		bytes     = 1_000_000
 		answers   = 60 // their values are 360 MB
 		mostInUse = 32 << 20
 	)
 	all := p.startHosts(4)
-	keeper, workers := p.roles(all)
-	paused, others := workers[0], append(workers[1:], keeper)
-	if pausesKeeper {
-		paused, others = keeper, workers
+	leader, workers := p.roles(all)
+	paused, others := workers[0], append(workers[1:], leader)
+	if pausesLeader {
+		paused, others = leader, workers
 	}
 	charges := p.beginSlowCharges(others, all)
 	customers := p.startTraffic(bytes, 0, others...)
@@ -162,7 +162,7 @@ func notificationQueue(p *platform, pausesKeeper bool) {
 
 func frontFirst(p *platform) {
 	web := p.start(front)
-	if p.keeper() != web {
+	if p.leader() != web {
 		p.t.Fatal("the only process is not the keeper")
 	}
 	p.handsOverToHost(web)
@@ -176,13 +176,13 @@ func checkFirst(p *platform) {
 	p.succeeds(checker)
 }
 
-// handsOverToHost starts the first process that hosts the workflow, which must become the keeper under orders.
+// handsOverToHost starts the first process that hosts the workflow, which must become the leader under orders.
 func (p *platform) handsOverToHost(fronts ...*process) {
 	worker := p.start(host)
 	all := append(fronts, worker)
 	charges := p.beginSlowCharges(all, []*process{worker})
 	customers := p.startTraffic(usualBytes, 0, all...)
-	p.await(worker.name+" to be the keeper", func() bool { return p.keeper() == worker })
+	p.await(worker.name+" to be the keeper", func() bool { return p.leader() == worker })
 	p.note("%s is the keeper", worker.name)
 	p.order(usualBytes, all...)
 	charges.finish()

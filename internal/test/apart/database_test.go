@@ -125,7 +125,7 @@ func (p *platform) endSessionsOf(c *process) {
 	var ended int
 	p.await("a session of "+c.name, func() bool {
 		ended = p.count("SELECT count(pg_terminate_backend(pid)) FROM pg_stat_activity WHERE host(client_addr) = $1", c.address)
-		return ended > 0 || *routed // a worker that reaches the keeper has no session
+		return ended > 0 || *routed // a worker that reaches the leader has no session
 	})
 	p.note("%d sessions of %s are ended", ended, c.name)
 }

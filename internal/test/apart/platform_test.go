@@ -162,29 +162,29 @@ func (p *platform) pawl(user string, args ...string) *process {
 	return p.run(user, append([]string{p.Pawl}, args...)...)
 }
 
-// keeper returns the process that pawl ps shows as the keeper, or nil. The command takes none of the owner's connections.
-func (p *platform) keeper() *process {
+// leader returns the process that pawl ps shows as the leader, or nil. The command takes none of the owner's connections.
+func (p *platform) leader() *process {
 	p.t.Helper()
 	var ps struct {
-		Keepers []struct{ Role, Component string }
+		Leaders []struct{ Role, Worker string }
 	}
 	must(p.t, json.Unmarshal([]byte(p.succeeds(p.pawl(superuser, "ps", "--output", "json"))), &ps))
-	for _, k := range ps.Keepers {
-		if i := slices.IndexFunc(p.processes, func(c *process) bool { return c.name == k.Component }); k.Role == "keeper" && i >= 0 {
+	for _, k := range ps.Leaders {
+		if i := slices.IndexFunc(p.processes, func(c *process) bool { return c.name == k.Worker }); k.Role == "keeper" && i >= 0 {
 			return p.processes[i]
 		}
 	}
 	return nil
 }
 
-// roles returns the keeper among some processes, and the others.
-func (p *platform) roles(all []*process) (keeper *process, workers []*process) {
+// roles returns the leader among some processes, and the others.
+func (p *platform) roles(all []*process) (leader *process, workers []*process) {
 	p.t.Helper()
 	p.await("pawl ps to show a keeper", func() bool {
-		keeper = p.keeper()
-		return slices.Contains(all, keeper)
+		leader = p.leader()
+		return slices.Contains(all, leader)
 	})
-	return keeper, slices.DeleteFunc(slices.Clone(all), func(c *process) bool { return c == keeper })
+	return leader, slices.DeleteFunc(slices.Clone(all), func(c *process) bool { return c == leader })
 }
 
 func (p *platform) terminate(c *process) {

@@ -24,7 +24,7 @@ func TestScenes(t *testing.T) {
 			{"rolling", rolling},
 			{"laptop", laptop},
 			{"pipeline", pipeline},
-			{"killed-keeper", killedKeeper},
+			{"killed-keeper", killedLeader},
 			{"killed-worker", func(p *platform) { lostWorker(p, p.kill) }},
 			{"paused-worker", func(p *platform) { lostWorker(p, p.pause) }},
 			{"restart", plannedRestart},
@@ -101,19 +101,19 @@ func pipeline(p *platform) {
 	p.succeeds(p.launch(check))
 }
 
-func killedKeeper(p *platform) {
-	keeper, workers := p.roles(p.startHosts(3))
+func killedLeader(p *platform) {
+	leader, workers := p.roles(p.startHosts(3))
 	customers := p.startTraffic(usualBytes, 0, workers[1])
 	lasts(2 * time.Second)
-	p.kill(keeper)
+	p.kill(leader)
 	lasts(6 * time.Second)
 	p.awaitAnswers(customers, 8)
 	customers.stop()
 }
 
 func lostWorker(p *platform, lose func(*process)) {
-	keeper, workers := p.roles(p.startHosts(3))
-	customers := p.startTraffic(usualBytes, 0, keeper)
+	leader, workers := p.roles(p.startHosts(3))
+	customers := p.startTraffic(usualBytes, 0, leader)
 	lasts(2 * time.Second)
 	lose(workers[0])
 	lasts(8 * time.Second)
@@ -153,11 +153,11 @@ func largeValues(p *platform) {
 
 // The connections that docs/operate/postgres.md asks for.
 const (
-	sessionsOfShard   = 16 // of its keeper and its standbys
+	sessionsOfShard   = 16 // of its leader and its standbys
 	sessionsOfRelayed = 2  // of each relayed process
 )
 
-// connections checks that a worker which reaches the keeper holds no connection, and a relayed worker only two.
+// connections checks that a worker which reaches the leader holds no connection, and a relayed worker only two.
 func connections(p *platform) {
 	const processes = 12
 	p.order(usualBytes, p.startHosts(processes)...)

@@ -24,7 +24,7 @@ func TestSpeed(t *testing.T) {
 	play(t, "in-turns", walled, shopInGo, measureInTurns)
 }
 
-// load is a number of customers at the last processes, so that a lone customer is not at the keeper.
+// load is a number of customers at the last processes, so that a lone customer is not at the leader.
 type load struct {
 	name                        string
 	processes, customers, bytes int

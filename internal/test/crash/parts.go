@@ -15,7 +15,7 @@ import (
 )
 
 // Server returns a member that runs pawl serve for an application, with the command
-// pawl at a path. Components reach it at the URL "pawl:" + data.
+// pawl at a path. Workers reach it at the URL "pawl:" + data.
 func Server(command, app, data string) *Member {
 	return &Member{
 		Name:    "pawl serve",
@@ -48,7 +48,7 @@ func Role(run func(ctx context.Context, args []string) error) func([]string) err
 	}
 }
 
-// Join joins an application as a component without actors, for one task of a workload
+// Join joins an application as a worker without actors, for one task of a workload
 // or an audit. The task can make calls with its context.
 func Join(ctx context.Context, engine, name string, task func(context.Context, *pawl.App) error) error {
 	app, err := pawl.Open(ctx, engine, pawl.Config{App: name, Logger: slog.New(slog.DiscardHandler)})

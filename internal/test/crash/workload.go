@@ -7,7 +7,7 @@ import (
 )
 
 // Workload is an application for a run in which the callers survive, and only other processes
-// are killed (internal/test/failover). Its contexts belong to a component of the application.
+// are killed (internal/test/failover). Its contexts belong to a worker of the application.
 type Workload struct {
 	Unit     string // name of its units, in the plural
 	Units    int    // maximum number of units

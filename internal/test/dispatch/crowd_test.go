@@ -19,12 +19,12 @@ import (
 // stateless is an instance whose methods are one function.
 type stateless func(*dispatch.Attempt)
 
-func (f stateless) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) result {
-	f(try)
+func (f stateless) Invoke(attempt *dispatch.Attempt, _ *dispatch.Method, _ []byte) result {
+	f(attempt)
 	return result{}
 }
 func (stateless) Writes(dst []engine.Write) ([]engine.Write, error) { return dst, nil }
-func (stateless) Load([]engine.Cell) error                          { return nil }
+func (stateless) Load([]engine.Field) error                         { return nil }
 func (stateless) Activate(*dispatch.Attempt) error                  { return nil }
 func (stateless) Recorded()                                         {}
 func (stateless) Discard()                                          {}
@@ -36,15 +36,15 @@ func (stateless) Deactivate()                                       {}
 func TestManyMethods(t *testing.T) {
 	const slots = 10_000 + 1
 	for name, c := range map[string]struct {
-		wait func(try *dispatch.Attempt, first engine.ID)
+		wait func(attempt *dispatch.Attempt, first engine.ID)
 		full bool
 	}{
-		"hang":   {func(try *dispatch.Attempt, _ engine.ID) { <-try.Done() }, true},
-		"attach": {func(try *dispatch.Attempt, first engine.ID) { try.Component().Attach(first).Outcome(try) }, false},
-		"try again": {func(try *dispatch.Attempt, _ engine.ID) {
-			if a, err := try.BeginAction(try, "a", nil); err == nil {
+		"hang":   {func(attempt *dispatch.Attempt, _ engine.ID) { <-attempt.Done() }, true},
+		"attach": {func(attempt *dispatch.Attempt, first engine.ID) { attempt.Worker().Attach(first).Outcome(attempt) }, false},
+		"try again": {func(attempt *dispatch.Attempt, _ engine.ID) {
+			if a, err := attempt.BeginAction(attempt, "a", nil); err == nil {
 				defer a.Close()
-				a.Again(try, &engine.Failure{Message: "503"}, time.Hour)
+				a.Again(attempt, &engine.Failure{Message: "503"}, time.Hour)
 			}
 		}, false},
 	} {
@@ -60,9 +60,9 @@ func TestManyMethods(t *testing.T) {
 				n, _ := dispatch.New(dispatch.Config{Name: "n", Logger: slog.New(slog.NewTextHandler(&logged, nil)), Types: []*dispatch.Type{{
 					Name: "A", Methods: map[string]*dispatch.Method{"m": {Name: "m"}, "other": {Name: "other"}},
 					New: func(string) dispatch.Instance {
-						return stateless(func(try *dispatch.Attempt) {
-							if try.Method() == "m" {
-								c.wait(try, first)
+						return stateless(func(attempt *dispatch.Attempt) {
+							if attempt.Method() == "m" {
+								c.wait(attempt, first)
 							}
 						})
 					},

@@ -120,13 +120,13 @@ func TestContextOfAnAttempt(t *testing.T) {
 	})
 	n := w.Node()
 	n.Ask("A/a", "go", "")
-	try := <-kept
+	attempt := <-kept
 	<-(<-derived).Done()
-	<-try.Done()
-	wantCode(t, try.Check(), engine.ErrEnded)
-	_, err := try.Call(try, enginetest.Call("A/a", "go", ""))
+	<-attempt.Done()
+	wantCode(t, attempt.Check(), engine.ErrEnded)
+	_, err := attempt.Call(attempt, enginetest.Call("A/a", "go", ""))
 	wantCode(t, err, engine.ErrEnded)
-	_, err = try.Tell(try, enginetest.Call("A/a", "go", ""))
+	_, err = attempt.Tell(attempt, enginetest.Call("A/a", "go", ""))
 	wantCode(t, err, engine.ErrEnded)
 	w.Expect()
 }

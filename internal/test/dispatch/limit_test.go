@@ -11,12 +11,12 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// cancelingEngine cancels each request while its component announces that the request has to wait.
+// cancelingEngine cancels each request while its worker announces that the request has to wait.
 type cancelingEngine struct{ engine.Engine }
 
 type cancelingSession struct{ engine.Session }
 
-func (e cancelingEngine) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (e cancelingEngine) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	s, err := e.Engine.Join(ctx, c, h)
 	return cancelingSession{s}, err
 }

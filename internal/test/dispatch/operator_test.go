@@ -49,7 +49,7 @@ func TestCanceledWhileItFinishes(t *testing.T) {
 	}
 }
 
-// canceledAgain has a component die in a call, whose second attempt, elsewhere, is to end
+// canceledAgain has a worker die in a call, whose second attempt, elsewhere, is to end
 // cancelled.
 func canceledAgain(w *enginetest.World) {
 	w.Helper()
@@ -171,7 +171,7 @@ type operatedEngine struct {
 	h *operated
 }
 
-func (e operatedEngine) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (e operatedEngine) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	s, err := e.Engine.Join(ctx, c, h)
 	return operatedSession{s, e.h}, err
 }

@@ -69,7 +69,7 @@ type outside struct {
 	wait <-chan struct{} // Deactivate takes until it is closed; nil: no time
 }
 
-func (*outside) Load([]engine.Cell) error                          { return nil }
+func (*outside) Load([]engine.Field) error                         { return nil }
 func (*outside) Writes(dst []engine.Write) ([]engine.Write, error) { return dst, nil }
 func (*outside) Recorded()                                         {}
 func (*outside) Discard()                                          {}
@@ -88,12 +88,12 @@ func (o *outside) Deactivate() {
 	}
 }
 
-func (o *outside) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []byte) dispatch.Result {
-	return dispatch.Result{Value: fmt.Appendf(nil, "%s.%s(%s) by %s", try.Self().Type, try.Method(), payload, m.Name)}
+func (o *outside) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) dispatch.Result {
+	return dispatch.Result{Value: fmt.Appendf(nil, "%s.%s(%s) by %s", attempt.Self().Type, attempt.Method(), payload, m.Name)}
 }
 
-// host runs a component with types of one's own.
-func host(t *testing.T, types ...*dispatch.Type) *dispatch.Component {
+// host runs a worker with types of one's own.
+func host(t *testing.T, types ...*dispatch.Type) *dispatch.Worker {
 	t.Helper()
 	h := &localtest.Harness{Params: "durability=process"}
 	eng := h.Open(t, engine.Options{App: "seams", Logger: slog.New(slog.DiscardHandler)})
@@ -111,7 +111,7 @@ func host(t *testing.T, types ...*dispatch.Type) *dispatch.Component {
 	return c
 }
 
-func ask(t *testing.T, c *dispatch.Component, to, method, arg string) string {
+func ask(t *testing.T, c *dispatch.Worker, to, method, arg string) string {
 	t.Helper()
 	o, err := c.Call(t.Context(), enginetest.Call(to, method, arg))
 	switch {
@@ -168,14 +168,14 @@ func TestLeaver(t *testing.T) {
 				typ.IdleAfter = 10 * time.Millisecond
 			}
 			c := host(t, typ)
-			t.Cleanup(func() { close(wait) }) // before the component is closed
+			t.Cleanup(func() { close(wait) }) // before the worker is closed
 			ask(t, c, "A/a", "x", "")
 			if why == "changed" {
 				if live := c.Live("A"); !slices.Equal(live, []string{"a"}) {
 					t.Errorf("in memory: %q", live)
 				}
 				a := engine.Actor{Type: "A", ID: "a"}
-				if err := c.Session().Operator().Write(t.Context(), a, []engine.Write{{Key: engine.Key{Cell: "c"}, Value: []byte("1")}}); err != nil {
+				if err := c.Session().Operator().Write(t.Context(), a, []engine.Write{{Key: engine.Key{Field: "c"}, Value: []byte("1")}}); err != nil {
 					t.Fatal(err)
 				}
 			}

@@ -16,9 +16,9 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// outage is a component whose method "m" has an action that fails while down is set. Three of them may wait in memory.
+// outage is a worker whose method "m" has an action that fails while down is set. Three of them may wait in memory.
 type outage struct {
-	*dispatch.Component
+	*dispatch.Worker
 	t          *testing.T
 	down       atomic.Bool
 	runs, done atomic.Int32
@@ -34,31 +34,31 @@ func newOutage(t *testing.T, typ dispatch.Type, wait time.Duration, limits ...di
 	}
 	typ.Name, typ.Methods = "A", map[string]*dispatch.Method{"m": {Name: "m", MaxWaiting: 3}, "other": {Name: "other"}}
 	typ.New = func(string) dispatch.Instance {
-		return stateless(func(try *dispatch.Attempt) {
-			if try.Method() != "m" {
+		return stateless(func(attempt *dispatch.Attempt) {
+			if attempt.Method() != "m" {
 				return
 			}
 			if o.slow.Load() {
 				time.Sleep(time.Second) //nolint:forbidigo // virtual time
-				if !try.HasRoom() && try.AwaitRoom() != nil {
+				if !attempt.HasRoom() && attempt.AwaitRoom() != nil {
 					return
 				}
 			}
 			o.runs.Add(1)
-			a, err := try.BeginAction(try, "a", nil, limits...)
+			a, err := attempt.BeginAction(attempt, "a", nil, limits...)
 			if err != nil {
 				return
 			}
 			defer a.Close()
 			for err == nil && o.down.Load() {
-				err = a.Again(try, &engine.Failure{Message: "503"}, wait)
+				err = a.Again(attempt, &engine.Failure{Message: "503"}, wait)
 			}
 			if err == nil && a.End(&engine.Outcome{}) == nil {
 				o.done.Add(1)
 			}
 		})
 	}
-	o.Component, _ = dispatch.New(dispatch.Config{Name: "n", Logger: quiet, Sleepers: 1, Types: []*dispatch.Type{&typ}})
+	o.Worker, _ = dispatch.New(dispatch.Config{Name: "n", Logger: quiet, Sleepers: 1, Types: []*dispatch.Type{&typ}})
 	if err := o.Join(t.Context(), eng); err != nil {
 		t.Fatal(err)
 	}

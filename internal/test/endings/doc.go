@@ -1,4 +1,4 @@
-// Package endings leads one list of the ways in which a try can end through all four languages, through their transactions, and through
+// Package endings leads one list of the ways in which an action attempt can end through all four languages, through their transactions, and through
 // each adapter for agents. It judges by the requests that a bank receives.
 //
 // Each player hosts the workflow "order", which reserves and then charges, each with an undo. The charge posts its idempotency key to the

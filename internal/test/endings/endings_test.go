@@ -53,7 +53,7 @@ func (e ending) placesIn(language string) []string {
 func (s *shop) fateOf(t *testing.T, in Input, script string) (f fate) {
 	o := s.start(t, in, script)
 	f.escapes = o.story()
-	if f.tries = len(o.received("charge")); f.escapes == "parked" {
+	if f.attempts = len(o.received("charge")); f.escapes == "parked" {
 		f.escapes += "; resumed: " + o.resume()
 		s.bank.answer(o.name, "paid")
 		f.escapes += "; resumed: " + o.resume()

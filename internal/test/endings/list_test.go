@@ -4,9 +4,9 @@ package endings
 
 // fate is what the world sees of an ending, with a policy of three attempts.
 type fate struct {
-	tries   int
-	escapes string // the story of an order whose code has no handler
-	caught  string // and of one whose code catches every error
+	attempts int
+	escapes  string // the story of an order whose code has no handler
+	caught   string // and of one whose code catches every error
 }
 
 // A parked order is resumed twice: while the bank still fails, and then when it pays. Its twin is skipped.

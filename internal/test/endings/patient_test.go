@@ -119,14 +119,14 @@ func (s *shop) testOldKey(t *testing.T) {
 }
 
 func (s *shop) testClosedKey(t *testing.T) {
-	const lateTry = "INSERT INTO pawl_transactions (key, invocation, root) VALUES ($1, '', '')"
+	const lateAttempt = "INSERT INTO pawl_transactions (key, invocation, root) VALUES ($1, '', '')"
 	o := s.start(t, Input{Place: "transact"}, "network, declined")
 	o.expect(o.story(), refused.escapes)
-	if _, err := s.db.ExecContext(t.Context(), lateTry, o.received("charge")[0]); err == nil {
+	if _, err := s.db.ExecContext(t.Context(), lateAttempt, o.received("charge")[0]); err == nil {
 		t.Error("an earlier try can commit after the refusal")
 	}
 	o = s.start(t, Input{Place: "transact"}, "unknown").awaitRetry() // a refusal has closed the key, and its report is lost
-	_, err := s.db.ExecContext(t.Context(), lateTry, o.received("charge")[0])
+	_, err := s.db.ExecContext(t.Context(), lateAttempt, o.received("charge")[0])
 	must(t, err)
 	s.bank.answer(o.name, "paid")
 	o.expect(o.story(), "paid with 2 keys")

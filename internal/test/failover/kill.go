@@ -13,7 +13,7 @@ import (
 )
 
 // victim selects the process for a kill, by its number in the whole run.
-func (r *round) victim(n, keeper int) servers.Part {
+func (r *round) victim(n, leader int) servers.Part {
 	all, parts, every := r.plan.victims == "all", r.plan.engine.Parts, r.plan.systemEvery
 	if all && len(parts) > 0 {
 		if (n+1)%every == 0 {
@@ -21,28 +21,28 @@ func (r *round) victim(n, keeper int) servers.Part {
 		}
 		n -= n / every
 	}
-	if i := r.random.IntN(len(r.components)); all && n%2 == 1 { // not in turn: the younger one gets most new actors
+	if i := r.random.IntN(len(r.workers)); all && n%2 == 1 { // not in turn: the younger one gets most new actors
 		return servers.Part{
 			Name:  "component",
-			Kill:  func() { r.runs.killing(r.components[i].PID()); r.components[i].Kill() },
-			Start: func(ctx context.Context) error { return r.startComponent(ctx, i) },
+			Kill:  func() { r.runs.killing(r.workers[i].PID()); r.workers[i].Kill() },
+			Start: func(ctx context.Context) error { return r.startWorker(ctx, i) },
 		}
 	}
 	return servers.Part{
 		Name:  "keeper",
-		Kill:  func() { r.servers.Kill(keeper) },
-		Start: func(context.Context) error { return r.servers.Start(keeper) },
+		Kill:  func() { r.servers.Kill(leader) },
+		Start: func(context.Context) error { return r.servers.Start(leader) },
 	}
 }
 
 // kill kills a process, measures the pause, and starts the process again. Unless it is vital,
 // it stays down until calls are answered without it.
 func (r *round) kill(ctx context.Context, n int) error {
-	keeper, err := r.servers.Keeper(ctx)
+	leader, err := r.servers.Leader(ctx)
 	if err != nil {
 		return err
 	}
-	v, began := r.victim(r.first+n, keeper), time.Now()
+	v, began := r.victim(r.first+n, leader), time.Now()
 	fmt.Fprintf(r.log, "time=%s kill %d: %s\n", began.Format(time.RFC3339Nano), r.first+n+1, v.Name)
 	outage := time.AfterFunc(longOutage, r.runs.outage)
 	if v.Name == "keeper" || v.Name == "component" { // their deaths excuse no outage

@@ -1,16 +1,16 @@
 // Command failover runs the examples on an engine for many hosts, and kills its processes with
-// -9 in turn: the keeper, a component, and those of the systems below, such as a broker and Redis.
+// -9 in turn: the leader, a worker, and those of the systems below, such as a broker and Redis.
 //
-//	go run ./internal/test/failover --engine hosts|kafka|postgres [--kills 1000] [--victims keeper] [--apps airline]
+//	go run ./internal/test/failover --engine hosts|kafka|postgres [--kills 1000] [--victims leader] [--apps airline]
 //
-//	this process: callers --+                     +-- pawl serve (keeper) --+
-//	component 1 ------------+-- the engine's URL -+   pawl serve            +-- Kafka, Redis
-//	component 2 ------------+                         pawl serve -----------+
+//	this process: callers --+                     +-- pawl serve (leader) --+
+//	worker 1 ------------+-- the engine's URL -+   pawl serve            +-- Kafka, Redis
+//	worker 2 ------------+                         pawl serve -----------+
 //	     +--> a file with a line for each run of a method
 //
 // It runs in rounds, each on new data. The callers use no idempotency keys and repeat no call.
 // A round fails if a caller sees an error, if the books of an application are wrong, if a method
-// runs again although its component lives, or if the trace violates the semantics. Then the
+// runs again although its worker lives, or if the trace violates the semantics. Then the
 // program keeps the data and logs, and exits with 1. Methods may run again after a broker or a
 // database was away for longer than sessions wait, which the output reports.
 //

@@ -26,7 +26,7 @@ type plan struct {
 	rate, units               int
 	seed                      uint64
 	verbose, actionsOnly      bool
-	backlog                   bool // the keeper puts every tell on disk that it may
+	backlog                   bool // the leader puts every tell on disk that it may
 	out                       io.Writer
 }
 

@@ -27,11 +27,11 @@ type round struct {
 	first, kills int // the number of kills before it, and in it
 	random       *rand.Rand
 
-	servers    *servers.Servers
-	components [2]*spawn.Child
-	log        *os.File // of the components, the callers and the kills
-	runs       *runs
-	loads      []*load
+	servers *servers.Servers
+	workers [2]*spawn.Child
+	log     *os.File // of the workers, the callers and the kills
+	runs    *runs
+	loads   []*load
 
 	pauses   pauses
 	findings []string
@@ -56,7 +56,7 @@ func (r *round) run(ctx context.Context) (err error) {
 		fmt.Printf("The console: %s/ui/\n", r.servers.HTTP(0))
 	}
 	err = r.work(ctx)
-	for _, c := range r.components {
+	for _, c := range r.workers {
 		if c != nil {
 			c.Kill()
 		}
@@ -103,13 +103,13 @@ func (r *round) work(ctx context.Context) (err error) {
 	return r.audit(ctx)
 }
 
-// start starts the components, and returns the one of the callers.
+// start starts the workers, and returns the one of the callers.
 func (r *round) start(ctx context.Context) (*pawl.App, error) {
-	if _, err := r.servers.Keeper(ctx); err != nil {
+	if _, err := r.servers.Leader(ctx); err != nil {
 		return nil, err
 	}
-	for i := range r.components {
-		if err := r.startComponent(ctx, i); err != nil {
+	for i := range r.workers {
+		if err := r.startWorker(ctx, i); err != nil {
 			return nil, err
 		}
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 // runs is a file outside of the engine to which all processes append: "PID STEP" when a method
-// begins, "PID killed" before a component is killed, and "0 outage" during a long one. It
+// begins, "PID killed" before a worker is killed, and "0 outage" during a long one. It
 // implements probe.Probe, so the applications need no code for it.
 type runs struct{ *os.File }
 
@@ -29,14 +29,14 @@ func openRuns(path string) (*runs, error) {
 
 func (r *runs) killing(pid int) { fmt.Fprintln(r, pid, "killed") }
 
-// longOutage is a little less than the time for which a session waits for a keeper.
+// longOutage is a little less than the time for which a session waits for a leader.
 const longOutage = 14 * time.Second
 
 func (r *runs) outage() { fmt.Fprintln(r, 0, "outage") }
 
-func (r *runs) Begins(try *dispatch.Attempt, actor any) {
-	if !try.ReadOnly() {
-		fmt.Fprintf(r, "%d %s/%d of %T\n", os.Getpid(), try.ID(), try.Step(), actor)
+func (r *runs) Begins(attempt *dispatch.Attempt, actor any) {
+	if !attempt.ReadOnly() {
+		fmt.Fprintf(r, "%d %s/%d of %T\n", os.Getpid(), attempt.ID(), attempt.Step(), actor)
 	}
 }
 
@@ -45,7 +45,7 @@ func (*runs) Acts(*dispatch.Attempt, string)       {}
 func (*runs) Touched(*dispatch.Attempt, string)    {}
 func (*runs) Jitter(n time.Duration) time.Duration { return rand.N(max(n, 1)) }
 
-// counted is an engine whose component reports its methods to runs.
+// counted is an engine whose worker reports its methods to runs.
 type counted struct {
 	engine.Engine
 	runs *runs
@@ -57,9 +57,9 @@ func (c counted) Trace() trace.Recorder { return trace.Of(c.Engine) }
 // runCount is the content of a file of runs.
 type runCount struct {
 	steps    int
-	moved    int      // runs after the component of the previous run was killed
+	moved    int      // runs after the worker of the previous run was killed
 	expired  int      // runs after a long outage
-	repeated []string // steps that ran again although that component lived
+	repeated []string // steps that ran again although that worker lived
 }
 
 func countRuns(text string) (c runCount) {

@@ -32,8 +32,8 @@ var (
 func init() { pawl.RegisterError("card_refused", errCardRefused) }
 
 // twoCards pays with card a, which gives some errors in turn, and with card b if that is refused. An error but a refusal comes after the effect.
-func twoCards(w *pawltest.World, o *outside, policy pawl.Backoff, answer func(try int) error) *pawl.Future[string] {
-	var tries atomic.Int64
+func twoCards(w *pawltest.World, o *outside, policy pawl.Backoff, answer func(attempt int) error) *pawl.Future[string] {
+	var attempts atomic.Int64
 	w.Host(func(app *pawl.App) {
 		pawl.DefaultPolicy(app, pawl.Backoff{KeyLife: 30 * day}) // wantParked lets ten days pass
 		pawl.RegisterUndo(app, aRefund, func(ctx context.Context, _ payout, _ string, _ *string) error {
@@ -42,7 +42,7 @@ func twoCards(w *pawltest.World, o *outside, policy pawl.Backoff, answer func(tr
 		})
 		pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 			card, err := pawl.ActOn(ctx, "a", func(ctx context.Context, _ payout) (string, error) {
-				err := answer(int(tries.Add(1)))
+				err := answer(int(attempts.Add(1)))
 				if !errors.Is(err, errCardRefused) {
 					_, _ = o.pay(ctx, "a")
 				}
@@ -58,8 +58,8 @@ func twoCards(w *pawltest.World, o *outside, policy pawl.Backoff, answer func(tr
 }
 
 func failsUntil(last int, err error) func(int) error {
-	return func(try int) error {
-		if try > last {
+	return func(attempt int) error {
+		if attempt > last {
 			return nil
 		}
 		return err
@@ -75,7 +75,7 @@ func TestOnlyADeclaredErrorIsARefusal(t *testing.T) {
 		"a registered error":    {answer: failsUntil(1, fmt.Errorf("bank: %w", errCardRefused)), result: "b"},
 		"a short outage":        {answer: failsUntil(9, errPlain503), result: "a"},
 		"a long outage":         {answer: failsUntil(12, errPlain503), result: "a"},
-		"behind a lost network": {answer: func(try int) error { return map[int]error{0: io.EOF, 1: errPlain503, 2: errPlain503}[try/7] }, result: "a"},
+		"behind a lost network": {answer: func(attempt int) error { return map[int]error{0: io.EOF, 1: errPlain503, 2: errPlain503}[attempt/7] }, result: "a"},
 		"a policy":              {answer: failsUntil(3, errPlain503), policy: pawl.Backoff{Attempts: 2}, parked: "failed 2 of 2 attempts", result: "a"},
 		"an error of Pawl":      {answer: failsUntil(10, pawl.ErrNoReply), result: "a"},
 		"a misuse parks first":  {answer: failsUntil(1, pawl.ErrReadOnly), parked: "cannot continue: read_only", result: "a"},
@@ -109,7 +109,7 @@ func TestASkipSendsTheUndoOfAParkedAction(t *testing.T) {
 func TestAnErrorInDoubtIsNoRefusal(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
-		run := twoCards(w, o, pawl.Backoff{}, func(try int) error { return []error{errPlain503, errCardRefused}[try-1] })
+		run := twoCards(w, o, pawl.Backoff{}, func(attempt int) error { return []error{errPlain503, errCardRefused}[attempt-1] })
 		w.Advance(time.Hour)
 		if _, err := run.Wait(w.Context()); !pawl.OutcomeUnknown(err) || !strings.Contains(err.Error(), "the card is declined") {
 			w.Errorf("the run gives %v", err)
@@ -206,7 +206,7 @@ func paysEvent[In, Event any](o *outside, batch bool) func(*pawl.App) {
 	}
 }
 
-func TestARecordedValueKeepsItsMembers(t *testing.T) {
+func TestARecordedValueKeepsItsFields(t *testing.T) {
 	for name, c := range map[string]struct {
 		batch  bool
 		next   func(*outside, bool) func(*pawl.App)
@@ -290,7 +290,7 @@ func TestUndosGoToCodeThatFits(t *testing.T) {
 	})
 }
 
-// Such a run has recorded which members of its input it has read, and no step.
+// Such a run has recorded which fields of its input it has read, and no step.
 func TestARunThatFailsBeforeItsFirstStepIsRedone(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		const pays pawl.Workflow[payout, string] = "flow"

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// A release adds a fee before the frontier, and an operator accepts that. Its first try has no answer, and the next replay comes to it with another sum.
+// A release adds a fee before the frontier, and an operator accepts that. Its first attempt has no answer, and the next replay comes to it with another sum.
 func TestAnAddedActionInDoubtKeepsItsInput(t *testing.T) {
 	const flow pawl.Workflow[int, int] = "flow"
 	pawltest.Run(t, func(w *pawltest.World) {

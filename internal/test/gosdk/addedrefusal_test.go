@@ -151,8 +151,8 @@ func TestARefusalOfAnAddedStepGoesToNoOtherInput(t *testing.T) {
 	}
 }
 
-// The refused window makes the run go back. The repeated door is then refused once, and its next try must not take the window's record.
-func TestTheNextTryOfARepeatedStepTakesNoLaterRecord(t *testing.T) {
+// The refused window makes the run go back. The repeated door is then refused once, and its next attempt must not take the window's record.
+func TestTheNextAttemptOfARepeatedStepTakesNoLaterRecord(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outsideLog{declares: true, refusals: map[string]int{"window": 1}}

@@ -175,7 +175,7 @@ func TestARunGoesBackOverAPostInItsCleanUp(t *testing.T) {
 // settlePost follows the advice for a run with an unconfirmed post.
 func settlePost(w *pawltest.World, run *pawl.Future[string], finding *engine.Outcome) {
 	w.Helper()
-	operator := probe.Component(deploy(w, "", func(*pawl.App) {}).App()).Session().Operator()
+	operator := probe.Worker(deploy(w, "", func(*pawl.App) {}).App()).Session().Operator()
 	id, _ := engine.ParseID(run.ID())
 	in, _ := operator.Invocation(context.Background(), id)
 	if advice := report.AdviseOn(&in); advice.Act != report.Settle {

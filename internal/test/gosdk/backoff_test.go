@@ -75,7 +75,7 @@ func TestPolicyOfAMethod(t *testing.T) {
 }
 
 // Whatever fails, the requests that get their error are three. Others may die with their process.
-func TestTriesOverFailures(t *testing.T) {
+func TestAttemptsOverFailures(t *testing.T) {
 	t.Parallel()
 	for name, opts := range map[string][]pawltest.Option{"in memory": nil, "at rest": {pawltest.Rests()}} {
 		t.Run(name, func(t *testing.T) {
@@ -97,7 +97,7 @@ func TestTriesOverFailures(t *testing.T) {
 }
 
 // Each opening of the directory finds the count and the time in its checkpoint.
-func TestTriesOverRestarts(t *testing.T) {
+func TestAttemptsOverRestarts(t *testing.T) {
 	t.Parallel()
 	dir, id := t.TempDir(), ""
 	var requests atomic.Int32

@@ -233,9 +233,9 @@ func TestErrorsOfMethods(t *testing.T) {
 	if p, ok := errors.AsType[*pawl.PanicError](err); !ok || p.Value != "boom" || !strings.Contains(p.Stack, "call_test.go") {
 		t.Errorf("panic: %v", err)
 	}
-	tries := 0
+	attempts := 0
 	out, err := run(func(ctx context.Context, s *shop) (string, error) {
-		if tries++; tries < 3 {
+		if attempts++; attempts < 3 {
 			s.total.Set(ctx, 99)
 			return "", pawl.RetryAfter(errSold, 0)
 		}
@@ -256,17 +256,17 @@ func TestErrorsOfMethods(t *testing.T) {
 
 func TestRetryErrors(t *testing.T) {
 	_, run := openShop(t, pawl.RetryErrors(pawl.Backoff{First: 1, Attempts: 3}))
-	tries := 0
-	_, err := run(func(context.Context, *shop) (string, error) { tries++; return "", errSold })
-	if !errors.Is(err, errSold) || tries != 3 {
-		t.Errorf("%d attempts, %v", tries, err)
+	attempts := 0
+	_, err := run(func(context.Context, *shop) (string, error) { attempts++; return "", errSold })
+	if !errors.Is(err, errSold) || attempts != 3 {
+		t.Errorf("%d attempts, %v", attempts, err)
 	}
 	for name, final := range map[string]error{
 		"final": pawl.Final(errSold), "ours": &pawl.Error{Code: pawl.ErrTooLarge},
 	} {
-		tries = 0
-		if _, err := run(func(context.Context, *shop) (string, error) { tries++; return "", final }); err == nil || tries != 1 {
-			t.Errorf("%s: %d attempts, %v", name, tries, err)
+		attempts = 0
+		if _, err := run(func(context.Context, *shop) (string, error) { attempts++; return "", final }); err == nil || attempts != 1 {
+			t.Errorf("%s: %d attempts, %v", name, attempts, err)
 		}
 	}
 }
@@ -279,25 +279,25 @@ func TestBackoffOfRetry(t *testing.T) {
 		"Retry": pawl.Retry(errSold), "RetryAfter": pawl.RetryAfter(errSold, 0), "joined": errors.Join(errors.New("tea"), pawl.Retry(errSold)),
 	}
 	for name, err := range asked {
-		tries := 0
-		_, got := run(func(context.Context, *shop) (string, error) { tries++; return "", err })
-		if !errors.Is(got, errSold) || tries != 12 {
-			t.Errorf("%s: %d attempts, %v", name, tries, got)
+		attempts := 0
+		_, got := run(func(context.Context, *shop) (string, error) { attempts++; return "", err })
+		if !errors.Is(got, errSold) || attempts != 12 {
+			t.Errorf("%s: %d attempts, %v", name, attempts, got)
 		}
 	}
-	tries := 0
+	attempts := 0
 	_, err := run(func(context.Context, *shop) (string, error) {
-		if tries++; tries < 20 {
+		if attempts++; attempts < 20 {
 			return "", &pawl.Error{Code: pawl.ErrUnavailable}
 		}
 		return "", nil
 	})
-	if err != nil || tries != 20 {
-		t.Errorf("an error of the infrastructure: %d attempts, %v", tries, err)
+	if err != nil || attempts != 20 {
+		t.Errorf("an error of the infrastructure: %d attempts, %v", attempts, err)
 	}
-	tries = 0
-	if _, err := run(func(context.Context, *shop) (string, error) { tries++; return "", errSold }); !errors.Is(err, errSold) || tries != 1 {
-		t.Errorf("an error that asks for nothing: %d attempts, %v", tries, err)
+	attempts = 0
+	if _, err := run(func(context.Context, *shop) (string, error) { attempts++; return "", errSold }); !errors.Is(err, errSold) || attempts != 1 {
+		t.Errorf("an error that asks for nothing: %d attempts, %v", attempts, err)
 	}
 }
 

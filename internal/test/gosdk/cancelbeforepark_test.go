@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// callBeforePark returns the option for a world that calls a function, once, between a component's decision to park a run and the engine's record.
+// callBeforePark returns the option for a world that calls a function, once, between a worker's decision to park a run and the engine's record.
 func callBeforePark(once *atomic.Pointer[func()]) pawltest.Option {
 	return pawltest.Config(pawl.Config{Logger: slog.New(slog.NewTextHandler(lineFunc(func(line string) {
 		if strings.Contains(line, "a run is parked") {
@@ -69,7 +69,7 @@ func TestAForcedCancelThatOvertakesAParkFreesTheActor(t *testing.T) {
 		run := aFlow.Start(w.Context(), "a", 0)
 		beforePark.Store(new(func() {
 			id, _ := engine.ParseID(run.ID())
-			wantNoError(w, probe.Component(host.App()).Session().Operator().Cancel(w.Context(), id, "enough", true))
+			wantNoError(w, probe.Worker(host.App()).Session().Operator().Cancel(w.Context(), id, "enough", true))
 		}))
 		w.Advance(2 * day)
 		wantResult(w, aFlow.Start(w.Context(), "a", 1, pawl.NewRun("second")), 2, "done")

@@ -129,7 +129,7 @@ func TestAFailedStepOfACleanUpIsReported(t *testing.T) {
 		s.child = func(context.Context, int) (string, error) { return "", errNoRoom }
 		s.parent = func(ctx context.Context, _ int) (string, error) {
 			defer pawl.CleanUp(ctx, func(ctx context.Context) error {
-				for _, refused := range []bool{true, false} { // the second try makes up for the first
+				for _, refused := range []bool{true, false} { // the second attempt makes up for the first
 					_, _ = pawl.ActOn(ctx, "detach", func(context.Context, string) (string, error) {
 						return "", map[bool]error{true: errNoRoom}[refused]
 					}, "disk")

@@ -140,7 +140,7 @@ func TestAReplayThatDiffersKeepsTheInputs(t *testing.T) {
 }
 
 // The workflow describes its input as a typed object, as the SDKs do whose types have defaults.
-func TestAnOlderReleaseErasesNoMember(t *testing.T) {
+func TestAnOlderReleaseErasesNoField(t *testing.T) {
 	type bill = map[string]string
 	const refund pawl.UndoFunc[bill, string] = "refund"
 	for _, ending := range []string{"goes on under v3", "is canceled under v2"} {

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// Guestbook has a cell of each kind.
+// Guestbook has a durable field of each kind.
 type Guestbook struct {
 	owner  pawl.Value[string] `pawl:"owner,index"`
 	visits pawl.Map[string, int]

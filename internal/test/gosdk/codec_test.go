@@ -79,7 +79,7 @@ func (gobs) Marshal(v any) ([]byte, error) {
 
 func (gobs) Unmarshal(b []byte, v any) error { return gob.NewDecoder(bytes.NewReader(b)).Decode(v) }
 
-// withCodecs plays a scenario for each codec that shows its members. Release replaces the deployed code.
+// withCodecs plays a scenario for each codec that shows its fields. Release replaces the deployed code.
 func withCodecs(t *testing.T, scenario func(w *pawltest.World, release func(register func(*pawl.App)))) {
 	for name, codec := range map[string]pawl.Codec{"sealing": newSealing(), "untyped": untyped{newSealing()}, "plain": plainJSON{}} {
 		t.Run(name, func(t *testing.T) {
@@ -249,7 +249,7 @@ func TestTheRecordOfARunHasOnlyWhatItsCodecWrites(t *testing.T) {
 	})
 }
 
-func TestACodecThatHidesMembersGetsAWarning(t *testing.T) {
+func TestACodecThatHidesFieldsGetsAWarning(t *testing.T) {
 	for codec, warns := range map[pawl.Codec]bool{gobs{}: true, rawBytes{}: true, newSealing(): false, plainJSON{}: false} {
 		var log bytes.Buffer
 		cfg := pawl.Config{Codec: codec, Logger: slog.New(slog.NewTextHandler(&log, nil))}
@@ -260,7 +260,7 @@ func TestACodecThatHidesMembersGetsAWarning(t *testing.T) {
 	}
 }
 
-func TestCheckFindsALostMemberUnderAnyCodec(t *testing.T) {
+func TestCheckFindsALostFieldUnderAnyCodec(t *testing.T) {
 	dir, cfg := t.TempDir(), pawl.Config{App: "test", Codec: newSealing(), Logger: slog.New(slog.DiscardHandler)}
 	app, ctx := openIn(t, dir, cfg, paying(&outside{}, "input", inCents{}, nil))
 	if err := pawl.Workflow[inCents, string]("flow").Start(ctx, "a", inCents{500, 20}).Err(); err != nil {

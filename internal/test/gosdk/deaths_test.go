@@ -89,13 +89,13 @@ func TestProgressClearsTheCountOfDeaths(t *testing.T) {
 	}
 }
 
-func TestANewUploadInEachTryDoesNotExcuseDeathsForEver(t *testing.T) {
+func TestANewUploadInEachAttemptDoesNotExcuseDeathsForEver(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		deploy(w, "v1", withCode(func(ctx context.Context, _ int) (string, error) {
 			return pawl.Act(ctx, "upload", func(ctx context.Context) (string, error) {
 				upload, _ := pawl.SavedProgress[int](ctx)
-				_ = pawl.SaveProgress(ctx, upload+1) // the try ends with its process anyway
+				_ = pawl.SaveProgress(ctx, upload+1) // the attempt ends with its process anyway
 				<-ctx.Done()
 				return "", ctx.Err()
 			})

@@ -293,7 +293,7 @@ func TestAdmin(t *testing.T) {
 }
 
 // A tell that ended with an error, or that cannot run, waits until an operator runs it again or
-// drops it. A tell whose method no component has waits for such a component.
+// drops it. A tell whose method no worker has waits for such a worker.
 func TestAdminOfWhatHasFailed(t *testing.T) {
 	ran, stock := make(chan struct{}, 10), 0
 	app, ctx := open(t, func(app *pawl.App) {

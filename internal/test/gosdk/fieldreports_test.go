@@ -11,14 +11,14 @@ import (
 	"github.com/pawl-go/pawl/pawltest"
 )
 
-// holdsCells has a value of one release's type in each kind of cell.
-type holdsCells[T any] struct {
+// holdsFields has a value of one release's type in each kind of durable field.
+type holdsFields[T any] struct {
 	value   pawl.Value[T]
 	entries pawl.Map[string, T]
 	log     pawl.Log[T]
 }
 
-func (*holdsCells[T]) ActorType() string { return "Holder" }
+func (*holdsFields[T]) ActorType() string { return "Holder" }
 
 // holder has the methods of all releases, since generic code cannot name those of a generic type.
 type holder interface {
@@ -30,7 +30,7 @@ var holderReads = pawl.ReadOnly(holder.Read)
 
 func holderRef(id string) pawl.Ref[holder] { return pawl.Ref[holder]{Type: "Holder", ID: id} }
 
-func (k *holdsCells[T]) Fill(ctx context.Context, value json.RawMessage) (pawl.None, error) {
+func (k *holdsFields[T]) Fill(ctx context.Context, value json.RawMessage) (pawl.None, error) {
 	var v T
 	if err := json.Unmarshal(value, &v); err != nil {
 		return pawl.None{}, err
@@ -41,7 +41,7 @@ func (k *holdsCells[T]) Fill(ctx context.Context, value json.RawMessage) (pawl.N
 	return pawl.None{}, nil
 }
 
-func (k *holdsCells[T]) Read(ctx context.Context, _ pawl.None) (string, error) {
+func (k *holdsFields[T]) Read(ctx context.Context, _ pawl.None) (string, error) {
 	entry, _, err := k.entries.Get(ctx, "k")
 	if err != nil {
 		return "", err
@@ -60,7 +60,7 @@ type holderRelease[T any] struct {
 // deployHolder runs a release on a directory until use returns.
 func deployHolder[T any](t *testing.T, dir string, use func(holderRelease[T])) {
 	t.Helper()
-	app, ctx := openIn(t, dir, pawl.Config{}, func(app *pawl.App) { pawl.Register[holdsCells[T]](app, holderReads) })
+	app, ctx := openIn(t, dir, pawl.Config{}, func(app *pawl.App) { pawl.Register[holdsFields[T]](app, holderReads) })
 	use(holderRelease[T]{app, t, ctx})
 	must(t, app.Close())
 }
@@ -82,8 +82,8 @@ func (r holderRelease[T]) wantRead(id string, want T) {
 	}
 }
 
-// wantReports checks that each cell has one report with a text, and that nothing else is parked. It returns the ids.
-func (r holderRelease[T]) wantReports(text string, cells ...string) (ids []string) {
+// wantReports checks that each durable field has one report with a text, and that nothing else is parked. It returns the ids.
+func (r holderRelease[T]) wantReports(text string, fields ...string) (ids []string) {
 	r.t.Helper()
 	found := map[string]int{}
 	for in, err := range r.Admin().Invocations(r.ctx, pawl.Query{Status: pawl.StatusParked}) {
@@ -93,12 +93,12 @@ func (r holderRelease[T]) wantReports(text string, cells ...string) (ids []strin
 		}
 		found[in.Method], ids = found[in.Method]+1, append(ids, in.ID)
 	}
-	for _, cell := range cells {
-		found[cell]--
+	for _, field := range fields {
+		found[field]--
 	}
-	for cell, surplus := range found {
+	for field, surplus := range found {
 		if surplus != 0 {
-			r.t.Errorf("the cell %s has %+d reports more than wanted", cell, surplus)
+			r.t.Errorf("the cell %s has %+d reports more than wanted", field, surplus)
 		}
 	}
 	return ids

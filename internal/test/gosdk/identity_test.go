@@ -23,7 +23,7 @@ func (o *otherOfTheName) Get(ctx context.Context, _ pawl.None) (string, error) {
 	return o.n.Get(ctx), nil
 }
 
-// TestOneTypeAName: two Go types under one name are refused across components
+// TestOneTypeAName: two Go types under one name are refused across workers
 // too, as long as both live.
 func TestOneTypeAName(t *testing.T) {
 	url := "local:" + t.TempDir() + "?durability=process"

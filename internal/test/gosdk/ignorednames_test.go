@@ -58,14 +58,14 @@ func TestAFormerNameThatCannotWorkIsIgnored(t *testing.T) {
 	})
 }
 
-// wantIgnored stores a value, and checks that the next release starts with a warning for each cell, and reads the wanted value.
+// wantIgnored stores a value, and checks that the next release starts with a warning for each durable field, and reads the wanted value.
 func wantIgnored[Old, New any](t *testing.T, stored Old, want New, warning string, opts ...pawl.TypeOption) {
 	t.Helper()
 	dir := t.TempDir()
 	deployHolder(t, dir, func(r holderRelease[Old]) { r.fill("a", stored) })
 	var log strings.Builder
 	app, ctx := openIn(t, dir, pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}, func(app *pawl.App) {
-		pawl.Register[holdsCells[New]](app, append(opts, holderReads)...)
+		pawl.Register[holdsFields[New]](app, append(opts, holderReads)...)
 	})
 	holderRelease[New]{app, t, ctx}.wantRead("a", want)
 	for u, err := range pawl.Follow[New](ctx, holderRef("a"), "log", "") {

@@ -130,7 +130,7 @@ func TestAnOperatorClearsTheProgressOfALostJob(t *testing.T) {
 					w.Error("a name without progress is accepted")
 				}
 				wantNoError(w, c.act(w.Admin(), engine.WithClearProgress(w.Context(), []string{"rend*"}), id))
-				w.Advance(time.Hour) // a redo keeps the wait for the next try
+				w.Advance(time.Hour) // a redo keeps the wait for the next attempt
 				if in, err := w.Admin().Invocation(w.Context(), id); in.Status != pawl.StatusDone || f.jobs != 2 || len(f.keys) != 1 {
 					w.Errorf("it is %s (%s, %v) after %d jobs with the keys %v", in.Status, in.Why, err, f.jobs, f.keys)
 				}

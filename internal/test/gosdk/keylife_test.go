@@ -16,12 +16,12 @@ import (
 type silentBank struct {
 	hangs, savesProgress bool
 	isUp                 atomic.Bool
-	lateTries            atomic.Int32
+	lateAttempts         atomic.Int32
 }
 
 func (b *silentBank) charge(ctx context.Context) (string, error) {
 	if b.isUp.Load() {
-		b.lateTries.Add(1)
+		b.lateAttempts.Add(1)
 		return "paid", nil
 	}
 	if b.savesProgress {
@@ -49,7 +49,7 @@ func TestTheLifeOfAKeyOutlastsItsRelease(t *testing.T) {
 		bank     *silentBank
 		releases []pawl.Backoff // each is up for a minute, and the next follows after gap
 		gap      time.Duration
-		tries    int32
+		attempts int32
 	}{
 		"parked for its old key":      {&silentBank{}, []pawl.Backoff{{}, {}, {}}, day, 0},
 		"still retrying":              {&silentBank{}, []pawl.Backoff{{}, {}}, day, 0},
@@ -76,10 +76,10 @@ func TestTheLifeOfAKeyOutlastsItsRelease(t *testing.T) {
 				w.Advance(time.Minute)
 				w.Crash()
 				_ = w.Admin().Resume(w.Context(), id) // the run may have ended
-				if w.Advance(time.Minute); c.bank.lateTries.Load() != c.tries {
-					t.Fatalf("the key was sent %d more times, want %d", c.bank.lateTries.Load(), c.tries)
+				if w.Advance(time.Minute); c.bank.lateAttempts.Load() != c.attempts {
+					t.Fatalf("the key was sent %d more times, want %d", c.bank.lateAttempts.Load(), c.attempts)
 				}
-				if c.tries == 0 {
+				if c.attempts == 0 {
 					wantParked(w, aFlow.Attach(w.Context(), "a"), "is not retried: its idempotency key is")
 				}
 			})

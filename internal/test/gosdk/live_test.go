@@ -56,7 +56,7 @@ func (d *Diary) Speak(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return pawl.None{}, err
 }
 
-// Hurry has one action with a value beside one whose first try times out.
+// Hurry has one action with a value beside one whose first attempt times out.
 func (d *Diary) Hurry(ctx context.Context, _ pawl.None) (string, error) {
 	_, err := pawl.Act(ctx, "first", func(ctx context.Context) (int, error) { d.lines.Preview(ctx, "kept"); return 0, nil })
 	if err != nil {
@@ -143,13 +143,13 @@ func TestALogKeepsItsPositions(t *testing.T) {
 	reader(ctx, t, cursor)("gap12006 12006=z")
 }
 
-func TestPreviewsOfTwoTriesDoNotMix(t *testing.T) {
+func TestPreviewsOfTwoAttemptsDoNotMix(t *testing.T) {
 	t.Parallel()
 	step := make(chan struct{})
 	var first context.Context
 	_, ctx := open(t, diaries(func(ctx context.Context, preview func(context.Context, string)) (string, error) {
 		if first == nil {
-			first = ctx //nolint:fatcontext // a goroutine that outlives its try would have it
+			first = ctx //nolint:fatcontext // a goroutine that outlives its attempt would have it
 			preview(ctx, "old")
 			<-step
 			return "", io.ErrUnexpectedEOF
@@ -181,7 +181,7 @@ func TestPreviewsOfTwoTriesDoNotMix(t *testing.T) {
 	}
 }
 
-func TestATimeOutAndACancelResetOnlyTheirTries(t *testing.T) {
+func TestATimeOutAndACancelResetOnlyTheirAttempts(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		w.Host(diaries(func(ctx context.Context, preview func(context.Context, string)) (string, error) {
@@ -260,9 +260,9 @@ func TestWatchesShareTheirRunsAndDoNotPoll(t *testing.T) {
 func TestAReaderEndsWithTheLog(t *testing.T) {
 	t.Parallel()
 	pawltest.Explore(t, func(w *pawltest.World) {
-		var tries atomic.Int32
+		var attempts atomic.Int32
 		w.Host(diaries(func(ctx context.Context, preview func(context.Context, string)) (string, error) {
-			text := fmt.Sprint(tries.Add(1))
+			text := fmt.Sprint(attempts.Add(1))
 			preview(ctx, text)
 			preview(ctx, text)
 			return text, nil

@@ -15,7 +15,7 @@ func TestReadsAndWritesOfALargeMapTakeTurns(t *testing.T) {
 	defer cancel()
 	key := func(i int) string { return fmt.Sprintf("%06d", i) }
 	// first gives the first key from one on.
-	first := func(ctx context.Context, c *cells, from string) string {
+	first := func(ctx context.Context, c *fields, from string) string {
 		if limit.Err() != nil {
 			t.Fatal("it takes too long")
 		}
@@ -27,13 +27,13 @@ func TestReadsAndWritesOfALargeMapTakeTurns(t *testing.T) {
 		}
 		return ""
 	}
-	count := func(ctx context.Context, c *cells, want int) {
+	count := func(ctx context.Context, c *fields, want int) {
 		if got, err := c.stock.Len(ctx); got != want || err != nil {
 			t.Errorf("%d entries, %v; want %d", got, err, want)
 		}
 	}
 	// drain takes entries one by one.
-	drain := func(ctx context.Context, c *cells, from, to int) {
+	drain := func(ctx context.Context, c *fields, from, to int) {
 		for i := from; i < to; i++ {
 			if got := first(ctx, c, ""); got != key(i) {
 				t.Fatalf("the first entry is %q, want %q", got, key(i))
@@ -42,7 +42,7 @@ func TestReadsAndWritesOfALargeMapTakeTurns(t *testing.T) {
 		}
 	}
 	s := newScript(t)
-	s.ok(func(ctx context.Context, c *cells) {
+	s.ok(func(ctx context.Context, c *fields) {
 		for i := range n {
 			c.stock.Set(ctx, key(i), i)
 			if got := first(ctx, c, key(i)); got != key(i) {
@@ -52,15 +52,15 @@ func TestReadsAndWritesOfALargeMapTakeTurns(t *testing.T) {
 		drain(ctx, c, 0, n/4)
 		count(ctx, c, n-n/4)
 	})
-	s.ok(func(ctx context.Context, c *cells) { drain(ctx, c, n/4, n/2) }) // of what is recorded
+	s.ok(func(ctx context.Context, c *fields) { drain(ctx, c, n/4, n/2) }) // of what is recorded
 	for i := n / 2; i < n/2+300; i++ {
-		s.ok(func(ctx context.Context, c *cells) { drain(ctx, c, i, i+1) })
+		s.ok(func(ctx context.Context, c *fields) { drain(ctx, c, i, i+1) })
 	}
-	s.ok(func(ctx context.Context, c *cells) { count(ctx, c, n/2-300) })
-	s.ok(func(ctx context.Context, c *cells) {
+	s.ok(func(ctx context.Context, c *fields) { count(ctx, c, n/2-300) })
+	s.ok(func(ctx context.Context, c *fields) {
 		c.stock.Clear(ctx)
 		c.stock.Set(ctx, "x", 1)
 		count(ctx, c, 1)
 	})
-	s.ok(func(ctx context.Context, c *cells) { count(ctx, c, 1) })
+	s.ok(func(ctx context.Context, c *fields) { count(ctx, c, 1) })
 }

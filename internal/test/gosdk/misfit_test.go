@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// Three releases of one type. The second has renamed a cell and a member, and the third declares the cell's old name.
+// Three releases of one type. The second has renamed a durable field and a JSON field, and the third declares the durable field's old name.
 type (
 	tillV1 struct {
 		sum    pawl.Value[price]

@@ -83,7 +83,7 @@ func TestAStepEndsAfterItsOpenActions(t *testing.T) {
 	}
 }
 
-func TestAnActionThatWaitsForItsNextTryDoesNotHoldTheStep(t *testing.T) {
+func TestAnActionThatWaitsForItsNextAttemptDoesNotHoldTheStep(t *testing.T) {
 	t.Parallel()
 	wantEvents(t, func(ctx context.Context, undo *pawl.UndoOption, events chan<- string) error {
 		go pawl.Act(ctx, "charge", func(context.Context) (int, error) {

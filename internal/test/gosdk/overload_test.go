@@ -40,7 +40,7 @@ type jammedSession struct {
 	until time.Time
 }
 
-func (e jammedEngine) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+func (e jammedEngine) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	s, err := e.Engine.Join(ctx, c, h)
 	return jammedSession{s, e.until}, err
 }

@@ -81,7 +81,7 @@ func TestAdviceNamesNoReleaseOfAFrontEnd(t *testing.T) {
 			old.Restart()
 			w.Advance(time.Hour)
 			id, _ := engine.ParseID(run.ID())
-			in, err := probe.Component(old.App()).Session().Operator().Invocation(w.Context(), id)
+			in, err := probe.Worker(old.App()).Session().Operator().Invocation(w.Context(), id)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -97,7 +97,7 @@ func TestAnActionGoesOnFromItsProgress(t *testing.T) {
 	}
 }
 
-func TestProgressKeepsASlowTryAlive(t *testing.T) {
+func TestProgressKeepsASlowAttemptAlive(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		im := &importer{keys: map[string]bool{}, trouble: func(ctx context.Context, _ int) error {
 			time.Sleep(50 * time.Minute) //nolint:forbidigo // the time is virtual

@@ -11,23 +11,23 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// echo calls the actor "a" of type cells back.
+// echo calls the actor "a" of type durable fields back.
 type echo struct{}
 
 func (*echo) Back(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	return pawl.Call(ctx, pawl.Actor[*cells]("a"), (*cells).Run, pawl.None{})
+	return pawl.Call(ctx, pawl.Actor[*fields]("a"), (*fields).Run, pawl.None{})
 }
 
 // TestReentry: the inner method sees and keeps values that were written before the
 // re-entry. It does not see values that were only changed in place, nor does the outer
 // method see those of the inner, and the failure of one does not undo the other.
 func TestReentry(t *testing.T) {
-	var outer, inner func(ctx context.Context, c *cells) error
+	var outer, inner func(ctx context.Context, c *fields) error
 	depth := 0
 	_, ctx := open(t, func(app *pawl.App) {
 		pawl.Register[echo](app)
-		pawl.RegisterFunc(app, func(string) *cells {
-			return &cells{run: func(ctx context.Context, c *cells) error {
+		pawl.RegisterFunc(app, func(string) *fields {
+			return &fields{run: func(ctx context.Context, c *fields) error {
 				depth++
 				defer func() { depth-- }()
 				if depth == 1 {
@@ -38,7 +38,7 @@ func TestReentry(t *testing.T) {
 		})
 	})
 	call := func() error {
-		_, err := pawl.Call(ctx, pawl.Actor[*cells]("a"), (*cells).Run, pawl.None{})
+		_, err := pawl.Call(ctx, pawl.Actor[*fields]("a"), (*fields).Run, pawl.None{})
 		return err
 	}
 	back := func(ctx context.Context) error {
@@ -46,14 +46,14 @@ func TestReentry(t *testing.T) {
 		return err
 	}
 
-	outer = func(ctx context.Context, c *cells) error {
+	outer = func(ctx context.Context, c *fields) error {
 		c.n.Set(ctx, 1)
 		c.tags.Set(ctx, []string{"a", "b"})
 		c.stock.Set(ctx, "tea", 1)
 		c.tags.Get(ctx)[1] = "B" // of a value that is set: part of it still
 		return back(ctx)
 	}
-	inner = func(ctx context.Context, c *cells) error {
+	inner = func(ctx context.Context, c *fields) error {
 		if n, tags := c.n.Get(ctx), c.tags.Get(ctx); n != 1 || !slices.Equal(tags, []string{"a", "B"}) {
 			t.Errorf("inner: %d %v", n, tags)
 		}
@@ -64,7 +64,7 @@ func TestReentry(t *testing.T) {
 	}
 	must(t, call())
 
-	outer = func(ctx context.Context, c *cells) error {
+	outer = func(ctx context.Context, c *fields) error {
 		kept := c.tags.Get(ctx)
 		kept[0] = "outer"
 		c.n.Set(ctx, 2)
@@ -74,7 +74,7 @@ func TestReentry(t *testing.T) {
 		}
 		return errSold // the writes before the re-entry stay recorded
 	}
-	inner = func(ctx context.Context, c *cells) error {
+	inner = func(ctx context.Context, c *fields) error {
 		kept := c.tags.Get(ctx)
 		if kept[0] != "a" {
 			t.Errorf("inner: what the outer method changed in place shows: %v", kept)
@@ -87,7 +87,7 @@ func TestReentry(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	outer = func(ctx context.Context, c *cells) error {
+	outer = func(ctx context.Context, c *fields) error {
 		if n, tags := c.n.Get(ctx), c.tags.Get(ctx); n != 3 || tags[0] != "a" {
 			t.Errorf("next run: %d %v", n, tags)
 		}
@@ -100,7 +100,7 @@ func TestReentry(t *testing.T) {
 		}
 		return nil
 	}
-	inner = func(ctx context.Context, c *cells) error {
+	inner = func(ctx context.Context, c *fields) error {
 		c.n.Set(ctx, 99)
 		return errSold
 	}
@@ -125,12 +125,12 @@ func TestStrayCall(t *testing.T) {
 	}), nil))}
 	depth := 0
 	app, ctx := openIn(t, t.TempDir(), cfg, func(app *pawl.App) {
-		pawl.RegisterFunc(app, func(string) *cells {
-			return &cells{run: func(context.Context, *cells) error {
+		pawl.RegisterFunc(app, func(string) *fields {
+			return &fields{run: func(context.Context, *fields) error {
 				if depth++; depth > 1 {
 					return nil // the call that was given up, in its turn
 				}
-				_, err := pawl.Call(kept, pawl.Actor[*cells]("a"), (*cells).Run, pawl.None{})
+				_, err := pawl.Call(kept, pawl.Actor[*fields]("a"), (*fields).Run, pawl.None{})
 				if !errors.Is(err, named) {
 					t.Errorf("the stray call ended with %v", err)
 				}
@@ -139,7 +139,7 @@ func TestStrayCall(t *testing.T) {
 		})
 	})
 	kept = app.Context(stray)
-	if _, err := pawl.Call(ctx, pawl.Actor[*cells]("a"), (*cells).Run, pawl.None{}); err != nil {
+	if _, err := pawl.Call(ctx, pawl.Actor[*fields]("a"), (*fields).Run, pawl.None{}); err != nil {
 		t.Error(err)
 	}
 }

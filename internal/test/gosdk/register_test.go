@@ -64,9 +64,9 @@ type (
 	wrongHook      struct{}
 	wrongActivate2 struct{}
 	noMethods      struct{ n int }
-	inSlice        struct{ cells []pawl.Value[int] }
-	inArray        struct{ cells [3]pawl.Value[int] }
-	inMap          struct{ cells map[string]pawl.Value[int] }
+	inSlice        struct{ fields []pawl.Value[int] }
+	inArray        struct{ fields [3]pawl.Value[int] }
+	inMap          struct{ fields map[string]pawl.Value[int] }
 	behind         struct{ other *counter }
 	behindMap      struct {
 		other map[string]*pawl.Map[string, int]

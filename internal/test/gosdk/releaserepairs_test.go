@@ -16,7 +16,7 @@ import (
 
 // The tests of this file deploy releases under open runs, and then roll back, cancel or resume. releasedFlow explains the scripts.
 
-// askConsole decodes the answer of a component's /v1.
+// askConsole decodes the answer of a worker's /v1.
 func askConsole(w *pawltest.World, c *pawltest.Component, path string, into any) {
 	w.Helper()
 	answer := httptest.NewRecorder()

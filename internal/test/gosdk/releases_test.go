@@ -145,7 +145,7 @@ func quitOrPay(ctx context.Context, o *outside, timers []string) error {
 	return o.act(ctx, "subscription")
 }
 
-// deploy starts a component of a release.
+// deploy starts a worker of a release.
 func deploy(w *pawltest.World, version string, register func(*pawl.App)) *pawltest.Component {
 	return w.Component(func(ctx context.Context, engine string) (*pawl.App, error) {
 		app, err := pawl.Open(ctx, engine, pawl.Config{App: "test", Version: version, Logger: slog.New(slog.DiscardHandler)})

@@ -52,10 +52,10 @@ func meterRelease(code meterCode) func(*pawl.App) {
 func works(context.Context) error  { return nil }
 func panics(context.Context) error { panic("a typo") }
 
-// bills makes an action before the rest of the code, and counts its tries.
-func bills(tries *atomic.Int32, rest meterCode, opts ...pawl.ActOption) meterCode {
+// bills makes an action before the rest of the code, and counts its attempts.
+func bills(attempts *atomic.Int32, rest meterCode, opts ...pawl.ActOption) meterCode {
 	return func(ctx context.Context) error {
-		if _, err := pawl.Act(ctx, "bill", func(context.Context) (int32, error) { return tries.Add(1), nil }, opts...); err != nil {
+		if _, err := pawl.Act(ctx, "bill", func(context.Context) (int32, error) { return attempts.Add(1), nil }, opts...); err != nil {
 			return err
 		}
 		return rest(ctx)
@@ -134,27 +134,27 @@ func TestAFixedReleaseResumesAChainOfReminders(t *testing.T) {
 func TestAChainMovesToTheFixBesideTheBadRelease(t *testing.T) {
 	t.Parallel()
 	// Without versions each of the three firings may begin on the bad process.
-	for versions, mostTries := range map[[2]string]int32{{"v1", "v2"}: 1, {"", ""}: 3} {
+	for versions, mostAttempts := range map[[2]string]int32{{"v1", "v2"}: 1, {"", ""}: 3} {
 		pawltest.Run(t, func(w *pawltest.World) {
-			var tries atomic.Int32
-			breakChain(w, versions[0], meterRelease(func(context.Context) error { panic(tries.Add(1)) }))
+			var attempts atomic.Int32
+			breakChain(w, versions[0], meterRelease(func(context.Context) error { panic(attempts.Add(1)) }))
 			callMeter(w, (*meter).Ticks, pawl.None{}) // the actor is in the memory of the bad release
 			deploy(w, versions[1], meterRelease(works))
-			if wantTicks(w, 3); tries.Load() > mostTries {
-				w.Errorf("the bad release has had %d firings", tries.Load())
+			if wantTicks(w, 3); attempts.Load() > mostAttempts {
+				w.Errorf("the bad release has had %d firings", attempts.Load())
 			}
 		})
 	}
 }
 
-// The bug ends after 20 tries, so that a firing that returns to a bad release for ever fails the test.
+// The bug ends after 20 attempts, so that a firing that returns to a bad release for ever fails the test.
 func TestAChainMovesToTheFixBesideASecondBadRelease(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		breakChain(w, "v1", meterRelease(panics)).Drain()
-		var tries atomic.Int32
+		var attempts atomic.Int32
 		deploy(w, "v2", meterRelease(func(context.Context) error {
-			if tries.Add(1) < 20 {
+			if attempts.Add(1) < 20 {
 				panic("another typo")
 			}
 			return nil
@@ -162,8 +162,8 @@ func TestAChainMovesToTheFixBesideASecondBadRelease(t *testing.T) {
 		w.Advance(day)
 		callMeter(w, (*meter).Ticks, pawl.None{}) // the actor is in the memory of the second bad release
 		deploy(w, "v3", meterRelease(works))
-		if wantTicks(w, 3); tries.Load() != 1 {
-			w.Errorf("the second bad release has had %d tries", tries.Load())
+		if wantTicks(w, 3); attempts.Load() != 1 {
+			w.Errorf("the second bad release has had %d tries", attempts.Load())
 		}
 	})
 }
@@ -196,15 +196,15 @@ func TestAFiringWithAnActionIsResumedOnlyIfNothingHasPassedIt(t *testing.T) {
 	for _, opts := range [][]pawl.ActOption{nil, {undo}} {
 		for isPassed, ticks := range map[bool]int{false: 3, true: 0} {
 			pawltest.Run(t, func(w *pawltest.World) {
-				var tries atomic.Int32
-				bad := breakChain(w, "v1", meterRelease(bills(&tries, panics, opts...)))
+				var attempts atomic.Int32
+				bad := breakChain(w, "v1", meterRelease(bills(&attempts, panics, opts...)))
 				if isPassed {
 					callMeter(w, (*meter).Ticks, pawl.None{})
 				}
 				bad.Drain()
-				deploy(w, "v2", meterRelease(bills(&tries, works, opts...)))
-				if wantTicks(w, ticks); int(tries.Load()) != max(1, ticks) {
-					w.Errorf("%d ticks have billed %d times", ticks, tries.Load())
+				deploy(w, "v2", meterRelease(bills(&attempts, works, opts...)))
+				if wantTicks(w, ticks); int(attempts.Load()) != max(1, ticks) {
+					w.Errorf("%d ticks have billed %d times", ticks, attempts.Load())
 				}
 			})
 		}

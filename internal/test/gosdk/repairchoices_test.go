@@ -59,7 +59,7 @@ func TestARedoAsksAboutUndeclaredSteps(t *testing.T) {
 	}
 }
 
-// postToConsole returns the status of a request to a component's /v1.
+// postToConsole returns the status of a request to a worker's /v1.
 func postToConsole(w *pawltest.World, c *pawltest.Component, path, body string) int {
 	answer, r := httptest.NewRecorder(), httptest.NewRequestWithContext(w.Context(), http.MethodPost, path, strings.NewReader(body))
 	r.Header.Set("Content-Type", "application/json")
@@ -254,13 +254,13 @@ func TestTheAdviceNamesTheReleaseThatFits(t *testing.T) {
 	})
 }
 
-func TestACancelGivesAParkedActionNoFurtherTry(t *testing.T) {
+func TestACancelGivesAParkedActionNoFurtherAttempt(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
-		tries := new(atomic.Int64)
+		attempts := new(atomic.Int64)
 		w.Host(func(app *pawl.App) {
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				return "", pawl.CleanUp(ctx, func(ctx context.Context) error {
-					_, err := pawl.Act(ctx, "pay out", func(context.Context) (int64, error) { return tries.Add(1), errors.New("503") }, pawl.Backoff{Attempts: 1})
+					_, err := pawl.Act(ctx, "pay out", func(context.Context) (int64, error) { return attempts.Add(1), errors.New("503") }, pawl.Backoff{Attempts: 1})
 					return err
 				})
 			})
@@ -269,8 +269,8 @@ func TestACancelGivesAParkedActionNoFurtherTry(t *testing.T) {
 		wantParked(w, run, "503")
 		_, err := aFlow.Cancel(w.Context(), "a", "withdrawn")
 		wantNoError(w, err)
-		if wantParked(w, run, `"pay out"`); tries.Load() != 1 {
-			w.Errorf("the action has had %d tries, and its policy allows one", tries.Load())
+		if wantParked(w, run, `"pay out"`); attempts.Load() != 1 {
+			w.Errorf("the action has had %d tries, and its policy allows one", attempts.Load())
 		}
 	})
 }

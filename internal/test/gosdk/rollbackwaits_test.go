@@ -40,7 +40,7 @@ func deployCanary(w *pawltest.World, work releaseWork) {
 	wantNoError(w, w.Admin().UseRelease(w.Context(), "v2"))
 }
 
-// failOnV2 is an action whose tries take some time on v2, and then fail.
+// failOnV2 is an action whose attempts take some time on v2, and then fail.
 func failOnV2(t *testing.T, name string, takes, wait time.Duration, opts ...pawl.ActOption) releaseWork {
 	return func(ctx context.Context, version string) (string, error) {
 		return pawl.Act(ctx, name, func(ctx context.Context) (string, error) {

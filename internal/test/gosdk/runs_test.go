@@ -29,7 +29,7 @@ func wantRuns(w *pawltest.World, q pawl.Query, want ...string) {
 	}
 }
 
-// wantSteps compares kind, name, status, tries, input, result and duration.
+// wantSteps compares kind, name, status, attempts, input, result and duration.
 func wantSteps(w *pawltest.World, want ...string) {
 	w.Helper()
 	steps, err := aFlow.Steps(w.Context(), "a")

@@ -32,7 +32,7 @@ const (
 	recallWire pawl.UndoFunc[int, wireReceipt] = "recall"
 )
 
-// doubtfulWire is a run that is parked with its wire in doubt. A try with a new key succeeds.
+// doubtfulWire is a run that is parked with its wire in doubt. An attempt with a new key succeeds.
 type doubtfulWire struct {
 	*pawltest.World
 	worker   *pawltest.Component
@@ -45,7 +45,7 @@ type doubtfulWire struct {
 func withDoubtfulWire(t *testing.T, test func(*doubtfulWire)) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		d := &doubtfulWire{World: w}
-		d.operator = probe.Component(w.Host(func(*pawl.App) {}).App()).Session().Operator()
+		d.operator = probe.Worker(w.Host(func(*pawl.App) {}).App()).Session().Operator()
 		d.worker = w.Host(func(app *pawl.App) {
 			pawl.RegisterWorkflow(app, remittance, d.remit)
 			pawl.RegisterUndo(app, recallWire, func(_ context.Context, _ int, _ string, r *wireReceipt) error {
@@ -191,7 +191,7 @@ func TestASettledRequestIsNotSent(t *testing.T) {
 		isFixed.Store(true)
 		wantNoError(w, w.Admin().Redo(w.Context(), purchase.ID(), "", nil)) // its replay finds the changed request
 		w.Advance(time.Minute)
-		operator := probe.Component(w.Host(func(*pawl.App) {}).App()).Session().Operator()
+		operator := probe.Worker(w.Host(func(*pawl.App) {}).App()).Session().Operator()
 		id, _ := engine.ParseID(purchase.ID())
 		in, err := operator.Invocation(context.Background(), id)
 		if err != nil || len(in.Doubts) != 1 {

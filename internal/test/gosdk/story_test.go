@@ -22,9 +22,9 @@ import (
 type Banquet struct{}
 
 func (b *Banquet) Plan(ctx context.Context, _ int) (int, error) {
-	self, tries := pawl.Self(ctx, b), 0
+	self, attempts := pawl.Self(ctx, b), 0
 	pawl.Act(ctx, "hall", func(ctx context.Context) (string, error) {
-		if tries++; tries < 3 {
+		if attempts++; attempts < 3 {
 			return "", pawl.Retry(errors.New("the line is busy"))
 		}
 		return pawl.StepID(ctx), nil
@@ -69,7 +69,7 @@ func TestStoryLinksBothWays(t *testing.T) {
 		<-time.After(time.Minute)
 		plan := reportOf[report.History](k, "actors/Banquet/june/story").Steps[0]
 		hall := plan.Actions[0]
-		if hall.Tries != 3 || len(hall.Failures) != 2 || string(hall.Value) != `"`+hall.Key+`"` || hall.Undo.Method != "Note" || hall.Undo.ID != "" || plan.Reminders[0].Due.IsZero() {
+		if hall.Attempts != 3 || len(hall.Failures) != 2 || string(hall.Value) != `"`+hall.Key+`"` || hall.Undo.Method != "Note" || hall.Undo.ID != "" || plan.Reminders[0].Due.IsZero() {
 			t.Errorf("the first step is %+v", plan)
 		}
 		owed := postTo[v1.Acted](k, "invocations:cancel", `{"ids": ["`+plan.ID+`"], "dry_run": true}`).Undos[plan.ID]

@@ -32,9 +32,9 @@ func (r records) next(message string) map[string]any {
 
 func TestStructuredLogsNameTheRunAndTheStep(t *testing.T) {
 	const ingest pawl.Workflow[int, int] = "ingest"
-	log, tries := make(records, 100), 0
+	log, attempts := make(records, 100), 0
 	parse := func(context.Context) (int, error) {
-		if tries++; tries == 1 {
+		if attempts++; attempts == 1 {
 			return 0, errors.New("503")
 		}
 		panic("no title")

@@ -50,8 +50,8 @@ func (a *accumulator) Set(ctx context.Context, value int) (int, error) {
 	}, pawl.Backoff{Timeout: 50 * time.Millisecond, First: time.Millisecond})
 }
 
-// TestLateWriteIsRejected: a write outlasts the timeout of its try, and lands after three increments. The code of
-// that try even asks for its token only then.
+// TestLateWriteIsRejected: a write outlasts the timeout of its attempt, and lands after three increments. The code of
+// that attempt even asks for its token only then.
 func TestLateWriteIsRejected(t *testing.T) {
 	t.Parallel()
 	store := &fencedStore{}

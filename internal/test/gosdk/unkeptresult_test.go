@@ -37,7 +37,7 @@ func (u unkeptInsert) parks(w *pawltest.World) (operator engine.Operator, id eng
 	insert := func(ctx context.Context, n int) (any, error) {
 		return pawl.ActOn(ctx, "insert", func(context.Context, int) (any, error) { *rows++; return result, nil }, n, u.options...)
 	}
-	operator = probe.Component(w.Host(func(*pawl.App) {}).App()).Session().Operator()
+	operator = probe.Worker(w.Host(func(*pawl.App) {}).App()).Session().Operator()
 	worker := w.Host(func(app *pawl.App) {
 		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Second})
 		pawl.RegisterWorkflow(app, insertion, func(ctx context.Context, n int) (any, error) {

@@ -31,7 +31,7 @@ func quoting[T any](quote T) flowCode {
 	}
 }
 
-func TestARollBackGoesOnWithoutAnEmptyMember(t *testing.T) {
+func TestARollBackGoesOnWithoutAnEmptyField(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		code := quoting(taxedQuote{Cents: 500})
@@ -43,7 +43,7 @@ func TestARollBackGoesOnWithoutAnEmptyMember(t *testing.T) {
 	})
 }
 
-func TestAnOperatorAcceptsALostMemberForGood(t *testing.T) {
+func TestAnOperatorAcceptsALostFieldForGood(t *testing.T) {
 	withDeaths(t, func(w *pawltest.World, _ *outside) {
 		quote := taxedQuote{Cents: 500}
 		quote.Tax.Percent = 19

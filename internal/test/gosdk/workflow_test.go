@@ -343,10 +343,10 @@ func TestBranchesOfAWorkflow(t *testing.T) {
 func TestRetryOfARunKeepsRefusalsBeforeAWait(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		tries := map[string]int{}
+		attempts := map[string]int{}
 		charge := func(ctx context.Context, name string) error {
 			_, err := pawl.Act(ctx, name, func(context.Context) (int, error) {
-				if tries[name]++; tries[name] == 1 {
+				if attempts[name]++; attempts[name] == 1 {
 					return 0, pawl.Final(errors.New("declined"))
 				}
 				return 1, nil

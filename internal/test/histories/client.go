@@ -140,8 +140,8 @@ type question struct {
 
 // ask sends the request to one life, and returns the value of the outcome.
 func (q *question) ask(ctx context.Context, d *door, o *history.Operation) ([]byte, error) {
-	if q.deed.cell != "" {
-		a, err := d.state(ctx, q.deed.on, q.id, q.deed.cell)
+	if q.deed.field != "" {
+		a, err := d.state(ctx, q.deed.on, q.id, q.deed.field)
 		return a.value, err
 	}
 	a := answer{pending: true, id: q.invocation}
@@ -181,7 +181,7 @@ func (q *question) named(id string) error {
 func tell(o *history.Operation, value []byte) error {
 	var into any = &o.Value
 	switch {
-	case o.Kind == history.Write, o.Kind == history.Read && len(value) == 0: // the cell does not exist
+	case o.Kind == history.Write, o.Kind == history.Read && len(value) == 0: // the durable field does not exist
 		return nil
 	case o.Kind == history.CompareAndSet:
 		into = &o.Set

@@ -78,9 +78,9 @@ func (d *door) outcome(ctx context.Context, id string) (answer, error) {
 	return d.do(ctx, http.MethodGet, "/v1/invocations/"+id+"/outcome?wait="+time.Minute.String(), nil, nil)
 }
 
-// state reads a cell from outside. The value of a missing cell is empty.
-func (d *door) state(ctx context.Context, kind, id, cell string) (answer, error) {
-	a, err := d.do(ctx, http.MethodGet, actorPath(kind, id)+"/state/"+cell, nil, nil)
+// state reads a durable field from outside. The value of a missing field is empty.
+func (d *door) state(ctx context.Context, kind, id, field string) (answer, error) {
+	a, err := d.do(ctx, http.MethodGet, actorPath(kind, id)+"/state/"+field, nil, nil)
 	if r, ok := errors.AsType[*refusal](err); ok && r.Code == "not_found" {
 		return answer{}, nil
 	}

@@ -20,7 +20,7 @@
 // linearizable: those by a method, which wait in the actor's order; those by a
 // read-only method, which run at once on the recorded state and are released when it is
 // committed; and those of the state from outside, which work the same way. For a
-// read-only method this applies to the cells that it loads when it begins; entries of a
+// read-only method this applies to the durable fields that it loads when it begins; entries of a
 // Map are read one by one.
 //
 // The program runs in rounds, each on new data with its own seed. The seed determines

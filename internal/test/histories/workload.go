@@ -10,7 +10,7 @@ type deed struct {
 	on     string // the actor type of the key
 	via    string // the variant, for people
 	method string
-	cell   string // read from outside by /state, instead of by a method
+	field  string // read from outside by /state, instead of by a method
 	// readOnly is true if the method has no invocation, and so accepts no idempotency
 	// key.
 	readOnly bool
@@ -23,7 +23,7 @@ var workloads = map[string][]deed{
 	"sound": {
 		{kind: history.Read, on: "Register", method: "Read"},
 		{kind: history.Read, on: "Register", method: "Peek", readOnly: true, via: "read-only"},
-		{kind: history.Read, on: "Register", cell: "number", via: "state"},
+		{kind: history.Read, on: "Register", field: "number", via: "state"},
 		{kind: history.Read, on: "Register", method: "Read", courier: true, via: "nested"},
 		{kind: history.Read, on: "Register", method: "Peek", courier: true, via: "nested, read-only"},
 		{kind: history.Write, on: "Register", method: "Write"},
@@ -37,7 +37,7 @@ var workloads = map[string][]deed{
 		{kind: history.Add, on: "Counter", method: "AddByTail", courier: true, via: "two tail calls"},
 		{kind: history.Read, on: "Counter", method: "Get"},
 		{kind: history.Read, on: "Counter", method: "Peek", readOnly: true, via: "read-only"},
-		{kind: history.Read, on: "Counter", cell: "number", via: "state"},
+		{kind: history.Read, on: "Counter", field: "number", via: "state"},
 	},
 	"forgetful": {
 		{kind: history.Read, on: "Forgetful", method: "Read"},
@@ -55,7 +55,7 @@ var workloads = map[string][]deed{
 
 // keyed reports whether the deed is an invocation, which can be repeated under its
 // idempotency key.
-func (d *deed) keyed() bool { return !d.readOnly && d.cell == "" }
+func (d *deed) keyed() bool { return !d.readOnly && d.field == "" }
 
 // target returns the actor for a deed on the actor id, and the input.
 func (d *deed) target(id, courier string, o *history.Operation) (kind, actor string, input any) {

@@ -26,7 +26,7 @@ var confined = []struct {
 
 // In the dispatcher, the rules of workflows stay in the files workflow*.go. These other files make steps of runs too, or ask a rehearsal.
 func TestDispatcherOfActorsLeavesWorkflowsAside(t *testing.T) {
-	want := strings.Fields("action call cancelrequest component offer once openactions question read repetition request requestwait rest wait")
+	want := strings.Fields("action call cancelrequest offer once openactions question read repetition request requestwait rest wait worker")
 	var got []string
 	sources(t, func(file string, text []byte) {
 		name, ok := strings.CutPrefix(strings.TrimSuffix(file, ".go"), "internal/worker/dispatch/")
@@ -40,7 +40,7 @@ func TestDispatcherOfActorsLeavesWorkflowsAside(t *testing.T) {
 }
 
 // Each further caller of rewind.Rewind is a further translation of the record, with blind spots of its own. docs/internals/books.md says why
-// the component has four.
+// the worker has four.
 func TestWhoDecidesOnGoingBack(t *testing.T) {
 	want := strings.Fields(`internal/engine/local/internal/flow/reopensteps.go internal/rules/repair/fates.go internal/rules/repair/refusals.go
 		internal/rules/replay/goback.go internal/rules/replay/refusals.go internal/worker/dispatch/refusals.go internal/worker/dispatch/repetition.go`)

@@ -322,7 +322,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "POST", "/v1/actors:purge", "/v1/actors:purge", `{"type": "Box", "ids": ["a", "b"]}`},
 		{200, "POST", "/v1/audit", "/v1/audit", `{"action": "prune", "details": {"older": "7d"}}`},
 		{200, "GET", "/v1/audit", "/v1/audit?status=done,unknown", ""},
-		// These routes need a parked step, or end the component: other tests see them do it, here
+		// These routes need a parked step, or end the worker: other tests see them do it, here
 		// they refuse.
 		{409, "POST", inv + "/resume", held[3] + "/resume", ""},
 		{409, "POST", inv + "/retry", held[3] + "/retry", ""},

@@ -23,7 +23,7 @@ type fake struct {
 	mu      sync.Mutex
 	next    uint64
 	infos   []engine.Info // newest first
-	cells   map[engine.Key][]byte
+	fields  map[engine.Key][]byte
 	actors  []engine.Actor
 	paused  []engine.Actor
 	calls   []dispatch.Call
@@ -37,7 +37,7 @@ type fake struct {
 }
 
 func newFake() *fake {
-	return &fake{cells: map[engine.Key][]byte{}, ended: make(chan struct{}), fenced: make(chan struct{})}
+	return &fake{fields: map[engine.Key][]byte{}, ended: make(chan struct{}), fenced: make(chan struct{})}
 }
 
 func (f *fake) Session() engine.Session { return &fakeSession{f: f} }
@@ -166,7 +166,7 @@ func (s *fakeSession) Ask(context.Context, *engine.Question) ([]byte, error) {
 func (s *fakeSession) Members() *engine.Members {
 	var r engine.Roster
 	r.Change([]engine.Member{{
-		Component: engine.Component{Name: "one", Types: []engine.Type{{Name: "Account", Methods: []engine.Method{
+		Worker: engine.Worker{Name: "one", Types: []engine.Type{{Name: "Account", Methods: []engine.Method{
 			{Name: "Balance", ReadOnly: true}, {Name: "Deposit"}, {Name: "Withdraw"},
 		}}}},
 		Session: 7, Joined: time.Unix(900, 0),
@@ -174,39 +174,39 @@ func (s *fakeSession) Members() *engine.Members {
 	return r.Members()
 }
 
-func (s *fakeSession) Load(context.Context, engine.Actor) ([]engine.Cell, error) {
-	var out []engine.Cell
-	for k, v := range s.f.cells {
+func (s *fakeSession) Load(context.Context, engine.Actor) ([]engine.Field, error) {
+	var out []engine.Field
+	for k, v := range s.f.fields {
 		if !k.InMap {
-			out = append(out, engine.Cell{Key: k, Value: v})
+			out = append(out, engine.Field{Key: k, Value: v})
 		}
 	}
 	return out, nil
 }
 
 func (s *fakeSession) Lookup(_ context.Context, _ engine.Actor, k engine.Key) ([]byte, bool, error) {
-	v, ok := s.f.cells[k]
+	v, ok := s.f.fields[k]
 	return v, ok, nil
 }
 
 func (f *fake) Maps(context.Context, engine.Actor) (names []string, err error) {
-	for k := range f.cells {
+	for k := range f.fields {
 		if k.InMap {
-			names = append(names, k.Cell)
+			names = append(names, k.Field)
 		}
 	}
 	slices.Sort(names)
 	return slices.Compact(names), nil
 }
 
-func (s *fakeSession) Scan(_ context.Context, _ engine.Actor, cell, from string, limit int) ([]engine.Cell, error) {
-	var out []engine.Cell
-	for k, v := range s.f.cells {
-		if k.InMap && k.Cell == cell && k.Entry >= from {
-			out = append(out, engine.Cell{Key: k, Value: v})
+func (s *fakeSession) Scan(_ context.Context, _ engine.Actor, field, from string, limit int) ([]engine.Field, error) {
+	var out []engine.Field
+	for k, v := range s.f.fields {
+		if k.InMap && k.Field == field && k.Entry >= from {
+			out = append(out, engine.Field{Key: k, Value: v})
 		}
 	}
-	slices.SortFunc(out, func(a, b engine.Cell) int {
+	slices.SortFunc(out, func(a, b engine.Field) int {
 		if a.Entry < b.Entry {
 			return -1
 		}

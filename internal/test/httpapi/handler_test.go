@@ -321,10 +321,10 @@ func TestOperator(t *testing.T) {
 func TestState(t *testing.T) {
 	f := newFake()
 	h := face(t, f)
-	f.cells[engine.Key{Cell: "balance"}] = []byte("12")
-	f.cells[engine.Key{Cell: "blob"}] = []byte("\xff\x00")
+	f.fields[engine.Key{Field: "balance"}] = []byte("12")
+	f.fields[engine.Key{Field: "blob"}] = []byte("\xff\x00")
 	for _, k := range []string{"a", "b/c", "d"} {
-		f.cells[engine.Key{Cell: "items", Entry: k, InMap: true}] = []byte(`"` + k + `"`)
+		f.fields[engine.Key{Field: "items", Entry: k, InMap: true}] = []byte(`"` + k + `"`)
 	}
 	for _, c := range []struct{ path, want string }{
 		{"/balance", "12"},
@@ -342,7 +342,7 @@ func TestState(t *testing.T) {
 		}
 	}
 	w := ask(h, "GET", "/v1/actors/Account/a/state", "")
-	var p v1.Page[v1.Cell]
+	var p v1.Page[v1.Field]
 	if err := json.Unmarshal(w.Body.Bytes(), &p); err != nil || len(p.Items) != 3 {
 		t.Errorf("%v %s", err, w.Body)
 	}
@@ -369,7 +369,7 @@ func TestLists(t *testing.T) {
 			t.Errorf("%s: %d\n%s\nwant\n%s", c.path, w.Code, got, c.want)
 		}
 	}
-	var comps v1.Components
+	var comps v1.Workers
 	w := ask(h, "GET", "/v1/components", "")
 	if err := json.Unmarshal(w.Body.Bytes(), &comps); err != nil || comps.App != "bank" ||
 		comps.Items[0].Live != 3 || comps.Engine.Durability != "process" {

@@ -130,7 +130,7 @@ func TestClientListsAllPages(t *testing.T) {
 	}
 }
 
-func TestComponentsShareASocket(t *testing.T) {
+func TestWorkersShareASocket(t *testing.T) {
 	dir := shortDir(t)
 	one, two := newFake(), newFake()
 	one.outcome, two.outcome = value("1"), value("2")

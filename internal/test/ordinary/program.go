@@ -11,7 +11,7 @@ type Verb string
 // A verb that "decides" pays the debt "DEBT=DECISION" afterwards. So a replay that decides otherwise shows in the ledger.
 const (
 	Charge    Verb = "charge"    // pays in an action that takes Millis
-	Retry     Verb = "retry"     // the same, but the first answer is lost, and the next try comes after Millis
+	Retry     Verb = "retry"     // the same, but the first answer is lost, and the next attempt comes after Millis
 	Fallback  Verb = "fallback"  // catches the refusal of the first card, and pays by the second
 	Timeout   Verb = "timeout"   // pays Items[0] in an action with a time-out of Millis, and decides whether it was late
 	Tell      Verb = "tell"      // tells the desk Name to pay

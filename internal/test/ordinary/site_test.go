@@ -51,7 +51,7 @@ type site struct {
 	killed  int
 }
 
-// newSite returns a site without players. An embedded engine has its data in dir, and a player is its keeper.
+// newSite returns a site without players. An embedded engine has its data in dir, and a player is its leader.
 func newSite(t *testing.T, r rollout, o *outside, dir string, player []string) *site {
 	s := &site{rollout: r, outside: o, t: t, engine: localURL(dir) + r.parameters, command: player, players: map[int]*spawn.Process{}}
 	if r.postgres {

@@ -84,7 +84,7 @@ func newStage(t *testing.T, dir string, player []string) *stage {
 	return s
 }
 
-// start starts the player with the code of these programs. The player is the keeper of the engine.
+// start starts the player with the code of these programs. The player is the leader of the engine.
 func (s *stage) start(programs []ordinary.Program) {
 	code := map[string][]ordinary.Step{}
 	for _, p := range programs {

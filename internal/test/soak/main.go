@@ -7,7 +7,7 @@
 // It runs in rounds, over every application and durability, each round on new data with
 // its own seed. With durability replicated it uses three hosts, and kills the active
 // one (not for the counter, which has an external store). With postgres or kafka it starts that
-// system, and the program that it kills is the keeper. If a round fails, the program
+// system, and the program that it kills is the leader. If a round fails, the program
 // prints the seed to run it alone, keeps its data, and exits with 1.
 package main
 

@@ -11,7 +11,7 @@ const newestRelease = "eccc8fce"
 // gate has the tests that .ci/run runs for every commit. The part core is make test.
 var gate = []part{
 	{name: "core", tests: []selection{{quick: true, folders: `internal/test/sim internal/test/gosdk internal/engine/local internal/engine/remote
-		internal/engine/keeper mesh queue internal/replica internal/server/sidecar internal/test/dispatch pawltest internal/engine .`}}},
+		internal/engine/leader mesh queue internal/replica internal/server/sidecar internal/test/dispatch pawltest internal/engine .`}}},
 	{name: "quick", tests: []selection{{quick: true, folders: `cmd internal/bench internal/test internal/spec examples internal/server/httpapi internal/devtools
 		internal/engine/backup internal/server/webhook sdk`}}},
 	{name: "seeds", tests: []selection{{folders: "internal/test/sim/program", names: "TestRareSeedsOfMakeSim"}}}, // the other rare seeds are in core

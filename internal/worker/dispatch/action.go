@@ -25,8 +25,8 @@ type Action struct {
 	Language fate.Language
 	// AtMostOnce and OfTool are those of fate.Policy. Begin also sets AtMostOnce if the step has that mark on record.
 	AtMostOnce, OfTool bool
-	// BeforeRetry, which the binding may set before Follow, delays a further try that is due and has its permit. It blocks only within idly,
-	// and returns when the attempt ends. The try has not begun then, so a drain can halt the action.
+	// BeforeRetry, which the binding may set before Follow, delays a further action attempt that is due and has its permit. It blocks only within idly,
+	// and returns when the attempt ends. The action attempt has not begun then, so a drain can halt the action.
 	BeforeRetry func(idly func(wait func()))
 
 	showing showing
@@ -38,39 +38,39 @@ type Action struct {
 	name     string
 	undo     *Call
 	input    []byte
-	next     time.Time       // when its first try in this attempt is due
+	next     time.Time       // when its first action attempt in this attempt is due
 	outcome  *engine.Outcome // once it is recorded
 	began    time.Time
 	failed   fate.Counts
 	ofAgent  bool           // see fate.Agent
-	doubt    bool           // an earlier try may have happened
+	doubt    bool           // an earlier attempt may have happened
 	shielded bool           // see workflow_cleanup.go
 	acting   bool           // it counts in progress.acting
 	ended    bool           // it has a value or a refusal
-	permit   *engine.Permit // that each try needs; nil without a limit
+	permit   *engine.Permit // that each attempt needs; nil without a limit
 
 	// See keys.go.
-	since         time.Time // the earliest possible use of the key by an earlier try; zero without one
+	since         time.Time // the earliest possible use of the key by an earlier attempt; zero without one
 	runClock      time.Time
 	followsResult bool
 	isTransaction bool
-	announced     bool // the record shows all that the next try could add
+	announced     bool // the record shows all that the next attempt could add
 
 	recordedLife time.Duration         // engine.Made.KeyLife
-	unreplied    time.Time             // engine.Result.Unreplied of the tries that have ended
+	unreplied    time.Time             // engine.Result.Unreplied of the attempts that have ended
 	earlier      *engine.Outcome       // see engine.Made.Happened
 	isMarked     bool                  // see engine.Made.AtMostOnce
 	finding      *engine.ActionFinding // see finding.go
 
-	// Guarded by Component.mu.
-	claim      *claim      // of the present try
-	timer      *time.Timer // while it waits for the next try
+	// Guarded by Worker.mu.
+	claim      *claim      // of the present attempt
+	timer      *time.Timer // while it waits for the next attempt
 	stays      bool        // its wait keeps the attempt in memory
 	closed     bool
-	progressed bool   // the present try has changed the saved progress
+	progressed bool   // the present attempt has changed the saved progress
 	share      *share // counts the action from its first wait on
 
-	onCancel func() // guarded by Component.mu
+	onCancel func() // guarded by Worker.mu
 }
 
 // BeginAction is NewAction without an input, and Action.Begin. It accepts any finding.
@@ -110,8 +110,8 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	}
 	a := &Action{
 		Kept: ofStep(m.ID, m.Result), attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
-		doubt: m.Doubt, failed: fate.Counts{Tries: int(m.Tries), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak)},
-		since: m.Since, recordedLife: m.KeyLife, announced: m.Tries > 0 && m.Doubt, unreplied: m.Unreplied, isMarked: m.AtMostOnce,
+		doubt: m.Doubt, failed: fate.Counts{Attempts: int(m.Attempts), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak)},
+		since: m.Since, recordedLife: m.KeyLife, announced: m.Attempts > 0 && m.Doubt, unreplied: m.Unreplied, isMarked: m.AtMostOnce,
 	}
 	if m.Doubt || m.Result != nil {
 		a.takeFinding(&m)
@@ -174,7 +174,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 		return nil
 	}
 	if a.AtMostOnce && a.doubt && attempt.c.rehearsal == nil {
-		err = a.endWithoutTry()
+		err = a.endWithoutAttempt()
 		return cmp.Or(a.handOverAsKept(), err)
 	}
 	if len(limits) > 0 {
@@ -208,7 +208,7 @@ func (a *Action) obeyCancel(ctx context.Context, recorded *replay.End) error {
 	return err
 }
 
-// handOverAsKept is handOver for an outcome that the action has received without a try. It sets Kept.
+// handOverAsKept is handOver for an outcome that the action has received without an attempt. It sets Kept.
 func (a *Action) handOverAsKept() error {
 	err := a.handOver(replay.Ended)
 	a.Kept = a.outcome
@@ -234,7 +234,7 @@ func (a *Action) handOver(how replay.How) error {
 	return err
 }
 
-// begin returns when the first try of this attempt may run, which is not before next.
+// begin returns when the first action attempt of this attempt may run, which is not before next.
 func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err error) {
 	attempt := a.attempt
 	var g engine.Progress
@@ -252,10 +252,10 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if a.doubt {
 		a.noteAging(true)
 	}
-	if a.failed.Unexpected == engine.NoTryLeft {
-		return a.park(errOfLastTry)
+	if a.failed.Unexpected == engine.NoAttemptLeft {
+		return a.park(errOfLastAttempt)
 	}
-	if a.doubt && a.isHeld() { // an announcement would count as a further try
+	if a.doubt && a.isHeld() { // an announcement would count as a further attempt
 		return a.checkKey()
 	}
 	if time.Until(next) > 0 {
@@ -266,11 +266,11 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	if err := a.acquire(ctx); err != nil {
 		return err
 	}
-	return a.commitBeforeTry(ctx, g)
+	return a.commitBeforeAttempt(ctx, g)
 }
 
-// commitBeforeTry returns when g and the announcement of the next try are committed, and that try may run.
-func (a *Action) commitBeforeTry(ctx context.Context, g engine.Progress) (err error) {
+// commitBeforeAttempt returns when g and the announcement of the next attempt are committed, and that attempt may run.
+func (a *Action) commitBeforeAttempt(ctx context.Context, g engine.Progress) (err error) {
 	attempt := a.attempt
 	if a.undo != nil || a.AtMostOnce || attempt.announcesActions() {
 		err = attempt.note(g)
@@ -291,12 +291,12 @@ func (a *Action) commitBeforeTry(ctx context.Context, g engine.Progress) (err er
 	return a.checkKey()
 }
 
-// withdraw takes back the announcement of a try that does not begin after all.
+// withdraw takes back the announcement of an attempt that does not begin after all.
 func (a *Action) withdraw() {
 	attempt := a.attempt
 	attempt.forgetOpen(a.id)                        // the record of another branch would otherwise announce the action again
 	if !a.doubt && attempt.announcing.Load() != 0 { // if the record is refused, the action stays in doubt
-		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Next: time.Now(), Withdrawn: true, NotDone: a.failed.Tries > 0}}})
+		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Next: time.Now(), Withdrawn: true, NotDone: a.failed.Attempts > 0}}})
 	}
 }
 

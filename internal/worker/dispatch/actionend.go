@@ -13,9 +13,9 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
-// A binding describes how the code of a try has ended, and package fate decides what follows. This file carries that out.
+// A binding describes how the code of an attempt has ended, and package fate decides what follows. This file carries that out.
 
-// Decide returns the fate of the present try. Cause is its error, or nil. The caller must then call Follow or LeaveUnrecorded.
+// Decide returns the fate of the present attempt. Cause is its error, or nil. The caller must then call Follow or LeaveUnrecorded.
 func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
 	if e.Kind == fate.Unknown && isMistake(cause) {
 		e.Kind = fate.Misuse
@@ -47,7 +47,7 @@ func (a *Action) past() fate.Past {
 	return past
 }
 
-// Follow carries out the fate of a try that has failed. It returns the recorded outcome of the action, or nil when the next try may
+// Follow carries out the fate of an action attempt that has failed. It returns the recorded outcome of the action, or nil when the next action attempt may
 // run. After fate.Park it returns the error of the ended attempt.
 func (a *Action) Follow(ctx context.Context, f fate.Fate, cause *engine.Failure) (*engine.Outcome, error) {
 	switch {
@@ -95,7 +95,7 @@ func (a *Action) GiveUp(cause *engine.Failure) (*engine.Outcome, error) {
 	return a.Failed(a.attempt, fate.Ending{Kind: fate.Abandoned, Idle: !a.isTrying()}, cause)
 }
 
-// isTrying reports whether a try has begun, and its end is not recorded.
+// isTrying reports whether an attempt has begun, and its end is not recorded.
 func (a *Action) isTrying() bool {
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()
@@ -103,7 +103,7 @@ func (a *Action) isTrying() bool {
 	return open
 }
 
-// errorForCode returns the error that the code gets for that of the last try.
+// errorForCode returns the error that the code gets for that of the last attempt.
 func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failure {
 	given := a.attempt.c.shortened(cause)
 	switch brief := cause.Shortened(briefFailure); f.Form {
@@ -114,7 +114,7 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 		given = &engine.Failure{Message: fmt.Sprintf("the action %q may have had an effect, and was then refused: %s", a.name, brief.Text())}
 	case fate.GivenUp:
 		// stored text: package report and engine.ProblemOf of each release look for these words
-		given = &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, f.Counts.Tries, brief.Text()), Causes: []*engine.Failure{brief}}
+		given = &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, f.Counts.Attempts, brief.Text()), Causes: []*engine.Failure{brief}}
 		if !f.Doubt { // else its doubt tells the error from a refusal
 			given = errmark.Spent.Put(given)
 		}
@@ -136,7 +136,7 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 // LogSkippedHandler is the key of a log attribute that describes a refusal which has not reached its handler. An exploration shows such an entry.
 const LogSkippedHandler = "skipped"
 
-// ExploredRefusal is the code of the refusal that an exploration itself gives to a try after a lost answer.
+// ExploredRefusal is the code of the refusal that an exploration itself gives to an attempt after a lost answer.
 const ExploredRefusal = "explore.refused"
 
 func (a *Action) logSkippedHandler(refusal *engine.Failure) {
@@ -159,8 +159,8 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 		a.firstUse()
 		a.noteAging(f.Doubt && f.Undeclared) // the code continues after any other end
 	}
-	if f.Counts.Tries > a.failed.Tries {
-		r.Tries = uint32(f.Counts.Tries)
+	if f.Counts.Attempts > a.failed.Attempts {
+		r.Attempts = uint32(f.Counts.Attempts)
 	}
 	a.failed, a.doubt = f.Counts, a.doubt || f.Doubt
 	c.mu.Lock()
@@ -206,8 +206,8 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 		g.unsure = append(g.unsure, results...)
 	}
 	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Tries: r.Tries, Since: a.since, KeyLife: r.KeyLife, Unreplied: r.Unreplied, AtMostOnce: a.AtMostOnce})
-	a.ended, a.outcome = r.Tries == 0, o
+	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Attempts: r.Attempts, Since: a.since, KeyLife: r.KeyLife, Unreplied: r.Unreplied, AtMostOnce: a.AtMostOnce})
+	a.ended, a.outcome = r.Attempts == 0, o
 	return nil
 }
 

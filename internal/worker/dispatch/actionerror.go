@@ -19,7 +19,7 @@ func KeyInDoubt(f *engine.Failure) string {
 	return ""
 }
 
-// TransactionError is the error of a try of package database. Its flags are those of fate.Ending.
+// TransactionError is the error of an attempt of package database. Its flags are those of fate.Ending.
 type TransactionError struct {
 	Err                           error
 	RolledBack, ForKey, KeyClosed bool

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// Use is a limit of an action, with the cost of each try for its rates; 0 is 1.
+// Use is a limit of an action, with the cost of each attempt for its rates; 0 is 1.
 type Use struct {
 	engine.Limit
 	Cost int
@@ -32,7 +32,7 @@ func (attempt *Attempt) CheckLimits(uses []Use) error {
 	return p.Check()
 }
 
-// acquire returns when a try that is due may run.
+// acquire returns when an attempt that is due may run.
 func (a *Action) acquire(ctx context.Context) error {
 	if err := a.awaitPermit(ctx); err != nil {
 		return err
@@ -74,7 +74,7 @@ func (a *Action) awaitPermit(ctx context.Context) error {
 
 // granting returns the function that takes the grant of a claim. It does not refer to the attempt,
 // which may rest.
-func (c *Component) granting(k *claim, granted chan struct{}) func(engine.Grant) {
+func (c *Worker) granting(k *claim, granted chan struct{}) func(engine.Grant) {
 	return func(engine.Grant) {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -84,7 +84,7 @@ func (c *Component) granting(k *claim, granted chan struct{}) func(engine.Grant)
 }
 
 // mayRestForPermit reports whether the next attempt could use the permit for which the action waits:
-// it has not let one lapse, and needs none of the same limit to begin. Component.mu is held.
+// it has not let one lapse, and needs none of the same limit to begin. Worker.mu is held.
 func (a *Action) mayRestForPermit() bool {
 	l := a.attempt.m.Limit
 	return !a.claim.granted && !a.attempt.e.permitLapsed && (l == nil || !a.claim.Under(l.Name))

@@ -14,12 +14,12 @@ import (
 func (attempt *Attempt) activate() (Result, bool) {
 	c, a := attempt.c, attempt.e.actor
 	attempt.awaitDeactivation()
-	cells, err := attempt.firstCells()
+	fields, err := attempt.firstFields()
 	if err != nil {
 		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
 	}
 	inst := a.typ.New(a.id)
-	if err := inst.Load(cells); err != nil {
+	if err := inst.Load(fields); err != nil {
 		return Result{Failure: badState(attempt.req, err)}, false
 	}
 	attempt.inst, attempt.isFirstOnInstance = inst, true
@@ -99,23 +99,23 @@ func (attempt *Attempt) wouldPark(f *engine.Failure) bool {
 	return hasNoCaller || attempt.fault(f) != nil
 }
 
-// firstCells reads the cells for a new instance.
-func (attempt *Attempt) firstCells() ([]engine.Cell, error) {
+// firstFields reads the durable fields for a new instance.
+func (attempt *Attempt) firstFields() ([]engine.Field, error) {
 	if attempt.e.actor.typ.Stateless {
 		return nil, nil
 	}
-	var cells []engine.Cell
+	var fields []engine.Field
 	var err error
 	since := attempt.c.since()
 	if s := attempt.takeDeliveredState(); s != nil {
-		cells, since = s.Cells, min(since, attempt.e.d.At)
+		fields, since = s.Fields, min(since, attempt.e.d.At)
 	} else {
-		cells, err = attempt.Load(attempt)
+		fields, err = attempt.Load(attempt)
 	}
 	if err == nil && attempt.c.trace != nil {
-		attempt.traceCells(trace.Load, since, engine.TraceCells(cells))
+		attempt.traceFields(trace.Load, since, engine.TraceFields(fields))
 	}
-	return cells, err
+	return fields, err
 }
 
 // takeDeliveredState returns the state that has come with the actor's placement, or nil. Only the first instance gets it.

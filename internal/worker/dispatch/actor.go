@@ -6,8 +6,8 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// actor is an actor that is placed on this component: an instance, or requests, or both.
-// Guarded by Component.mu, except inst, which belongs to the attempt that has the turn.
+// actor is an actor that is placed on this worker: an instance, or requests, or both.
+// Guarded by Worker.mu, except inst, which belongs to the attempt that has the turn.
 // There may be a million: it is kept small, in 96 bytes.
 type actor struct {
 	typ   *hosted
@@ -24,10 +24,10 @@ type actor struct {
 	stale  atomic.Bool
 	idle   bool // it is in that list
 	paused bool // by an operator
-	// misplaced: this component lacks the method that is next, or the engine wants the actor elsewhere (move.go). No
+	// misplaced: this worker lacks the method that is next, or the engine wants the actor elsewhere (move.go). No
 	// further request begins, and the actor is given back.
 	misplaced bool
-	// leaving: it is being let go, since it is misplaced or its component has ended.
+	// leaving: it is being let go, since it is misplaced or its worker has ended.
 	leaving bool
 }
 
@@ -50,7 +50,7 @@ type hosted struct {
 	warnedOfGoroutines bool
 }
 
-// method finds the method of a request; nil if this component lacks it.
+// method finds the method of a request; nil if this worker lacks it.
 func (k *hosted) method(r *engine.Request) *Method {
 	if m := k.Method(r.Method); m != nil {
 		return m

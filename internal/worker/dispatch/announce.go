@@ -26,7 +26,7 @@ const (
 	announced         // the engine knows
 )
 
-// openAction is an action whose try has begun, and has no result.
+// openAction is an action whose attempt has begun, and has no result.
 type openAction struct {
 	name       string
 	recorded   bool
@@ -129,7 +129,7 @@ func (attempt *Attempt) hasLazyActions() bool {
 }
 
 // RecordResults returns when the engine has the results of the attempt's actions so far, or has refused them. A host whose
-// code has died calls it before Component.Fail, which would lose the results that were sent lazily.
+// code has died calls it before Worker.Fail, which would lose the results that were sent lazily.
 func (attempt *Attempt) RecordResults() {
 	if attempt.hasLazyResults() {
 		_ = attempt.note(engine.Progress{}) // without the record the actions run again, with the same keys
@@ -211,7 +211,7 @@ func (attempt *Attempt) noteProgress() {
 }
 
 // promiseBegin reports whether the engine has to be told that an entry has not begun. The entry's first attempt
-// is then recorded, like the later ones. Component.mu is held.
+// is then recorded, like the later ones. Worker.mu is held.
 func (e *entry) promiseBegin() bool {
 	if e.d.Attempts > 0 || e.recordsBegin || mutant.Is(mutant.WaitersUnannounced) {
 		return false
@@ -221,13 +221,13 @@ func (e *entry) promiseBegin() bool {
 }
 
 // announceWaiting tells the engine that a request has not begun. If the message is lost, a crash counts an attempt.
-func (c *Component) announceWaiting(r *engine.Request) {
+func (c *Worker) announceWaiting(r *engine.Request) {
 	_, _ = c.sessionOf(r.Actor).Send(engine.Attempt{ID: r.ID, Step: r.Step}, &engine.Effects{Announces: true, Progress: &engine.Progress{Lazy: true}})
 }
 
 // announceClaimed calls announceWaiting for a claimed entry that is about to wait. mu is held, and is released
 // during the call.
-func (c *Component) announceClaimed(e *entry) {
+func (c *Worker) announceClaimed(e *entry) {
 	sent := make(chan struct{})
 	c.mu.announcements[e] = sent
 	c.mu.Unlock()
@@ -238,9 +238,9 @@ func (c *Component) announceClaimed(e *entry) {
 }
 
 // awaitAnnouncements waits, after a drain, for the calls of announceClaimed that are under way. The engine would
-// refuse their announcements once the component has left, and count an attempt for each request. It does not wait for
+// refuse their announcements once the worker has left, and count an attempt for each request. It does not wait for
 // later calls, since requests may keep arriving.
-func (c *Component) awaitAnnouncements(ctx context.Context) {
+func (c *Worker) awaitAnnouncements(ctx context.Context) {
 	var underWay []chan struct{}
 	c.mu.Lock()
 	if c.mu.draining {
@@ -258,7 +258,7 @@ func (c *Component) awaitAnnouncements(ctx context.Context) {
 
 // announceUnbegun calls announceWaiting for the requests that are next on their actors after a drain. It also records
 // the ends that halted runs have seen, so that their replays see the same, and announces the attempts that have begun since the drain.
-func (c *Component) announceUnbegun(ctx context.Context) {
+func (c *Worker) announceUnbegun(ctx context.Context) {
 	var attempts []*Attempt
 	var waiting []*engine.Request
 	c.mu.Lock()

@@ -10,8 +10,8 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
-// Each try of an action that happens at most once is announced in a commit, with a mark that outlasts its release. Such an action in
-// doubt gets no further try: its code learns that it is unconfirmed.
+// Each attempt of an action that happens at most once is announced in a commit, with a mark that outlasts its release. Such an action in
+// doubt gets no further attempt: its code learns that it is unconfirmed.
 
 // CheckAtMostOnce returns an error unless an action with a declaration can happen at most once.
 func (attempt *Attempt) CheckAtMostOnce(d Declaration) error {
@@ -33,8 +33,8 @@ func (a *Action) declare(ctx context.Context) {
 
 var errCutOff = &engine.Failure{Message: "an earlier attempt started it, and received no answer"}
 
-// endWithoutTry records the outcome of such an action that an earlier attempt or repetition has begun.
-func (a *Action) endWithoutTry() (err error) {
+// endWithoutAttempt records the outcome of such an action that an earlier attempt or repetition has begun.
+func (a *Action) endWithoutAttempt() (err error) {
 	if a.began = time.Now(); a.earlier != nil {
 		err = a.End(a.earlier)
 	} else {
@@ -51,7 +51,7 @@ func (a *Action) unconfirmed(cause *engine.Failure) *engine.Failure {
 }
 
 // parksUnconfirmed reports whether f passes on such an error of the attempt's own action, and a run or a caller would wait for the
-// settlement. No operator could settle the action of an invocation that has ended. Component.mu is held.
+// settlement. No operator could settle the action of an invocation that has ended. Worker.mu is held.
 func (attempt *Attempt) parksUnconfirmed(f *engine.Failure) bool {
 	if r := attempt.req; !errmark.Unconfirmed.IsOn(f) || attempt.run == nil && !r.Once && r.Delegation == nil {
 		return false

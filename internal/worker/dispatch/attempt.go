@@ -18,7 +18,7 @@ import (
 // The calls are for the goroutine of the method and those it starts and waits
 // for; of these one waits for an outcome at a time.
 type Attempt struct {
-	c    *Component
+	c    *Worker
 	e    *entry
 	req  *engine.Request
 	n    uint32
@@ -61,7 +61,7 @@ type Attempt struct {
 
 	hasLastingCall atomic.Bool // see lasting.go
 
-	// Guarded by Component.mu.
+	// Guarded by Worker.mu.
 	out     atomic.Int32  // nested calls without an outcome yet; changed under the lock
 	joining chan struct{} // closed when out is 0
 	waiting bool          // one goroutine waits
@@ -238,11 +238,11 @@ func (attempt *Attempt) Request() *engine.Request { return attempt.req }
 // Token is the actor's fence token: it rises with every placement and epoch.
 func (attempt *Attempt) Token() uint64 { return attempt.e.d.Token }
 
-// Component is where it runs.
-func (attempt *Attempt) Component() *Component { return attempt.c }
+// Worker is where it runs.
+func (attempt *Attempt) Worker() *Worker { return attempt.c }
 
 // Session is the membership under which it was begun, which is the one that its
-// records are of: not that of Component, once the component has joined again.
+// records are of: not that of Worker, once the worker has joined again.
 func (attempt *Attempt) Session() engine.Session { return attempt.c.sessionOf(attempt.req.Actor) }
 
 // Instance is the instance on which it runs.
@@ -276,7 +276,7 @@ func (attempt *Attempt) CallerGone() <-chan struct{} {
 	return attempt.mu.gone
 }
 
-// callerGone is called with Component.mu held.
+// callerGone is called with Worker.mu held.
 func (attempt *Attempt) callerGone() {
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()

@@ -22,7 +22,7 @@ type Backfill struct {
 	Actor       engine.Actor
 	Name        string
 	From, Until time.Time // Until is not part of the range
-	Key         string    // if set, a repetition with this key reports the runs of the first try as started
+	Key         string    // if set, a repetition with this key reports the runs of the first attempt as started
 	DryRun      bool      // start nothing, and return the plan
 }
 
@@ -50,7 +50,7 @@ func (done *Backfilled) add(run string, past engine.PastFiring) {
 
 // Backfill starts the firings of a range that have no run. Each start is committed before the next is sent, so no crash changes
 // their order. With an error, the result has the firings before the failed start.
-func (c *Component) Backfill(ctx context.Context, b Backfill) (Backfilled, error) {
+func (c *Worker) Backfill(ctx context.Context, b Backfill) (Backfilled, error) {
 	done := Backfilled{Started: []string{}, Found: []string{}}
 	r, err := c.Reminder(ctx, b.Actor, b.Name)
 	if err != nil {
@@ -82,7 +82,7 @@ func (c *Component) Backfill(ctx context.Context, b Backfill) (Backfilled, error
 }
 
 // pastFirings returns what the engine knows of some times of a schedule.
-func (c *Component) pastFirings(ctx context.Context, r *engine.Reminder, times []time.Time) ([]engine.PastFiring, error) {
+func (c *Worker) pastFirings(ctx context.Context, r *engine.Reminder, times []time.Time) ([]engine.PastFiring, error) {
 	q := engine.Inquiry{Subject: engine.SubjectFirings, Query: engine.Query{Type: r.Actor.Type, ID: r.Actor.ID}}
 	for _, due := range times {
 		q.Actors = append(q.Actors, []byte(engine.RunOfFiring(r.Actor, r.Name, due).ID))
@@ -91,7 +91,7 @@ func (c *Component) pastFirings(ctx context.Context, r *engine.Reminder, times [
 }
 
 // startFirings also sends the starts for which the plan has a run, since that run may have been canceled or have lapsed meanwhile.
-func (c *Component) startFirings(ctx context.Context, b *Backfill, r *engine.Reminder, times []time.Time, plan []engine.PastFiring, done *Backfilled) error {
+func (c *Worker) startFirings(ctx context.Context, b *Backfill, r *engine.Reminder, times []time.Time, plan []engine.PastFiring, done *Backfilled) error {
 	ahead := 0
 	for i, due := range times {
 		call := firingOf(ctx, queuedBehind(*r, ahead), due)
@@ -102,7 +102,7 @@ func (c *Component) startFirings(ctx context.Context, b *Backfill, r *engine.Rem
 		if err != nil {
 			return err
 		}
-		mayHaveLapsed := plan[i].HasRun && b.Key == "" // with a key, the run may be that of the first try
+		mayHaveLapsed := plan[i].HasRun && b.Key == "" // with a key, the run may be that of the first attempt
 		done.add(call.To.ID, engine.PastFiring{HasRun: run.Answer == engine.StartFound, Canceled: plan[i].Canceled, Unknown: plan[i].Unknown || mayHaveLapsed})
 		if r.Within > 0 && c.mayBeOpen(ctx, run) {
 			ahead++
@@ -121,7 +121,7 @@ func queuedBehind(r engine.Reminder, ahead int) *engine.Reminder {
 	return &r
 }
 
-func (c *Component) mayBeOpen(ctx context.Context, run Started) bool {
+func (c *Worker) mayBeOpen(ctx context.Context, run Started) bool {
 	if run.Answer != engine.StartFound {
 		return true
 	}
@@ -171,7 +171,7 @@ func timesBetween(r *engine.Reminder, from, until time.Time, limit int) (times [
 
 // correctFirstMonth gives the beginning of a schedule by months, if it is among some times, the time of its real firing. That time may have a
 // fraction of a second, which the expression lacks. The search follows the firing: from the reminder to its tell, and on to its run.
-func (c *Component) correctFirstMonth(ctx context.Context, r *engine.Reminder, times []time.Time) error {
+func (c *Worker) correctFirstMonth(ctx context.Context, r *engine.Reminder, times []time.Time) error {
 	isFirst := func(t time.Time) bool { return r.ByMonths() && cron.BeginsAt(r.Cron, r.Zone, t) }
 	i := slices.IndexFunc(times, isFirst)
 	if i < 0 {

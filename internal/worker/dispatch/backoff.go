@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// Backoff is the policy for the attempts of a method or the tries of an action.
+// Backoff is the policy for the attempts of a method or the attempts of an action.
 type Backoff = fate.Backoff
 
 // The policies of the dispatcher itself.
@@ -36,7 +36,7 @@ const (
 const LogMistake = "mistake"
 
 // spread shortens a wait of a policy at random. It warns once of a maximum below the first wait.
-func (c *Component) spread(b *Backoff, wait time.Duration) time.Duration {
+func (c *Worker) spread(b *Backoff, wait time.Duration) time.Duration {
 	if why := contradiction(b); why != "" && !c.warnedOfMax.Swap(true) {
 		c.log.Warn("a retry policy contradicts itself", LogMistake, why)
 	}
@@ -44,7 +44,7 @@ func (c *Component) spread(b *Backoff, wait time.Duration) time.Duration {
 }
 
 // jittered takes a random part from a wait, so that requests which failed together do not return together.
-func (c *Component) jittered(wait, part time.Duration) time.Duration {
+func (c *Worker) jittered(wait, part time.Duration) time.Duration {
 	if wait >= part {
 		wait -= c.cfg.Jitter(wait / part)
 	}

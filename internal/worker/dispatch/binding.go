@@ -11,9 +11,9 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
-// Config describes one component.
+// Config describes one worker.
 type Config struct {
-	Name    string // of the component; required
+	Name    string // of the worker; required
 	Version string // of its build
 	Types   []*Type
 	Logger  *slog.Logger // default slog.Default()
@@ -21,10 +21,10 @@ type Config struct {
 	// PayloadLimit bounds an argument, a result and one state value, OutcomeLimit
 	// the writes, tells and result of one outcome together, in bytes.
 	PayloadLimit, OutcomeLimit int // default 4 MiB, 16 MiB
-	// Answers holds the handlers for questions of other components (engine.Session.Ask), by
+	// Answers holds the handlers for questions of other workers (engine.Session.Ask), by
 	// name.
 	Answers map[string]Answer
-	// Owner is the object that created the component. Component.Owner returns it.
+	// Owner is the object that created the worker. Worker.Owner returns it.
 	Owner any
 	// Sleepers is the number of actions that wait in memory before the methods that may rest do so (rest.go);
 	// default 1,000. If it is negative, as in tests, every method rests at every wait.
@@ -33,7 +33,7 @@ type Config struct {
 	Linger time.Duration
 	// Groups keeps each tree of invocations in its group, also if the engine has no shards.
 	Groups bool
-	// EndsProcess says that the engine is closed when the component has drained: see engine.Departing.
+	// EndsProcess says that the engine is closed when the worker has drained: see engine.Departing.
 	EndsProcess bool
 	// LargeValuesFrom is the size in bytes from which each result is compressed for a server. The simulation sets it, since its results are
 	// short. With 0, results from 1 KiB on are compressed if that saves space.
@@ -41,7 +41,7 @@ type Config struct {
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
 	// OnTestReplay, if set, has runs replayed after each step (workflow_eachstep.go), and is called before each such replay. It must not
-	// block, or call the component.
+	// block, or call the worker.
 	OnTestReplay func(run engine.ID)
 	// ShowsValues adds the two values of a replay that differs to the message. It is for tests, whose reader cannot open the run's page.
 	ShowsValues bool
@@ -52,12 +52,12 @@ type Config struct {
 // LingerInTests is the Config.Linger of a test on a virtual clock, in which a run is suspended at every wait.
 const LingerInTests = time.Microsecond
 
-// Answer answers a question to a component. It may be called before Join has returned.
-type Answer func(ctx context.Context, c *Component, body []byte) ([]byte, error)
+// Answer answers a question to a worker. It may be called before Join has returned.
+type Answer func(ctx context.Context, c *Worker, body []byte) ([]byte, error)
 
 // Gate is an optional interface of a session. It is called on the goroutine of an attempt
 // before the attempt begins and before it waits for a commit, and may block. An error says
-// that the component has failed, and the attempt does not begin. Simulations of failures
+// that the worker has failed, and the attempt does not begin. Simulations of failures
 // use it; no engine is one.
 type Gate interface {
 	Starting(by engine.Attempt, r *engine.Request) error
@@ -100,7 +100,7 @@ func setDefault[T int | time.Duration](v *T, d T) {
 	}
 }
 
-// Type is an actor type that the component hosts. The dispatcher reads it only.
+// Type is an actor type that the worker hosts. The dispatcher reads it only.
 type Type struct {
 	Name     string
 	Identity string // of the implementation; see engine.Type
@@ -123,7 +123,7 @@ type Type struct {
 	Keep              time.Duration // see engine.Type
 	OpenRuns          *engine.Limit // see engine.Type, and LimitRuns
 	Linger            time.Duration // of a workflow; 0 for Config.Linger
-	Stateless         bool          // it has no cells, as a workflow, so a new instance reads none
+	Stateless         bool          // it has no durable fields, as a workflow, so a new instance reads none
 	Deactivates       bool          // its instances have a hook that Deactivate runs: see deactivate.go
 
 	// FormerSteps has the former names of a workflow's steps by their present ones. A name that ends in * stands for all that begin so.
@@ -163,9 +163,9 @@ type Method struct {
 // process) makes it. The dispatcher never runs two of its methods at once, apart
 // from Invoke, which is entered again while an outer Invoke waits for a call.
 type Instance interface {
-	// Load gives the instance the recorded flat cells of the actor, before anything else. An
+	// Load gives the instance the recorded flat durable fields of the actor, before anything else. An
 	// error parks the invocation: state is never overwritten by code that could not read it.
-	Load(cells []engine.Cell) error
+	Load(fields []engine.Field) error
 	// Activate runs the application's own hook, as part of the first
 	// invocation's attempt: an error is that attempt's outcome.
 	Activate(attempt *Attempt) error
@@ -187,7 +187,7 @@ type Instance interface {
 }
 
 // WriteTracker is an optional interface of an Instance whose application may keep copies of its writes in memory, as in a plain field that
-// caches a cell. Discard cannot undo those copies, so such an instance is dropped when the writes, reminders or tells of an attempt are discarded.
+// caches a durable field. Discard cannot undo those copies, so such an instance is dropped when the writes, reminders or tells of an attempt are discarded.
 type WriteTracker interface {
 	// HasWrites reports whether the code has written since the last Recorded or Discard, also if the application has undone that by itself.
 	HasWrites() bool
@@ -200,7 +200,7 @@ type Leaver interface {
 	// Leave says that the instance is out of use. It comes before another
 	// instance of the actor is made, and Deactivate follows on another goroutine,
 	// perhaps when that one is there. It is called with locks held: it does not
-	// block, and calls nothing of the component.
+	// block, and calls nothing of the worker.
 	Leave()
 }
 

@@ -9,8 +9,8 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// A nested call is blocked if no component hosts its type, or if it is queued behind a request that a
-// draining component will not begin. A drain does not wait for the callers of such a call. Components
+// A nested call is blocked if no worker hosts its type, or if it is queued behind a request that a
+// draining worker will not begin. A drain does not wait for the callers of such a call. Workers
 // that drain at the same time may block each other, so each asks the others for their blocked calls.
 
 const (
@@ -18,9 +18,9 @@ const (
 	blockedEvery    = 200 * time.Millisecond
 )
 
-// watchBlocked keeps mu.blocked up to date until ctx ends. It asks, since a component does not know
+// watchBlocked keeps mu.blocked up to date until ctx ends. It asks, since a worker does not know
 // which others drain.
-func (c *Component) watchBlocked(ctx context.Context) {
+func (c *Worker) watchBlocked(ctx context.Context) {
 	for tick := time.Tick(blockedEvery); ; {
 		select {
 		case <-tick:
@@ -36,14 +36,14 @@ func (c *Component) watchBlocked(ctx context.Context) {
 	}
 }
 
-// askForBlocked returns a nested call for each invocation that waits for a blocked call of another component.
-func (c *Component) askForBlocked(ctx context.Context) (calls []*engine.Frame) {
+// askForBlocked returns a nested call for each invocation that waits for a blocked call of another worker.
+func (c *Worker) askForBlocked(ctx context.Context) (calls []*engine.Frame) {
 	for _, m := range c.session.Members().All() {
 		if len(m.Types) == 0 || m.Session == c.session.Number() {
 			continue
 		}
 		ctx, cancel := context.WithTimeout(ctx, time.Second)
-		answer, err := c.session.Ask(ctx, &engine.Question{Component: m.Name, Name: questionBlocked})
+		answer, err := c.session.Ask(ctx, &engine.Question{Worker: m.Name, Name: questionBlocked})
 		cancel()
 		var callers []engine.ID
 		if err != nil || json.Unmarshal(answer, &callers) != nil {
@@ -57,7 +57,7 @@ func (c *Component) askForBlocked(ctx context.Context) (calls []*engine.Frame) {
 }
 
 // answerBlocked answers questionBlocked.
-func (c *Component) answerBlocked() ([]byte, error) {
+func (c *Worker) answerBlocked() ([]byte, error) {
 	c.mu.Lock()
 	var callers []engine.ID
 	for _, call := range c.mu.blocked {
@@ -69,8 +69,8 @@ func (c *Component) answerBlocked() ([]byte, error) {
 	return json.Marshal(callers)
 }
 
-// findBlocked adds the blocked calls of this component to those of others. mu is held.
-func (c *Component) findBlocked(members *engine.Members, calls []*engine.Frame) []*engine.Frame {
+// findBlocked adds the blocked calls of this worker to those of others. mu is held.
+func (c *Worker) findBlocked(members *engine.Members, calls []*engine.Frame) []*engine.Frame {
 	for _, p := range c.mu.waits {
 		if p.nested && p.req.Nested() && len(members.Hosting(p.req.Actor.Type)) == 0 {
 			calls = append(calls, &p.req.Frame)

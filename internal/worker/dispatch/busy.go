@@ -12,11 +12,11 @@ import (
 // it is answered ErrDeadlock. A cycle of calls is found by the engine at once; this is for
 // the rest, such as a method that waits in its own code for a request behind it. It ends
 // only calls that are at step 1 and have never begun. Tells and reminders do not expire.
-// The time is that since the request came to this component; a pause by an operator does
+// The time is that since the request came to this worker; a pause by an operator does
 // not count.
 
 // queue notes an entry that has to wait for its turn. mu is held.
-func (c *Component) queue(e *entry) {
+func (c *Worker) queue(e *entry) {
 	r, k := e.d.Request, e.actor.typ
 	if k.BusyTimeout <= 0 || e.claimed() || e.d.Attempts > 0 || r.Step > 1 || r.Kind == engine.KindTell || r.Undo != nil {
 		return
@@ -28,7 +28,7 @@ func (c *Component) queue(e *entry) {
 
 // sweepBusy answers those that have waited for too long, and forgets those that wait
 // no more.
-func (c *Component) sweepBusy() {
+func (c *Worker) sweepBusy() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	now := c.coarse.Load()
@@ -39,7 +39,7 @@ func (c *Component) sweepBusy() {
 
 // waitsOn reports whether an entry continues waiting, and ends it if it has waited
 // for too long. mu is held.
-func (c *Component) waitsOn(e *entry, now int64) bool {
+func (c *Worker) waitsOn(e *entry, now int64) bool {
 	a := e.actor
 	switch {
 	case e.claimed() || e.phase == left || e.d.Attempts > 0 || e.overruling.Load() != nil:

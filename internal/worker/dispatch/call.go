@@ -303,8 +303,8 @@ func (attempt *Attempt) mayAsk() error {
 	return attempt.confirm()
 }
 
-// Load reads the recorded flat cells of the actor.
-func (attempt *Attempt) Load(ctx context.Context) ([]engine.Cell, error) {
+// Load reads the recorded flat durable fields of the actor.
+func (attempt *Attempt) Load(ctx context.Context) ([]engine.Field, error) {
 	if err := attempt.mayAsk(); err != nil {
 		return nil, err
 	}
@@ -322,11 +322,11 @@ func (attempt *Attempt) Lookup(ctx context.Context, k engine.Key) ([]byte, bool,
 	since := attempt.c.since()
 	v, ok, err := attempt.c.session.Lookup(ctx, attempt.req.Actor, k)
 	if attempt.c.trace != nil && err == nil {
-		cell := k.Traced()
+		field := k.Traced()
 		if ok {
-			cell.Hash = trace.Hash(v)
+			field.Hash = trace.Hash(v)
 		}
-		attempt.traceCells(trace.Read, since, []trace.Cell{cell})
+		attempt.traceFields(trace.Read, since, []trace.Field{field})
 	}
 	if !ok && err == nil {
 		attempt.learnKeys(ctx, k)
@@ -334,15 +334,15 @@ func (attempt *Attempt) Lookup(ctx context.Context, k engine.Key) ([]byte, bool,
 	return v, ok, err
 }
 
-// Scan reads recorded entries of a map cell of the actor.
-func (attempt *Attempt) Scan(ctx context.Context, cell, from string, limit int) ([]engine.Cell, error) {
+// Scan reads recorded entries of a map durable field of the actor.
+func (attempt *Attempt) Scan(ctx context.Context, field, from string, limit int) ([]engine.Field, error) {
 	if err := attempt.mayAsk(); err != nil {
 		return nil, err
 	}
 	since := attempt.c.since()
-	cells, err := attempt.c.session.Scan(ctx, attempt.req.Actor, cell, from, limit)
+	fields, err := attempt.c.session.Scan(ctx, attempt.req.Actor, field, from, limit)
 	if attempt.c.trace != nil && err == nil {
-		attempt.traceCells(trace.Read, since, engine.TraceCells(cells))
+		attempt.traceFields(trace.Read, since, engine.TraceFields(fields))
 	}
-	return cells, err
+	return fields, err
 }

@@ -10,7 +10,7 @@ import (
 )
 
 // Interrupt implements engine.Handler.
-func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
+func (c *Worker) Interrupt(r *engine.Request, m engine.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
@@ -37,7 +37,7 @@ func (c *Component) Interrupt(r *engine.Request, m engine.Mark) {
 
 // refuseIfUnwanted ends a canceled entry that waits for its first attempt, or for
 // the next one after a failure. mu is held.
-func (c *Component) refuseIfUnwanted(e *entry) {
+func (c *Worker) refuseIfUnwanted(e *entry) {
 	if !e.claimed() && e.post != posted {
 		e.dropIfUnwanted()
 		c.refuseIfOverruled(e)
@@ -130,7 +130,7 @@ type doubted struct{ error }
 func (doubted) Unwrap() error { return engine.ErrOutcomeUnknown }
 
 // OnCancel has f called when a cancel reaches the action before its Close, or now if one has. f is
-// called with locks held: it must not block, or call the component.
+// called with locks held: it must not block, or call the worker.
 func (a *Action) OnCancel(f func()) {
 	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
@@ -153,7 +153,7 @@ func (a *Action) stopListening() {
 	g.listening = slices.DeleteFunc(g.listening, func(x *Action) bool { return x == a })
 }
 
-// interruptActions is called with Component.mu held.
+// interruptActions is called with Worker.mu held.
 func (attempt *Attempt) interruptActions() {
 	if g := attempt.progress.Load(); g != nil {
 		for _, a := range g.listening {
@@ -165,7 +165,7 @@ func (attempt *Attempt) interruptActions() {
 
 // Interrupted is called when the code of the action has returned an error. If a cancel holds, it
 // returns the error for the method, and the caller records nothing: whatever the code says, the
-// cancel may have cut it off after its effect. No cancel cuts off a try that finishes.
+// cancel may have cut it off after its effect. No cancel cuts off an attempt that finishes.
 func (a *Action) Interrupted() error {
 	if !a.cancelHolds() || a.Finishes() {
 		return nil
@@ -185,7 +185,7 @@ func (a *Action) abandon() error {
 	if !a.doubt {
 		return err
 	}
-	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since, KeyLife: a.keyLife()} // the try of a lost attempt may not be on record
+	inDoubt := engine.Result{ID: a.id, Name: a.name, Next: time.Now(), Doubt: true, Since: a.since, KeyLife: a.keyLife()} // the action attempt of a lost attempt may not be on record
 	inDoubt.Unreplied, inDoubt.AtMostOnce = a.unreplied, a.isMarked
 	a.closeAnnouncement()
 	if refused := a.attempt.note(engine.Progress{Results: []engine.Result{inDoubt}, Abandoned: a.id}); refused != nil {

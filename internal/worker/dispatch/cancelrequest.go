@@ -18,7 +18,7 @@ import (
 const defaultReason = "canceled by the application"
 
 // cancels returns the cancels of some invocations.
-func (c *Component) cancels(ids []engine.ID, reason string) ([]engine.Stop, error) {
+func (c *Worker) cancels(ids []engine.ID, reason string) ([]engine.Stop, error) {
 	cancels := make([]engine.Stop, len(ids))
 	for i, id := range ids {
 		cancels[i] = engine.Stop{ID: id, Reason: cmp.Or(reason, defaultReason)}
@@ -27,7 +27,7 @@ func (c *Component) cancels(ids []engine.ID, reason string) ([]engine.Stop, erro
 }
 
 // Holders returns the invocations that a cancel of an actor is for: see engine.Operator.
-func (c *Component) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error) {
+func (c *Worker) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error) {
 	n, err := c.present(ctx)
 	if err != nil {
 		return nil, err
@@ -41,7 +41,7 @@ func (c *Component) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, e
 	return n.session.Operator().Holders(ctx, a)
 }
 
-// Holders is Component.Holders without the attempt's own invocation and its callers.
+// Holders is Worker.Holders without the attempt's own invocation and its callers.
 func (attempt *Attempt) Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error) {
 	if err := cmp.Or(attempt.writable("cancel"), attempt.mayAsk()); err != nil {
 		return nil, err
@@ -59,7 +59,7 @@ func (attempt *Attempt) Holders(ctx context.Context, a engine.Actor) ([]engine.I
 }
 
 // Stop cancels invocations from outside of methods, and returns when that is committed.
-func (c *Component) Stop(ctx context.Context, ids []engine.ID, reason string) error {
+func (c *Worker) Stop(ctx context.Context, ids []engine.ID, reason string) error {
 	n, err := c.present(ctx)
 	for err == nil {
 		if err = n.sendCancels(ctx, ids, reason); !errors.Is(err, engine.ErrFenced) {
@@ -70,7 +70,7 @@ func (c *Component) Stop(ctx context.Context, ids []engine.ID, reason string) er
 	return err
 }
 
-func (c *Component) sendCancels(ctx context.Context, ids []engine.ID, reason string) error {
+func (c *Worker) sendCancels(ctx context.Context, ids []engine.ID, reason string) error {
 	if err := c.open(); err != nil {
 		return err
 	}

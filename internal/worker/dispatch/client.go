@@ -13,7 +13,7 @@ import (
 
 // Call makes a request from outside of methods and waits for its outcome. An
 // error is one of ours; the error of a method is in the outcome.
-func (c *Component) Call(ctx context.Context, call Call) (*engine.Outcome, error) {
+func (c *Worker) Call(ctx context.Context, call Call) (*engine.Outcome, error) {
 	call.Awaited = true
 	p, _, err := c.send(ctx, call, engine.KindCall, ctx.Done() == nil)
 	if err != nil {
@@ -28,7 +28,7 @@ func (c *Component) Call(ctx context.Context, call Call) (*engine.Outcome, error
 
 // Go makes a request from outside of methods, and returns when it cannot be
 // lost any more.
-func (c *Component) Go(ctx context.Context, call Call) (*Wait, error) {
+func (c *Worker) Go(ctx context.Context, call Call) (*Wait, error) {
 	p, at, err := c.send(ctx, call, engine.KindCall, false)
 	if err != nil {
 		return nil, err
@@ -44,7 +44,7 @@ func (c *Component) Go(ctx context.Context, call Call) (*Wait, error) {
 
 // Tell makes a request whose outcome nobody waits for, from outside of
 // methods, and returns when it cannot be lost any more.
-func (c *Component) Tell(ctx context.Context, call Call) (engine.ID, error) {
+func (c *Worker) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	p, at, err := c.send(ctx, call, engine.KindTell, false)
 	if err != nil {
 		return engine.ID{}, err
@@ -69,7 +69,7 @@ var tellWaits = sync.Pool{New: func() any { return new(Wait) }}
 // SendCall is Go without the wait for the commit, which the outcome includes. A sender can so
 // record many requests in order, and share one commit among them. The caller must call Outcome
 // next, on whose goroutine the method may run, however ctx ends.
-func (c *Component) SendCall(ctx context.Context, call Call) (*Wait, error) {
+func (c *Worker) SendCall(ctx context.Context, call Call) (*Wait, error) {
 	p, _, err := c.send(ctx, call, engine.KindCall, true)
 	return p, err
 }
@@ -86,14 +86,14 @@ func (p *Wait) acknowledged(ctx context.Context, at engine.Position) error {
 }
 
 // Attach waits for an invocation by its id.
-func (c *Component) Attach(id engine.ID) *Wait {
+func (c *Worker) Attach(id engine.ID) *Wait {
 	now, cancel := context.WithCancel(context.Background())
 	cancel() // it does not wait for a server
 	return c.newest.Load().attach(now, id)
 }
 
 // Await waits for the outcome of an invocation, and leaves nothing behind if ctx ends first.
-func (c *Component) Await(ctx context.Context, id engine.ID) (*engine.Outcome, error) {
+func (c *Worker) Await(ctx context.Context, id engine.ID) (*engine.Outcome, error) {
 	return c.AwaitRun(ctx, id, 0)
 }
 
@@ -111,7 +111,7 @@ func (p *Wait) leave() {
 	}
 }
 
-func (c *Component) attach(ctx context.Context, id engine.ID) *Wait {
+func (c *Worker) attach(ctx context.Context, id engine.ID) *Wait {
 	p := c.tryAttach(ctx, id)
 	if errors.Is(p.err, engine.ErrFenced) { // the wait sees whether another incarnation follows
 		p.err = nil
@@ -120,7 +120,7 @@ func (c *Component) attach(ctx context.Context, id engine.ID) *Wait {
 }
 
 // tryAttach is attach in this incarnation: the Wait has ErrFenced if the session has ended.
-func (c *Component) tryAttach(ctx context.Context, id engine.ID) *Wait {
+func (c *Worker) tryAttach(ctx context.Context, id engine.ID) *Wait {
 	p := &Wait{c: c, id: id}
 	err := c.open()
 	if err == nil {
@@ -137,7 +137,7 @@ func (c *Component) tryAttach(ctx context.Context, id engine.ID) *Wait {
 
 // send records a request from outside. If the incarnation ends meanwhile, the
 // next one finds out whether it is recorded, and sends it again if it is not.
-func (c *Component) send(ctx context.Context, call Call, kind engine.Kind, inline bool) (*Wait, engine.Position, error) {
+func (c *Worker) send(ctx context.Context, call Call, kind engine.Kind, inline bool) (*Wait, engine.Position, error) {
 	n, err := c.present(ctx)
 	if err != nil {
 		return nil, 0, err
@@ -179,7 +179,7 @@ func (c *Component) send(ctx context.Context, call Call, kind engine.Kind, inlin
 
 // trySend records a request from outside in this incarnation. No Wait with an
 // error: it did not leave.
-func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, inline bool) (*Wait, engine.Position, error) {
+func (c *Worker) trySend(ctx context.Context, call Call, kind engine.Kind, inline bool) (*Wait, engine.Position, error) {
 	if err := c.open(); err != nil {
 		return nil, 0, err
 	}
@@ -220,7 +220,7 @@ func (c *Component) trySend(ctx context.Context, call Call, kind engine.Kind, in
 }
 
 // request fills in p's request, except for the fields of nested calls.
-func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
+func (c *Worker) request(p *Wait, call *Call, kind engine.Kind) {
 	p.req = engine.Request{
 		Frame:     engine.Frame{Actor: call.To},
 		Step:      1,
@@ -257,8 +257,8 @@ func (c *Component) request(p *Wait, call *Call, kind engine.Kind) {
 	p.id = p.req.ID
 }
 
-// open reports whether the component takes calls.
-func (c *Component) open() error {
+// open reports whether the worker takes calls.
+func (c *Worker) open() error {
 	select {
 	case <-c.joined:
 	default:
@@ -273,7 +273,7 @@ func (c *Component) open() error {
 }
 
 // admitCall checks a call that is to be recorded, and finds the id of its key.
-func (c *Component) admitCall(ctx context.Context, call *Call) error {
+func (c *Worker) admitCall(ctx context.Context, call *Call) error {
 	err := c.check(call)
 	switch {
 	case err != nil:
@@ -288,7 +288,7 @@ func (c *Component) admitCall(ctx context.Context, call *Call) error {
 }
 
 // check rejects a call that no engine should see.
-func (c *Component) check(call *Call) error {
+func (c *Worker) check(call *Call) error {
 	if err := engine.CheckSize("the argument", len(call.Payload), c.cfg.PayloadLimit); err != nil {
 		return about(err, &engine.Request{Frame: engine.Frame{Actor: call.To}, Method: call.Method})
 	}

@@ -16,7 +16,7 @@ const (
 	mostShown = 10_000
 )
 
-// Bound limits the methods that run at once in a component. Each of them has a slot.
+// Bound limits the methods that run at once in a worker. Each of them has a slot.
 type Bound interface {
 	// Waiting returns the number of slots, the number of invocations that wait for one, and the
 	// ids of the first of those, up to most.
@@ -24,11 +24,11 @@ type Bound interface {
 }
 
 // Crowd shows operators the invocations that wait for a slot: in the log, and in all views of the
-// engine, as the line of a limit "slots of COMPONENT". It reports their number once a second at most, so a
+// engine, as the line of a limit "slots of WORKER". It reports their number once a second at most, so a
 // free slot costs no request to the engine. The zero value is ready for concurrent use.
 type Crowd struct {
 	// Type and Method are set if the invocations wait for room among the waits of one method (waiting.go). The limit
-	// is then "waits of TYPE.METHOD in COMPONENT".
+	// is then "waits of TYPE.METHOD in WORKER".
 	Type, Method string
 
 	due atomic.Bool
@@ -40,13 +40,13 @@ type Crowd struct {
 }
 
 // Changed reports that an invocation has begun or ceased to wait for a slot of b. It does not block.
-func (w *Crowd) Changed(c *Component, b Bound) {
+func (w *Crowd) Changed(c *Worker, b Bound) {
 	if !w.due.Swap(true) {
 		time.AfterFunc(showAfter, func() { w.show(c.newest.Load(), b) })
 	}
 }
 
-func (w *Crowd) show(c *Component, b Bound) {
+func (w *Crowd) show(c *Worker, b Bound) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	w.due.Store(false)
@@ -83,7 +83,7 @@ func (w *Crowd) show(c *Component, b Bound) {
 	}
 }
 
-func (w *Crowd) warn(c *Component, slots, waiting int) {
+func (w *Crowd) warn(c *Worker, slots, waiting int) {
 	switch w.Method {
 	case "":
 		c.log.Warn("all concurrency slots for methods are in use, so invocations wait: see pawl waits", "component", c.cfg.Name, "slots", slots, "waiting", waiting)

@@ -9,7 +9,7 @@ import (
 )
 
 // An instance goes out of use when it is idle, when its memory cannot be trusted any more, and when its actor moves. Its Deactivate then runs
-// outside of Component.mu, and ends before the next instance of the actor is activated in this process. Otherwise a late Deactivate could
+// outside of Worker.mu, and ends before the next instance of the actor is activated in this process. Otherwise a late Deactivate could
 // close or release what the next Activate has opened.
 
 // deactivateWithin bounds the wait of an activation, so that a hook that hangs does not block its actor for ever.
@@ -35,7 +35,7 @@ type deactivations struct {
 }
 
 // retire tells the instance of an actor that it is out of use. The caller must pass the result to deactivate. mu is held.
-func (c *Component) retire(a *actor) outOfUse {
+func (c *Worker) retire(a *actor) outOfUse {
 	old := outOfUse{id: a.Actor(), inst: a.inst}
 	if l, ok := a.inst.(Leaver); ok {
 		l.Leave()
@@ -55,7 +55,7 @@ func (c *Component) retire(a *actor) outOfUse {
 }
 
 // letGo takes the instance from an actor that stays here, and leaves its hook to the sweeper. mu is held.
-func (c *Component) letGo(a *actor) {
+func (c *Worker) letGo(a *actor) {
 	old := c.retire(a)
 	if _, leaves := a.inst.(Leaver); leaves || old.hook != nil {
 		c.mu.left = append(c.mu.left, old)
@@ -65,7 +65,7 @@ func (c *Component) letGo(a *actor) {
 }
 
 // sweepLeft deactivates the instances that letGo has taken out of use.
-func (c *Component) sweepLeft() {
+func (c *Worker) sweepLeft() {
 	c.mu.Lock()
 	left := c.mu.left
 	c.mu.left = nil
@@ -76,7 +76,7 @@ func (c *Component) sweepLeft() {
 }
 
 // deactivate returns when the hook of an instance has ended.
-func (c *Component) deactivate(old outOfUse) {
+func (c *Worker) deactivate(old outOfUse) {
 	switch {
 	case old.hook == nil:
 		c.callDeactivate(old)
@@ -104,7 +104,7 @@ func (d *deactivations) end(old outOfUse) {
 	close(old.hook.done)
 }
 
-func (c *Component) callDeactivate(old outOfUse) {
+func (c *Worker) callDeactivate(old outOfUse) {
 	if old.inst == nil {
 		return
 	}
@@ -138,8 +138,8 @@ func (attempt *Attempt) awaitDeactivation() {
 }
 
 // Deactivate drops every idle instance. Call it before Close if the deactivation hooks need
-// the component: Close runs them after the session has ended.
-func (c *Component) Deactivate() {
+// the worker: Close runs them after the session has ended.
+func (c *Worker) Deactivate() {
 	c = c.newest.Load()
 	c.sweepLeft()
 	c.mu.Lock()

@@ -12,7 +12,7 @@ const keepPermit = time.Second
 
 // delay is the reason why an entry waits: a time, the permit of an action, or with neither its turn among the suspects, or
 // room (waiting.go). After the grant it
-// keeps the permit for the next attempt. Component.mu guards it, and is held for the functions here.
+// keeps the permit for the next attempt. Worker.mu guards it, and is held for the functions here.
 type delay struct {
 	timer *time.Timer
 	claim *claim
@@ -27,7 +27,7 @@ type claim struct {
 }
 
 // backoff holds the next attempt of an entry back for a while.
-func (c *Component) backoff(e *entry, d time.Duration) {
+func (c *Worker) backoff(e *entry, d time.Duration) {
 	if c.undelay(e); d <= 0 {
 		return
 	}
@@ -47,14 +47,14 @@ func (c *Component) backoff(e *entry, d time.Duration) {
 }
 
 // delayUntilGrant holds the next attempt of an entry back until a claim is granted.
-func (c *Component) delayUntilGrant(e *entry, k *claim) {
+func (c *Worker) delayUntilGrant(e *entry, k *claim) {
 	c.undelay(e)
 	e.delay, k.resting = &delay{claim: k}, e
 }
 
 // grant notes that a claim is granted. If its attempt rests, the next one begins. If something else
 // hinders that, the permit is freed.
-func (c *Component) grant(k *claim) {
+func (c *Worker) grant(k *claim) {
 	e := k.resting
 	if k.granted = true; e == nil || e.delay == nil || e.delay.claim != k || c.mu.stopped {
 		return
@@ -86,7 +86,7 @@ func (e *entry) takeClaim(action engine.ID) *claim {
 }
 
 // undelay ends the delay of an entry, if it has one, and frees its permit.
-func (c *Component) undelay(e *entry) {
+func (c *Worker) undelay(e *entry) {
 	x := e.delay
 	if x == nil {
 		return

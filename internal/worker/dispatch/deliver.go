@@ -10,7 +10,7 @@ import (
 // Deliver puts a request into its actor's mailbox: at its end, past the others if it is
 // nested in the invocation that holds the actor, or in the place of the step that called
 // it. If it may begin, it is handed to the caller that waits for it here, or to a runner.
-func (c *Component) Deliver(d engine.Delivery) {
+func (c *Worker) Deliver(d engine.Delivery) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.stopped { // it does not count here
@@ -62,7 +62,7 @@ func (c *Component) Deliver(d engine.Delivery) {
 
 // place finds or makes the actor, with a mailbox. It is nil if the delivery belongs to a
 // placement that is being given back. mu is held.
-func (c *Component) place(d *engine.Delivery) *actor {
+func (c *Worker) place(d *engine.Delivery) *actor {
 	id := d.Request.Actor
 	a := c.mu.actors.Get(id)
 	if a != nil && a.leaving {
@@ -97,14 +97,14 @@ func (c *Component) place(d *engine.Delivery) *actor {
 }
 
 // removeActor takes an actor out of the table. mu is held.
-func (c *Component) removeActor(a *actor) {
+func (c *Worker) removeActor(a *actor) {
 	c.mu.actors.Remove(a)
 	c.mu.known.forget(a)
 }
 
 // takesPlace handles the deliveries that take the place of an entry that is
 // already in the line. mu is held.
-func (c *Component) takesPlace(e *entry) bool {
+func (c *Worker) takesPlace(e *entry) bool {
 	r := e.d.Request
 	for old := range e.actor.box.line.Held {
 		if old.d.Request.ID != r.ID {
@@ -130,7 +130,7 @@ func (c *Component) takesPlace(e *entry) bool {
 }
 
 // schedule gives the turn to the next request that may have it. mu is held.
-func (c *Component) schedule(a *actor) {
+func (c *Worker) schedule(a *actor) {
 	e, resumed := c.next(a)
 	switch {
 	case e == nil:
@@ -142,7 +142,7 @@ func (c *Component) schedule(a *actor) {
 }
 
 // next gives the turn to the next request that may have it (see mailbox.next). mu is held.
-func (c *Component) next(a *actor) (e *entry, resumed bool) {
+func (c *Worker) next(a *actor) (e *entry, resumed bool) {
 	if a.box == nil {
 		return nil, false
 	}
@@ -153,7 +153,7 @@ func (c *Component) next(a *actor) (e *entry, resumed bool) {
 }
 
 // mayBegin checks the conditions for a begin that are not rules of the semantics.
-func (c *Component) mayBegin(e *entry) bool {
+func (c *Worker) mayBegin(e *entry) bool {
 	a := e.actor
 	return !a.paused && !e.beginsElsewhere() && !e.astray() && !c.mu.stopped && (e.seat == nil || e.seat.granted) &&
 		(!c.mu.draining || e.d.Request.Nested() && !c.isDrained()) && !c.mu.before.occupies(a.Actor()) &&
@@ -163,7 +163,7 @@ func (c *Component) mayBegin(e *entry) bool {
 
 // handOver gives a claimed entry to the caller that waits for it and would run it on its
 // own goroutine, if there is one. mu is held.
-func (c *Component) handOver(e *entry) bool {
+func (c *Worker) handOver(e *entry) bool {
 	if e.d.Attempts > 0 || c.poster != nil && e.early() { // that caller waits for a reply, which waits for the commit
 		return false
 	}
@@ -177,8 +177,8 @@ func (c *Component) handOver(e *entry) bool {
 	return true
 }
 
-// Respond passes an outcome to all its waits on this component.
-func (c *Component) Respond(r engine.Response) {
+// Respond passes an outcome to all its waits on this worker.
+func (c *Worker) Respond(r engine.Response) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	p := c.mu.waits[r.ID]
@@ -192,7 +192,7 @@ func (c *Component) Respond(r engine.Response) {
 }
 
 // settle ends one wait. mu is held.
-func (c *Component) settle(p *Wait, r engine.Response) {
+func (c *Worker) settle(p *Wait, r engine.Response) {
 	if e := p.retry; e != nil {
 		if e.history.find(r.ID) != nil {
 			e.history.ended(r.ID, r.Outcome.Failure)
@@ -221,7 +221,7 @@ func (c *Component) settle(p *Wait, r engine.Response) {
 }
 
 // Cancel implements engine.Handler.
-func (c *Component) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
+func (c *Worker) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
@@ -236,7 +236,7 @@ func (c *Component) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 }
 
 // Revoke implements engine.Handler.
-func (c *Component) Revoke(r *engine.Request) {
+func (c *Worker) Revoke(r *engine.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	switch e := c.find(r); {
@@ -250,7 +250,7 @@ func (c *Component) Revoke(r *engine.Request) {
 }
 
 // CallerGone implements engine.Handler.
-func (c *Component) CallerGone(r *engine.Request) {
+func (c *Worker) CallerGone(r *engine.Request) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
@@ -267,7 +267,7 @@ func (c *Component) CallerGone(r *engine.Request) {
 // refuseIfOverruled ends an overruled entry of which no code runs, no callee is
 // awaited, and that is neither about to be delivered anew nor still behind the step
 // before it. mu is held.
-func (c *Component) refuseIfOverruled(e *entry) {
+func (c *Worker) refuseIfOverruled(e *entry) {
 	if e.overruling.Load() == nil || e.phase != waiting || e.post == posted || e.await > 0 || c.mu.stopped || e.actor.leaving {
 		return
 	}
@@ -279,7 +279,7 @@ func (c *Component) refuseIfOverruled(e *entry) {
 	c.runOn(e)
 }
 
-func (c *Component) find(r *engine.Request) *entry {
+func (c *Worker) find(r *engine.Request) *entry {
 	a := c.mu.actors.Get(r.Actor)
 	if a == nil || a.box == nil {
 		return nil
@@ -288,7 +288,7 @@ func (c *Component) find(r *engine.Request) *entry {
 }
 
 // Pause implements engine.Handler.
-func (c *Component) Pause(id engine.Actor, on bool) {
+func (c *Worker) Pause(id engine.Actor, on bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if a := c.mu.actors.Get(id); a != nil {
@@ -299,7 +299,7 @@ func (c *Component) Pause(id engine.Actor, on bool) {
 }
 
 // Forget implements engine.Handler.
-func (c *Component) Forget(id engine.Actor) {
+func (c *Worker) Forget(id engine.Actor) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	a := c.mu.actors.Get(id)
@@ -322,7 +322,7 @@ func (c *Component) Forget(id engine.Actor) {
 }
 
 // Begun implements engine.Handler.
-func (c *Component) Begun(r *engine.Request) (since time.Time, ok bool) {
+func (c *Worker) Begun(r *engine.Request) (since time.Time, ok bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
@@ -335,7 +335,7 @@ func (c *Component) Begun(r *engine.Request) (since time.Time, ok bool) {
 	return since, true
 }
 
-func (c *Component) newBox() *mailbox {
+func (c *Worker) newBox() *mailbox {
 	if n := len(c.mu.boxes); n > 0 {
 		b := c.mu.boxes[n-1]
 		c.mu.boxes = c.mu.boxes[:n-1]
@@ -346,7 +346,7 @@ func (c *Component) newBox() *mailbox {
 
 // leaveLine takes an entry out of its actor's line when its step has ended,
 // and puts the actor among the idle if it was the last. mu is held.
-func (c *Component) leaveLine(e *entry) {
+func (c *Worker) leaveLine(e *entry) {
 	if e.d.Lost >= leastSuspect {
 		c.endSuspect(e)
 	}
@@ -364,7 +364,7 @@ func (c *Component) leaveLine(e *entry) {
 }
 
 // settleDown puts an actor among the idle if nothing is left of its requests. mu is held.
-func (c *Component) settleDown(a *actor) {
+func (c *Worker) settleDown(a *actor) {
 	if a.box != nil && a.box.line.Len() == 0 && !a.box.posts.away() {
 		a.box.posts.careful, a.box.state, a.box.activationFailsSince = 0, nil, time.Time{}
 		if len(c.mu.boxes) < 1024 {
@@ -384,7 +384,7 @@ func (c *Component) settleDown(a *actor) {
 }
 
 // drop lets a stale instance go when nothing is left on it. mu is held.
-func (c *Component) drop(a *actor) {
+func (c *Worker) drop(a *actor) {
 	if a.stale.Load() && a.box.quiet() {
 		c.letGo(a)
 		a.stale.Store(false)

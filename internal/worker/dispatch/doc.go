@@ -1,25 +1,25 @@
-// Package dispatch is the dispatcher of one component (a worker or a client): it decides which request starts on which actor, and runs
+// Package dispatch is the dispatcher of one worker or client: it decides which request starts on which actor, and runs
 // it. It knows the engine only through the interfaces of package engine, and the application's programming language only through those
 // in binding.go.
 //
 // # The path of a call, as far as it lies here
 //
-//	client.go, call.go   Component.Call, Attempt.Call: make the request, Send it
-//	deliver.go           Component.Deliver: into the actor's mailbox
+//	client.go, call.go   Worker.Call, Attempt.Call: make the request, Send it
+//	deliver.go           Worker.Deliver: into the actor's mailbox
 //	mailbox.go           mailbox.next: which request may run (pure)
-//	run.go               Component.run: activate, begin, invoke
-//	finish.go            Component.finish: record the outcome, or retry (retry.go)
-//	post.go, posts.go    Component.post: the same, without waiting for an engine elsewhere
-//	deliver.go           Component.Respond: to whoever waits
+//	run.go               Worker.run: activate, begin, invoke
+//	finish.go            Worker.finish: record the outcome, or retry (retry.go)
+//	post.go, posts.go    Worker.post: the same, without waiting for an engine elsewhere
+//	deliver.go           Worker.Respond: to whoever waits
 //	wait.go              Wait.Outcome: the waiting call continues
 //
 // # The files
 //
-// In the code, a try is an attempt of an action, a refusal is a declared error, and a delegate is a child. A question is a wait for an
+// In the code, a refusal is a declared error, and a delegate is a child. A question is a wait for an
 // event, and an offer is an event that is stored until the code waits for it.
 //
 // Calls and methods:
-//   - The component, and its interface to a programming language: component.go, binding.go.
+//   - The worker, and its interface to a programming language: worker.go, binding.go.
 //   - Sending a request, and waiting for its outcome: client.go, call.go, once.go, wait.go, labels.go, read.go.
 //   - From a delivery to a running method: deliver.go, entry.go, mailbox.go, run.go, attempt.go, early.go.
 //   - Goroutines, turns, and the bounds on running methods: runner.go, runqueue.go, inline.go, turn.go, crowd.go.
@@ -41,7 +41,7 @@
 //
 // Actions and undos:
 //   - Running an action, and how it ends: action.go, actionend.go, actionerror.go, refusals.go, openactions.go, finishing.go.
-//   - Its attempts and their recorded history: tries.go, trytoken.go, slowtries.go, history.go.
+//   - Its attempts and their recorded history: actionattempts.go, attempttoken.go, slowattempts.go, history.go.
 //   - Waiting for the next attempt or for a limit: delay.go, waiting.go, rest.go, limit.go, actionlimit.go.
 //   - Actions in doubt, their keys, and settlements: announce.go, atmostonce.go, keys.go, fault.go, finding.go.
 //   - The saved progress and the live preview of a long action: saved.go, preview.go.
@@ -77,7 +77,7 @@
 // skip them: Attempt.run is nil for the method of an actor, and the other files then call only methods of Run that do nothing for nil.
 //
 // These files are not a separate package, because a step of a run is an Action, a Wait or a Question. Such a step changes its own
-// state, the history of the attempt and the replay, all in one hold of Component.mu.
+// state, the history of the attempt and the replay, all in one hold of Worker.mu.
 //
 // # The actor lock, turns and goroutines
 //
@@ -92,9 +92,9 @@
 //
 // # Locks
 //
-// Component.mu guards the table, the mailboxes, the waits and the runs. It is held
+// Worker.mu guards the table, the mailboxes, the waits and the runs. It is held
 // briefly, never across a call of the session, the binding or a channel; but outcomes are
 // posted with it (engine.Poster), which does not block. An engine
 // may hold its own locks when it calls the handler, so the order is: the
-// engine's locks, then Component.mu.
+// engine's locks, then Worker.mu.
 package dispatch

@@ -10,15 +10,15 @@ import (
 
 // A drain begins no action, since the end of its time would cut that off and have it run again. An
 // attempt halts before its next action. It moves at once if it can (drainmove.go), and otherwise ends
-// with the component. The step then continues elsewhere with its recorded results.
+// with the worker. The step then continues elsewhere with its recorded results.
 //
 // Another attempt would repeat a call without a name, a tell sent at once, and recorded writes. An
 // attempt with one of these, or nested in one, begins actions during the first half of the time.
 
 // Drain lets the running attempts and their nested calls end, and begins no others. It returns when
 // the only attempts left are halted, or wait for a blocked call (blocked.go) or for a method that this
-// component lacks, or with the cause of ctx.
-func (c *Component) Drain(ctx context.Context) error {
+// worker lacks, or with the cause of ctx.
+func (c *Worker) Drain(ctx context.Context) error {
 	c = c.life.close()
 	drained, stirred, isFirst := c.beginDrain()
 	if isFirst {
@@ -51,7 +51,7 @@ func (c *Component) Drain(ctx context.Context) error {
 	}
 }
 
-func (c *Component) beginDrain() (drained, stirred <-chan struct{}, isFirst bool) {
+func (c *Worker) beginDrain() (drained, stirred <-chan struct{}, isFirst bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if isFirst = !c.mu.draining; isFirst {
@@ -62,7 +62,7 @@ func (c *Component) beginDrain() (drained, stirred <-chan struct{}, isFirst bool
 }
 
 // announceDrain tells the engine to give its work, and perhaps its own role, to other processes.
-func (c *Component) announceDrain() {
+func (c *Worker) announceDrain() {
 	select {
 	case <-c.joined:
 	default:
@@ -74,7 +74,7 @@ func (c *Component) announceDrain() {
 	}
 }
 
-func (c *Component) haltAll() {
+func (c *Worker) haltAll() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.mu.closing = true
@@ -82,7 +82,7 @@ func (c *Component) haltAll() {
 }
 
 // lookIfDrained reports whether the drain is over, and tells the other callers of Drain so.
-func (c *Component) lookIfDrained() bool {
+func (c *Worker) lookIfDrained() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	stuck := append(c.stuck(), c.mu.blocked...)
@@ -98,7 +98,7 @@ func (c *Component) lookIfDrained() bool {
 }
 
 // isDrained reports whether a drain is over. No attempt begins then, since the close would cut it off. mu is held.
-func (c *Component) isDrained() bool {
+func (c *Worker) isDrained() bool {
 	select {
 	case <-c.mu.drained:
 		return true
@@ -108,7 +108,7 @@ func (c *Component) isDrained() bool {
 }
 
 // wakeDrain lets a drain look whether it is over, and whether an attempt can move. mu is held, as for the functions that follow.
-func (c *Component) wakeDrain() {
+func (c *Worker) wakeDrain() {
 	if !c.mu.draining {
 		return
 	}
@@ -122,7 +122,7 @@ func (c *Component) wakeDrain() {
 
 // stuck lists the requests that cannot end here: those that are astray or halted, and the nested calls
 // behind a halted one.
-func (c *Component) stuck() (list []*engine.Frame) {
+func (c *Worker) stuck() (list []*engine.Frame) {
 	for a := range c.mu.actors.All {
 		if a.box == nil {
 			continue
@@ -145,8 +145,8 @@ func (c *Component) stuck() (list []*engine.Frame) {
 }
 
 // halted reports whether the attempt of e runs no action, and waits for one that will not begin. A run that waits, also for a call,
-// continues elsewhere too, and so does an attempt whose code waits for room, or whose end waits for a lost try.
-func (c *Component) halted(e *entry) bool {
+// continues elsewhere too, and so does an attempt whose code waits for room, or whose end waits for a lost action attempt.
+func (c *Worker) halted(e *entry) bool {
 	attempt := e.inv.Load()
 	if attempt == nil {
 		return false
@@ -167,7 +167,7 @@ func (r *Run) waitsForOthers() bool {
 }
 
 // halts reports whether a drain keeps an attempt from beginning actions.
-func (c *Component) halts(attempt *Attempt) bool {
+func (c *Worker) halts(attempt *Attempt) bool {
 	if !c.mu.draining || c.mu.closing {
 		return c.mu.closing
 	}
@@ -190,7 +190,7 @@ func (c *Component) halts(attempt *Attempt) bool {
 	return true
 }
 
-// enter returns when a try of the action may begin. In a drain it waits for the end of the attempt.
+// enter returns when an attempt of the action may begin. In a drain it waits for the end of the attempt.
 func (a *Action) enter(ctx context.Context) error {
 	if err := a.abandon(); err != nil {
 		return err
@@ -217,13 +217,13 @@ func (a *Action) leave() {
 	a.setActing(false)
 }
 
-// setActing is called with Component.mu held.
+// setActing is called with Worker.mu held.
 func (a *Action) setActing(on bool) {
 	if a.acting == on {
 		return
 	}
-	a.tryChanged(on)
-	a.watchTry(on)
+	a.attemptChanged(on)
+	a.watchAttempt(on)
 	g := a.attempt.progress.Load()
 	if a.acting = on; on {
 		g.acting++

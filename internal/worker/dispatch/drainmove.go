@@ -7,12 +7,12 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// The engine asks a draining component for each busy actor that another component can host (Move). A quiet actor is given back at once
+// The engine asks a draining worker for each busy actor that another worker can host (Move). A quiet actor is given back at once
 // (giveback.go). A halted attempt rests first, and its step continues elsewhere with its recorded results. An attempt stays if the next one
 // would repeat something, or if its actor is re-entered. See decision 233.
 
 // beginMoves starts the goroutine that ends halted attempts. It outlasts Drain, since a program may close much later. mu is held.
-func (c *Component) beginMoves() {
+func (c *Worker) beginMoves() {
 	for a := range c.mu.actors.All {
 		if a.misplaced {
 			c.mu.moving = append(c.mu.moving, a)
@@ -41,7 +41,7 @@ func (c *Component) beginMoves() {
 }
 
 // restHalted lets the halted attempts on misplaced actors rest, and returns them.
-func (c *Component) restHalted() (resting []*Attempt) {
+func (c *Worker) restHalted() (resting []*Attempt) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.mu.moving = slices.DeleteFunc(c.mu.moving, func(a *actor) bool {
@@ -50,7 +50,7 @@ func (c *Component) restHalted() (resting []*Attempt) {
 		}
 		for e := range a.box.line.Held {
 			attempt := e.inv.Load()
-			isHalted := c.halted(e) || mutant.Is(mutant.DrainCutsTry) && attempt != nil && attempt.progress.Load() != nil
+			isHalted := c.halted(e) || mutant.Is(mutant.DrainCutsAttempt) && attempt != nil && attempt.progress.Load() != nil
 			if !e.claimed() || !isHalted || !attempt.mayLeaveHalted() || mutant.Is(mutant.DrainKeepsHalted) {
 				continue
 			}
@@ -65,8 +65,8 @@ func (c *Component) restHalted() (resting []*Attempt) {
 	return resting
 }
 
-// mayLeaveHalted reports whether a halted attempt may end before its component does. The open calls of a run continue, and its next attempt waits
-// for them. Those of a method keep it here, since they may call back and expect its unrecorded writes. Component.mu is held.
+// mayLeaveHalted reports whether a halted attempt may end before its worker does. The open calls of a run continue, and its next attempt waits
+// for them. Those of a method keep it here, since they may call back and expect its unrecorded writes. Worker.mu is held.
 func (attempt *Attempt) mayLeaveHalted() bool {
 	e, g := attempt.e, attempt.progress.Load()
 	if attempt.over.Load() || attempt.repeats.Load() || e.under != nil || g.awaitsLost {
@@ -97,7 +97,7 @@ func (attempt *Attempt) doneOfRun() <-chan struct{} {
 	return attempt.Done()
 }
 
-// leaveCallsBehind keeps the entry of a resting attempt from beginning or ending before its open calls have ended. Component.mu is held.
+// leaveCallsBehind keeps the entry of a resting attempt from beginning or ending before its open calls have ended. Worker.mu is held.
 func (attempt *Attempt) leaveCallsBehind() {
 	if attempt.out.Load() > 0 {
 		attempt.progress.Load().hasLeftCalls = true
@@ -105,7 +105,7 @@ func (attempt *Attempt) leaveCallsBehind() {
 	}
 }
 
-// lastCallReturned undoes leaveCallsBehind. Component.mu is held.
+// lastCallReturned undoes leaveCallsBehind. Worker.mu is held.
 func (attempt *Attempt) lastCallReturned() {
 	g, e := attempt.progress.Load(), attempt.e
 	if g == nil || !g.hasLeftCalls {

@@ -8,7 +8,7 @@ import (
 )
 
 // entry is a request delivered here, from Deliver until its step has ended or its actor is gone.
-// Component.mu guards it, except for the atomic fields. The goroutine that has claimed it may use d and last.
+// Worker.mu guards it, except for the atomic fields. The goroutine that has claimed it may use d and last.
 type entry struct {
 	actor   *actor
 	d       engine.Delivery

@@ -9,7 +9,7 @@ import (
 
 // An offer or an answer belongs to its run until the code has received it. The engine learns of that from the trail.
 
-// noteReceipt records that the code has received q.taken, or has not after all. Component.mu is held.
+// noteReceipt records that the code has received q.taken, or has not after all. Worker.mu is held.
 func (q *Question) noteReceipt(received bool) {
 	if !q.sleep && !q.IsDelegate() && q.taken != nil && q.taken.Failure == nil {
 		q.attempt.run.replay.SetReceived(q.ID(), received)

@@ -119,7 +119,7 @@ func isMistake(f *engine.Failure) bool {
 }
 
 // recordError records the error with which the code of an attempt ends, unless that parks the invocation.
-func (c *Component) recordError(attempt *Attempt, f *engine.Failure, spoiled bool) *entry {
+func (c *Worker) recordError(attempt *Attempt, f *engine.Failure, spoiled bool) *entry {
 	if fault := attempt.fault(f); fault != nil {
 		return c.park(attempt, fault)
 	}
@@ -127,7 +127,7 @@ func (c *Component) recordError(attempt *Attempt, f *engine.Failure, spoiled boo
 }
 
 // park parks the invocation of an attempt whose code has returned.
-func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
+func (c *Worker) park(attempt *Attempt, f *engine.Failure) *entry {
 	if attempt.confirm() != nil {
 		return c.undone(attempt)
 	}
@@ -137,7 +137,7 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 		f = errmark.BeforeCancel.Put(f)
 	default: // the engine may end the run instead
 		attempt.reportCleanUps()
-		if !attempt.awaitLostTries() {
+		if !attempt.awaitLostAttempts() {
 			return c.abandon(attempt.e)
 		}
 	}
@@ -158,7 +158,7 @@ func (c *Component) park(attempt *Attempt, f *engine.Failure) *entry {
 const briefFailure = 16 << 10
 
 // shortened returns f, or its beginning if it exceeds the limit of a value. f may be nil.
-func (c *Component) shortened(f *engine.Failure) *engine.Failure {
+func (c *Worker) shortened(f *engine.Failure) *engine.Failure {
 	if f == nil || f.Size() <= c.cfg.PayloadLimit {
 		return f
 	}
@@ -166,7 +166,7 @@ func (c *Component) shortened(f *engine.Failure) *engine.Failure {
 }
 
 // stopToPark ends the attempt without an error that its code could handle, and parks the invocation. With a nil f the attempt
-// only rests. Component.mu is held.
+// only rests. Worker.mu is held.
 func (attempt *Attempt) stopToPark(f *engine.Failure) {
 	if g := attempt.progress.Load(); !attempt.over.Load() {
 		g.fault, g.rests = cmp.Or(g.fault, f), true

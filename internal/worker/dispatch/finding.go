@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
-// An operator's finding takes the place of the next try of an action (decision 225). The binding examines it with the types of the code.
+// An operator's finding takes the place of the next attempt of an action (decision 225). The binding examines it with the types of the code.
 // A finding that fits is recorded as the action's result, and any other parks the invocation.
 
 // findingOf returns the finding that the code has to examine for an action, or nil.

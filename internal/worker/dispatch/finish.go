@@ -38,7 +38,7 @@ type verdict struct {
 // finish ends an attempt whose code has returned: it waits for the nested
 // calls still out, records effects and outcome in one step (the rules end,
 // tail-other and tail-self), or has it run again (the rule retry).
-func (c *Component) finish(attempt *Attempt, end ending) *entry {
+func (c *Worker) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.Returned()
 	attempt.run.unwatch()
 	attempt.run.awaitSaving()
@@ -108,11 +108,11 @@ func (c *Component) finish(attempt *Attempt, end ending) *entry {
 }
 
 // record records the outcome of a step.
-func (c *Component) record(attempt *Attempt, v verdict) *entry {
+func (c *Worker) record(attempt *Attempt, v verdict) *entry {
 	if v.Failure != nil && attempt.settleBeforeUndos() != nil {
 		return c.undone(attempt)
 	}
-	if !attempt.awaitLostTries() {
+	if !attempt.awaitLostAttempts() {
 		return c.abandon(attempt.e)
 	}
 	attempt.run.sendRejections()
@@ -170,7 +170,7 @@ func (attempt *Attempt) leavesDoubt(o *engine.Outcome) bool {
 }
 
 // conclude records an outcome and its effects, and waits for that.
-func (c *Component) conclude(attempt *Attempt, v verdict) *entry {
+func (c *Worker) conclude(attempt *Attempt, v verdict) *entry {
 	o := v.Outcome
 	_, err := attempt.Session().Finish(attempt.ref(), &attempt.eff.Effects, o)
 	if errors.Is(err, engine.ErrUnavailable) {
@@ -271,9 +271,9 @@ func (attempt *Attempt) checkSize(o *engine.Outcome) *engine.Failure {
 	total := value
 	for _, w := range attempt.eff.Writes {
 		if len(w.Value) > cfg.PayloadLimit {
-			return attempt.tooLarge(engine.CheckSize(fmt.Sprintf("state %q", w.Cell), len(w.Value), cfg.PayloadLimit))
+			return attempt.tooLarge(engine.CheckSize(fmt.Sprintf("state %q", w.Field), len(w.Value), cfg.PayloadLimit))
 		}
-		total += len(w.Cell) + len(w.Entry) + len(w.Value)
+		total += len(w.Field) + len(w.Entry) + len(w.Value)
 	}
 	for _, r := range attempt.eff.Requests {
 		total += len(r.Payload)
@@ -303,7 +303,7 @@ func (attempt *Attempt) discard() {
 }
 
 // unable parks a request that cannot be run.
-func (c *Component) unable(e *entry, f *engine.Failure) *entry {
+func (c *Worker) unable(e *entry, f *engine.Failure) *entry {
 	r := e.d.Request
 	f = withFinalHint(r, f.Shortened(briefFailure))
 	f.Actor, f.Method = r.Actor.String(), r.Method
@@ -338,7 +338,7 @@ func (c *Component) unable(e *entry, f *engine.Failure) *entry {
 
 // refuse ends a claimed entry with the outcome that an operator, or the
 // engine, has given it.
-func (c *Component) refuse(e *entry) *entry {
+func (c *Worker) refuse(e *entry) *entry {
 	c.withdraw(e)
 	r := e.d.Request
 	err := c.insist(func() error {
@@ -352,8 +352,8 @@ func (c *Component) refuse(e *entry) *entry {
 }
 
 // abandon gives up an entry that does not count here any more. When the
-// component has ended it stays in the line: others will continue with it.
-func (c *Component) abandon(e *entry) *entry {
+// worker has ended it stays in the line: others will continue with it.
+func (c *Worker) abandon(e *entry) *entry {
 	c.mu.Lock()
 	attempt, stopped := e.inv.Load(), c.mu.stopped
 	if stopped {
@@ -372,7 +372,7 @@ func (c *Component) abandon(e *entry) *entry {
 
 // leave takes an entry whose step has ended out of the line, or puts the step
 // it called in its place, and gives the turn on.
-func (c *Component) leave(e *entry, spoiled bool) *entry {
+func (c *Worker) leave(e *entry, spoiled bool) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	a := e.actor
@@ -403,7 +403,7 @@ func (c *Component) leave(e *entry, spoiled bool) *entry {
 // take passes the turn: to an attempt that continues, to a caller that runs the entry itself,
 // or to this goroutine, by returning the entry. mu is held; the goroutine counted as
 // running.
-func (c *Component) take(a *actor) *entry {
+func (c *Worker) take(a *actor) *entry {
 	extra := c.endExtra(a)
 	e, resumed := c.next(a)
 	switch {

@@ -12,14 +12,14 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
-// An undo does not overtake its action: a try that finishes (fate.Finishes) runs to its answer, whatever becomes of the code that has begun it.
+// An undo does not overtake its action: an attempt that finishes (fate.Finishes) runs to its answer, whatever becomes of the code that has begun it.
 // The value is recorded for the undo. If the code does not get that value, the outcome of the step says so, and the engine undoes or reports the action.
 
-// Finishes reports whether the binding must let the tries of the action run until their time-out.
+// Finishes reports whether the binding must let the attempts of the action run until their time-out.
 func (a *Action) Finishes() bool { return fate.Finishes(a.policy()) }
 
-// TryContext returns the context for the tries of an action whose code runs in this process.
-func (a *Action) TryContext(ctx context.Context) (context.Context, context.CancelCauseFunc) {
+// AttemptContext returns the context for the attempts of an action whose code runs in this process.
+func (a *Action) AttemptContext(ctx context.Context) (context.Context, context.CancelCauseFunc) {
 	attempt := a.attempt
 	if !a.Finishes() {
 		ctx, cancel := context.WithCancelCause(ctx) // directly on an attempt, it needs no goroutine
@@ -28,21 +28,21 @@ func (a *Action) TryContext(ctx context.Context) (context.Context, context.Cance
 	}
 	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	stop := attempt.AfterFunc(func() {
-		if !attempt.LetsTriesFinish() {
+		if !attempt.LetsAttemptsFinish() {
 			cancel(attempt.Check())
 		}
 	})
 	return ctx, func(cause error) { stop(); cancel(cause) }
 }
 
-// LetsTriesFinish reports whether an attempt that has ended can still record the tries that finish: it is about to be parked, or has timed out.
-func (attempt *Attempt) LetsTriesFinish() bool {
+// LetsAttemptsFinish reports whether an attempt that has ended can still record the action attempts that finish: it is about to be parked, or has timed out.
+func (attempt *Attempt) LetsAttemptsFinish() bool {
 	return attempt.Resting() || errors.Is(attempt.Err(), context.DeadlineExceeded)
 }
 
-// mayRecord returns an error if the end of a try no longer counts.
+// mayRecord returns an error if the end of an attempt no longer counts.
 func (a *Action) mayRecord() error {
-	if err := a.attempt.Check(); err != nil && (!a.Finishes() || !a.attempt.LetsTriesFinish()) {
+	if err := a.attempt.Check(); err != nil && (!a.Finishes() || !a.attempt.LetsAttemptsFinish()) {
 		return err
 	}
 	return nil
@@ -86,7 +86,7 @@ func (a *Action) watchHost() func(got bool) {
 	}
 }
 
-// Withhold follows End with a value. It returns the error that the code gets in its place, if a cancel or the end of ctx has come during a try
+// Withhold follows End with a value. It returns the error that the code gets in its place, if a cancel or the end of ctx has come during an attempt
 // that finishes. Code with a deadline of its own has had to wait anyway, and gets the value. So does code whose action has no undo.
 func (a *Action) Withhold(ctx context.Context) error {
 	if !a.Finishes() || a.undo == nil {
@@ -132,7 +132,7 @@ func (attempt *Attempt) unusedValues() (all, unwanted []engine.ID) {
 	return all, unwanted
 }
 
-// announcement returns the entry of progress.open for a try that begins.
+// announcement returns the entry of progress.open for an attempt that begins.
 func (a *Action) announcement() openAction {
 	open := openAction{name: a.name, since: a.since, keyLife: a.keyLife(), atMostOnce: a.AtMostOnce, unreplied: a.unreplied}
 	open.recorded = a.announced && open.keyLife == a.recordedLife
@@ -144,7 +144,7 @@ func (a *Action) announcement() openAction {
 	return open
 }
 
-// closeAnnouncement takes the time-out from the announcement of a try that has ended, or does not begin.
+// closeAnnouncement takes the time-out from the announcement of an attempt that has ended, or does not begin.
 func (a *Action) closeAnnouncement() {
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()
@@ -155,16 +155,16 @@ func (a *Action) closeAnnouncement() {
 	}
 }
 
-// noteUnreplied is called for a try that has ended without any reply.
+// noteUnreplied is called for an attempt that has ended without any reply.
 func (a *Action) noteUnreplied() {
 	if now := time.Now(); fate.GuardsUndo(a.policy()) && now.After(a.unreplied) {
 		a.unreplied = now
 	}
 }
 
-// awaitLostTries is called before an end that may send undos. It waits out the time-outs of the tries that a crash has cut off.
-// It returns false if the component ends first.
-func (attempt *Attempt) awaitLostTries() (ok bool) {
+// awaitLostAttempts is called before an end that may send undos. It waits out the time-outs of the attempts that a crash has cut off.
+// It returns false if the worker ends first.
+func (attempt *Attempt) awaitLostAttempts() (ok bool) {
 	if attempt.n == 1 {
 		return true
 	}

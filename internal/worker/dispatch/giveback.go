@@ -1,16 +1,16 @@
 package dispatch
 
-// astray reports whether an entry can begin neither here, since the component lacks its
+// astray reports whether an entry can begin neither here, since the worker lacks its
 // method, nor elsewhere, since an attempt that waits for it runs on its actor here. It
-// begins where that is run again, when this component has ended.
+// begins where that is run again, when this worker has ended.
 func (e *entry) astray() bool {
 	return e.under != nil && !e.claimed() && e.actor.typ.method(e.d.Request) == nil
 }
 
-// giveBack ends the turn of a claimed entry whose method this component lacks, and
-// under which nothing runs: the actor goes to a component that has the method, with all
+// giveBack ends the turn of a claimed entry whose method this worker lacks, and
+// under which nothing runs: the actor goes to a worker that has the method, with all
 // that waits here.
-func (c *Component) giveBack(e *entry) *entry {
+func (c *Worker) giveBack(e *entry) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e.phase = waiting
@@ -24,7 +24,7 @@ func (c *Component) giveBack(e *entry) *entry {
 func (e *entry) beginsElsewhere() bool { return e.actor.misplaced && e.under == nil && e.again == nil }
 
 // giveBackIfQuiet gives a misplaced actor back once the engine has all that its attempts have done. mu is held.
-func (c *Component) giveBackIfQuiet(a *actor) {
+func (c *Worker) giveBackIfQuiet(a *actor) {
 	if c.mu.stopped || a.leaving || a.box.posts.away() {
 		return
 	}
@@ -45,8 +45,8 @@ func (c *Component) giveBackIfQuiet(a *actor) {
 	}
 }
 
-// vacate lets go of an actor of a component that has ended, if no code runs on the actor any more.
-func (c *Component) vacate(a *actor) {
+// vacate lets go of an actor of a worker that has ended, if no code runs on the actor any more.
+func (c *Worker) vacate(a *actor) {
 	c.mu.Lock()
 	old, leaves := c.beginLeaving(a)
 	c.mu.Unlock()
@@ -56,7 +56,7 @@ func (c *Component) vacate(a *actor) {
 }
 
 // beginLeaving returns false if code runs on the actor, or the actor has left. Otherwise the caller must call endLeaving. mu is held.
-func (c *Component) beginLeaving(a *actor) (_ outOfUse, leaves bool) {
+func (c *Worker) beginLeaving(a *actor) (_ outOfUse, leaves bool) {
 	if a.leaving || c.mu.actors.Get(a.Actor()) != a || a.box != nil && !a.box.quiet() {
 		return outOfUse{}, false
 	}
@@ -66,7 +66,7 @@ func (c *Component) beginLeaving(a *actor) (_ outOfUse, leaves bool) {
 }
 
 // endLeaving deactivates the instance. Then the actor may begin elsewhere, or in the incarnation that follows c.
-func (c *Component) endLeaving(a *actor, old outOfUse, givesBack bool) {
+func (c *Worker) endLeaving(a *actor, old outOfUse, givesBack bool) {
 	c.deactivate(old)
 	if givesBack {
 		c.sweepLeft() // an instance of the actor may be among them
@@ -89,7 +89,7 @@ func (c *Component) endLeaving(a *actor, old outOfUse, givesBack bool) {
 
 // dropActor forgets an actor and the requests delivered for it. It may have come back
 // already: then there is another entry of it. mu is held.
-func (c *Component) dropActor(a *actor) {
+func (c *Worker) dropActor(a *actor) {
 	if c.mu.actors.Get(a.Actor()) == a {
 		c.removeActor(a)
 	}

@@ -23,7 +23,7 @@ func (c *Config) SetGroups(value string) error {
 }
 
 // noteShards reads what a new session says about shards.
-func (c *Component) noteShards(s engine.Session) {
+func (c *Worker) noteShards(s engine.Session) {
 	if sharded, ok := s.(engine.Sharded); ok {
 		c.shards = sharded.Shards()
 	}
@@ -32,7 +32,7 @@ func (c *Component) noteShards(s engine.Session) {
 }
 
 // sessionOf returns the session that takes the records of the attempts on an actor.
-func (c *Component) sessionOf(a engine.Actor) engine.Session {
+func (c *Worker) sessionOf(a engine.Actor) engine.Session {
 	if c.shards == nil {
 		return c.session
 	}
@@ -45,7 +45,7 @@ type permitRouter interface {
 }
 
 // acquire asks for a permit for an invocation on an actor.
-func (c *Component) acquire(a engine.Actor, p *engine.Permit, granted func(engine.Grant)) engine.Grant {
+func (c *Worker) acquire(a engine.Actor, p *engine.Permit, granted func(engine.Grant)) engine.Grant {
 	if router, ok := c.session.(permitRouter); ok {
 		return router.AcquireFor(a, p, granted)
 	}

@@ -10,11 +10,11 @@ import (
 )
 
 // history is what the attempts of a step have made so far: calls made once, actions and questions. It begins as the
-// engine's engine.Delivery.Made, and follows the engine's record. Component.mu guards it. A step that has made
+// engine's engine.Delivery.Made, and follows the engine's record. Worker.mu guards it. A step that has made
 // nothing has a nil map.
 type history map[uint64]*made
 
-// made is the newest try of one of these. All its tries have the same ID.Hi.
+// made is the newest attempt of one of these. All its attempts have the same ID.Hi.
 type made struct {
 	engine.Made
 	unreached bool // an earlier attempt has made it, and the present one has not come to it
@@ -34,7 +34,7 @@ func historyOf(list []engine.Made) (h history) {
 	return h
 }
 
-// find returns the newest try of an id, or nil.
+// find returns the newest attempt of an id, or nil.
 func (h history) find(id engine.ID) *made { return h[id.Hi] }
 
 // reach is find for the attempt that comes to the id.
@@ -46,7 +46,7 @@ func (h history) reach(id engine.ID) *made {
 	return m
 }
 
-// note keeps the newest try.
+// note keeps the newest attempt.
 func (h *history) note(m engine.Made) {
 	if *h == nil {
 		*h = history{}
@@ -92,7 +92,7 @@ func (h history) unreached() (ids []engine.ID) {
 }
 
 // renew has the next attempt make anew what has failed, as the engine does after Session.Retry. An action in doubt
-// keeps its key, and counts its tries from the beginning.
+// keeps its key, and counts its action attempts from the beginning.
 func (h history) renew(s *engine.Setback) {
 	unseen := engine.SetOf(s.Unseen)
 	for _, m := range h {
@@ -100,7 +100,7 @@ func (h history) renew(s *engine.Setback) {
 		case m.Note != 0, s.KeepsRefusals && !m.Temporary, unseen[m.ID]:
 		case m.Join:
 			m.Renewed = true
-		case m.Doubt, m.Tries > 0 && m.Result == nil:
+		case m.Doubt, m.Attempts > 0 && m.Result == nil:
 			m.Made = engine.Made{ID: m.ID, Doubt: m.Doubt, Saved: m.Saved, Since: m.Since, KeyLife: m.KeyLife, Unreplied: m.Unreplied, AtMostOnce: m.AtMostOnce, Happened: m.Happened}
 		case m.Failed:
 			m.Made = engine.Made{ID: m.ID.Again(), AtMostOnce: m.AtMostOnce}

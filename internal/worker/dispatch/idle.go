@@ -12,7 +12,7 @@ import (
 // sweeper drops instances that have been idle for their type's IdleAfter, and
 // the oldest idle ones of a type that has more than MaxLive. It sleeps while nothing is
 // idle or waits for a turn.
-func (c *Component) sweeper() {
+func (c *Worker) sweeper() {
 	tick := time.Minute
 	for _, k := range c.types {
 		tick = min(tick, max(k.IdleAfter/4, 10*time.Millisecond))
@@ -46,7 +46,7 @@ func (c *Component) sweeper() {
 
 // sweeperSleeps reports whether there is nothing to look after. Code that makes an actor
 // idle, or a request wait, calls rouseSweeper.
-func (c *Component) sweeperSleeps() bool {
+func (c *Worker) sweeperSleeps() bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.mu.asleep = true
@@ -60,7 +60,7 @@ func (c *Component) sweeperSleeps() bool {
 
 // rouseSweeper wakes the sweeper if it sleeps, and has the time read that it keeps.
 // mu is held.
-func (c *Component) rouseSweeper() {
+func (c *Worker) rouseSweeper() {
 	if c.mu.asleep {
 		c.mu.asleep = false
 		c.coarse.Store(time.Now().UnixNano())
@@ -68,7 +68,7 @@ func (c *Component) rouseSweeper() {
 	}
 }
 
-func (c *Component) wakeSweeper() {
+func (c *Worker) wakeSweeper() {
 	select {
 	case c.sweep <- struct{}{}:
 	default:
@@ -78,7 +78,7 @@ func (c *Component) wakeSweeper() {
 // yieldToSweeper lets the sweeper continue if it has fallen behind. Goroutines that
 // run one call after the other on themselves block nowhere: with many of them the
 // sweeper would have a turn every few hundred milliseconds, and MaxLive be no limit.
-func (c *Component) yieldToSweeper() {
+func (c *Worker) yieldToSweeper() {
 	if c.crowded.Load() {
 		runtime.Gosched()
 	}
@@ -89,7 +89,7 @@ const sweptAtOnce = 256
 
 // sweepSome deactivates a batch, so that the lock is held for short. It
 // reports whether there is more to do.
-func (c *Component) sweepSome() bool {
+func (c *Worker) sweepSome() bool {
 	c.mu.Lock()
 	var halved *hosted // else each further run of a workflow would wake the sweeper, and cost a message
 	gone, instances := c.takeIdle(sweptAtOnce, func(k *hosted, a *actor) bool {
@@ -110,8 +110,8 @@ func (c *Component) sweepSome() bool {
 
 // release ends the placement of deactivated actors for which no request has come meanwhile.
 // A request that comes now begins after the release. If it ended before, the engine would
-// accept the release, and this component would keep an instance of an actor that may move.
-func (c *Component) release(gone []*actor) {
+// accept the release, and this worker would keep an instance of an actor that may move.
+func (c *Worker) release(gone []*actor) {
 	var ids []engine.Actor
 	c.mu.Lock()
 	c.mu.retiring = nil
@@ -134,7 +134,7 @@ func (c *Component) release(gone []*actor) {
 }
 
 // takeIdle takes up to n idle actors out of the table, oldest first, and retires their instances. mu is held.
-func (c *Component) takeIdle(n int, ripe func(*hosted, *actor) bool) (gone []*actor, instances []outOfUse) {
+func (c *Worker) takeIdle(n int, ripe func(*hosted, *actor) bool) (gone []*actor, instances []outOfUse) {
 	for _, k := range c.types {
 		for a := k.oldest; a != nil && len(gone) < n && ripe(k, a); a = k.oldest {
 			k.removeIdle(a)
@@ -146,7 +146,7 @@ func (c *Component) takeIdle(n int, ripe func(*hosted, *actor) bool) (gone []*ac
 }
 
 // Live lists the ids of a type's actors that are in memory here, in byte order.
-func (c *Component) Live(typ string) (ids []string) {
+func (c *Worker) Live(typ string) (ids []string) {
 	c = c.newest.Load()
 	c.mu.Lock()
 	for a := range c.mu.actors.All {

@@ -8,7 +8,7 @@ import (
 
 // runInline runs the steps of an invocation on the goroutine of its waiting caller. The
 // following requests get a runner.
-func (c *Component) runInline(e *entry) {
+func (c *Worker) runInline(e *entry) {
 	c.inline.now.Add(1)
 	defer c.inline.leave()
 	id := e.d.Request.ID

@@ -12,7 +12,7 @@ import (
 // The first release derived the id from the key alone. Its data have the origin 0, and while
 // they keep such an invocation for the same actor, the key leads to it. After a tail call the
 // first actor is not known here: the engine then compares the requests, and refuses another one.
-func (c *Component) keyID(ctx context.Context, to engine.Actor, key string) (engine.ID, error) {
+func (c *Worker) keyID(ctx context.Context, to engine.Actor, key string) (engine.ID, error) {
 	origin := c.session.Origin()
 	id := origin.KeyID(to, key)
 	if origin != 0 {

@@ -13,9 +13,9 @@ import (
 )
 
 // An action in doubt relies on its provider to remember the idempotency key. This file knows the age of that key, and stops the action
-// when package fate allows no further try.
+// when package fate allows no further attempt.
 
-// inheritDoubt examines the doubt that earlier attempts have left, before the first try of this attempt.
+// inheritDoubt examines the doubt that earlier attempts have left, before the first action attempt of this attempt.
 func (a *Action) inheritDoubt() {
 	attempt := a.attempt
 	if !a.doubt {
@@ -67,7 +67,7 @@ func (a *Action) notePlace() {
 	}
 }
 
-// firstUse returns the earliest time at which the key may have been sent, once a try has begun.
+// firstUse returns the earliest time at which the key may have been sent, once an attempt has begun.
 func (a *Action) firstUse() time.Time {
 	a.since = cmp.Or(a.since, a.began)
 	return a.since
@@ -107,7 +107,7 @@ func (attempt *Attempt) markAging(f *engine.Failure) *engine.Failure {
 	}))
 }
 
-// checkKey is called right before a try. It parks the invocation if an operator wants to settle the action, or if the key is too old.
+// checkKey is called right before an attempt. It parks the invocation if an operator wants to settle the action, or if the key is too old.
 func (a *Action) checkKey() error {
 	switch {
 	case !a.doubt:
@@ -138,7 +138,7 @@ func (attempt *Attempt) awaitingSettlement(why *engine.Failure) *engine.Failure 
 	return why.AwaitingSettlement("")
 }
 
-// isHeld reports whether the action is engine.HeldForSettle, on record or by Component.TryNow.
+// isHeld reports whether the action is engine.HeldForSettle, on record or by Worker.TryNow.
 func (a *Action) isHeld() bool {
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()
@@ -146,7 +146,7 @@ func (a *Action) isHeld() bool {
 	return a.failed.Unexpected == engine.HeldForSettle || m != nil && m.held
 }
 
-// renewKey gives the action its next key, since the present one is known to have no effect. It returns when the next try may run.
+// renewKey gives the action its next key, since the present one is known to have no effect. It returns when the next attempt may run.
 func (a *Action) renewKey(ctx context.Context, cause *engine.Failure) error {
 	attempt, old := a.attempt, a.id
 	a.free()
@@ -170,14 +170,14 @@ func (a *Action) renewKey(ctx context.Context, cause *engine.Failure) error {
 	return a.begin(ctx, a.undo, time.Time{})
 }
 
-// ClosesKey reports whether a transaction that is refused in the present try has to close its key, since an earlier try may still commit.
+// ClosesKey reports whether a transaction that is refused in the present attempt has to close its key, since an earlier attempt may still commit.
 func (a *Action) ClosesKey() bool {
 	return a.isTransaction && a.doubt
 }
 
 type closingKey struct{}
 
-// WithClosing returns the context of a try for which ClosesKey is true. The function recognizes the refusals of the application.
+// WithClosing returns the context of an attempt for which ClosesKey is true. The function recognizes the refusals of the application.
 func WithClosing(ctx context.Context, isDeclared func(error) bool) context.Context {
 	return context.WithValue(ctx, closingKey{}, isDeclared)
 }

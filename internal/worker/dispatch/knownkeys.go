@@ -2,8 +2,8 @@ package dispatch
 
 import "github.com/pawl-go/pawl/internal/contract/engine"
 
-// knownKeys has the filters of the keys of maps in one component: the pure part of newkeys.go. It bounds their memory.
-// Component.mu guards it.
+// knownKeys has the filters of the keys of maps in one worker: the pure part of newkeys.go. It bounds their memory.
+// Worker.mu guards it.
 type knownKeys struct {
 	byActor map[*actor]map[string]*knownMap
 	free    int // bytes of the budget
@@ -51,10 +51,10 @@ func (m *knownMap) lacks(key string) bool {
 }
 
 // find returns nil for a map that is not known.
-func (k *knownKeys) find(a *actor, cell string) *knownMap { return k.byActor[a][cell] }
+func (k *knownKeys) find(a *actor, field string) *knownMap { return k.byActor[a][field] }
 
 // begin returns a knownMap whose scan is to begin, or nil if there is no room.
-func (k *knownKeys) begin(a *actor, cell string) *knownMap {
+func (k *knownKeys) begin(a *actor, field string) *knownMap {
 	if !k.reserve(a, knownMapBytes) {
 		return nil
 	}
@@ -62,7 +62,7 @@ func (k *knownKeys) begin(a *actor, cell string) *knownMap {
 		k.byActor[a] = map[string]*knownMap{}
 	}
 	m := &knownMap{of: a, limit: firstKeysPage}
-	k.byActor[a][cell] = m
+	k.byActor[a][field] = m
 	return m
 }
 
@@ -106,18 +106,18 @@ func (k *knownKeys) giveUp(m *knownMap) {
 	*m = knownMap{scan: unscanned}
 }
 
-func (k *knownKeys) forgetMap(a *actor, cell string) {
-	k.giveUp(k.byActor[a][cell])
+func (k *knownKeys) forgetMap(a *actor, field string) {
+	k.giveUp(k.byActor[a][field])
 	k.free += knownMapBytes
-	if delete(k.byActor[a], cell); len(k.byActor[a]) == 0 {
+	if delete(k.byActor[a], field); len(k.byActor[a]) == 0 {
 		delete(k.byActor, a)
 	}
 }
 
 // forget drops all that is known of an actor: it leaves, or something else than its attempts here may have written its state.
 func (k *knownKeys) forget(a *actor) {
-	for cell := range k.byActor[a] {
-		k.forgetMap(a, cell)
+	for field := range k.byActor[a] {
+		k.forgetMap(a, field)
 	}
 }
 
@@ -127,22 +127,22 @@ func (k *knownKeys) noteWrites(a *actor, writes []engine.Write) {
 		return
 	}
 	for i := range writes {
-		switch w, m := &writes[i], k.find(a, writes[i].Cell); {
+		switch w, m := &writes[i], k.find(a, writes[i].Field); {
 		case m == nil || !w.InMap:
 		case w.Op == engine.Put:
 			k.add(m, w.Entry)
 		case w.Op == engine.Clear && (m.scan == unscanned || m.filter.keys >= leastWornKeys):
-			k.forgetMap(a, w.Cell)
+			k.forgetMap(a, w.Field)
 		case w.Op == engine.Delete:
 			if m.deletes++; m.filter.keys >= leastWornKeys && m.deletes > m.filter.keys/2 {
-				k.forgetMap(a, w.Cell)
+				k.forgetMap(a, w.Field)
 			}
 		}
 	}
 }
 
 // notePage takes the answer to the scan of m that asked for limit entries, beginning with from.
-func (k *knownKeys) notePage(m *knownMap, from string, limit int, page []engine.Cell) {
+func (k *knownKeys) notePage(m *knownMap, from string, limit int, page []engine.Field) {
 	if m.scan != scanning || m.next != from { // it was dropped meanwhile, or another branch of the method was first
 		return
 	}

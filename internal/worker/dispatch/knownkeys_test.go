@@ -9,7 +9,7 @@ import (
 
 func entryWrites(op engine.WriteOp, from, to int) (writes []engine.Write) {
 	for n := from; n < to; n++ {
-		writes = append(writes, engine.Write{Op: op, Key: engine.Key{Cell: "seen", Entry: fmt.Sprint(n), InMap: true}})
+		writes = append(writes, engine.Write{Op: op, Key: engine.Key{Field: "seen", Entry: fmt.Sprint(n), InMap: true}})
 	}
 	return writes
 }
@@ -46,7 +46,7 @@ func TestAFilterHasEachKeyAndFewOthers(t *testing.T) {
 func TestAnUnfinishedScanAnswersOnlyBelowItsPosition(t *testing.T) {
 	k := newKnownKeys(knownKeysBudget)
 	m := k.begin(&actor{}, "seen")
-	k.notePage(m, "", 2, []engine.Cell{{Key: engine.Key{Entry: "b"}}, {Key: engine.Key{Entry: "d"}}})
+	k.notePage(m, "", 2, []engine.Field{{Key: engine.Key{Entry: "b"}}, {Key: engine.Key{Entry: "d"}}})
 	for key, want := range map[string]bool{"a": true, "c": true, "d": false, "d\x00": false, "e": false} {
 		if m.lacks(key) != want {
 			t.Errorf("lacks(%q) is not %v", key, want)

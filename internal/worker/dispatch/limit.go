@@ -38,10 +38,10 @@ func (t *Type) LimitRuns(l engine.Limit) error {
 //
 // A nil seat is that of a method without a limit.
 type seat struct {
-	c       *Component
+	c       *Worker
 	actor   *actor
 	first   engine.Permit // with which the attempt begins
-	granted bool          // first has waited, and is granted; guarded by Component.mu
+	granted bool          // first has waited, and is granted; guarded by Worker.mu
 
 	mu     sync.Mutex
 	permit *engine.Permit // held, or asked for; nil for none
@@ -53,7 +53,7 @@ type seat struct {
 // admit returns the seat of a claimed entry whose method has a limit. If the entry has to wait,
 // admit ends the claim, and returns the next entry for this goroutine. A request so waits without
 // a goroutine and without an attempt, and can be cancelled or moved at once.
-func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
+func (c *Worker) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 	if s = e.seat; s != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()
@@ -87,7 +87,7 @@ func (c *Component) admit(e *entry, l *engine.Limit) (s *seat, next *entry) {
 }
 
 // admitted lets an entry begin whose permit is granted.
-func (c *Component) admitted(e *entry, s *seat) {
+func (c *Worker) admitted(e *entry, s *seat) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if s.granted = true; e.seat != s || c.mu.stopped {
@@ -99,7 +99,7 @@ func (c *Component) admitted(e *entry, s *seat) {
 
 // freeIfHindered frees a granted permit if something else keeps its entry from beginning. The entry asks
 // again later. mu is held.
-func (c *Component) freeIfHindered(e *entry, s *seat) {
+func (c *Worker) freeIfHindered(e *entry, s *seat) {
 	if s.granted && !e.claimed() && !c.mu.stopped {
 		e.seat = nil
 		c.wg.Go(s.close)
@@ -107,7 +107,7 @@ func (c *Component) freeIfHindered(e *entry, s *seat) {
 }
 
 // withdraw frees the seat of a claimed entry that does not begin.
-func (c *Component) withdraw(e *entry) {
+func (c *Worker) withdraw(e *entry) {
 	c.mu.Lock()
 	s := e.seat
 	e.seat = nil
@@ -115,7 +115,7 @@ func (c *Component) withdraw(e *entry) {
 	s.close()
 }
 
-// leave frees the permit before a wait. Component.mu is not held.
+// leave frees the permit before a wait. Worker.mu is not held.
 func (s *seat) leave() {
 	if s != nil {
 		s.free(func() { s.away++ })

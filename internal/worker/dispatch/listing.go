@@ -20,7 +20,7 @@ type Resuming interface {
 }
 
 // sendOutside records the effects of a caller outside of methods.
-func (c *Component) sendOutside(ctx context.Context, e *engine.Effects) (engine.Position, error) {
+func (c *Worker) sendOutside(ctx context.Context, e *engine.Effects) (engine.Position, error) {
 	if c.resuming != nil {
 		return c.resuming.SendWithin(ctx, e)
 	}
@@ -29,7 +29,7 @@ func (c *Component) sendOutside(ctx context.Context, e *engine.Effects) (engine.
 
 // attachOutside makes the session wait for p. If there is no server until ctx ends, that is
 // left to p.await.
-func (c *Component) attachOutside(ctx context.Context, p *Wait) error {
+func (c *Worker) attachOutside(ctx context.Context, p *Wait) error {
 	if c.resuming == nil {
 		return c.session.Attach(p.id)
 	}
@@ -84,7 +84,7 @@ func (h handler) ListShard(here func(engine.Actor) bool, take func([]engine.List
 	take(actors, waits)
 }
 
-// listed describes the actor for the next server. Component.mu is held.
+// listed describes the actor for the next server. Worker.mu is held.
 func (a *actor) listed() engine.ListedActor {
 	l := engine.ListedActor{Actor: a.Actor(), Token: a.token, Paused: a.paused}
 	if a.box == nil {

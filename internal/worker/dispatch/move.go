@@ -9,13 +9,13 @@ import (
 
 // After a roll-back or a bar, and in a drain, the engine asks for the busy actors that belong elsewhere. Such an actor is misplaced, and its attempt
 // leaves memory as soon as it only waits: a run is suspended and wakes at once, and a method rests, after which the actor is given back
-// (giveback.go). No try is cut off, and a method stays if its next attempt would repeat something. See decision 207.
+// (giveback.go). No action attempt is cut off, and a method stays if its next attempt would repeat something. See decision 207.
 
-// mostHoldForMove bounds the time for which an attempt puts off its retries in order to move, since a running try may depend on such a retry.
+// mostHoldForMove bounds the time for which an attempt puts off its retries in order to move, since a running action attempt may depend on such a retry.
 const mostHoldForMove = time.Minute
 
 // Move implements engine.Handler.
-func (c *Component) Move(id engine.Actor) {
+func (c *Worker) Move(id engine.Actor) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	a := c.mu.actors.Get(id)
@@ -27,7 +27,7 @@ func (c *Component) Move(id engine.Actor) {
 }
 
 // misplace notes that the engine wants a busy actor elsewhere. mu is held.
-func (c *Component) misplace(a *actor) {
+func (c *Worker) misplace(a *actor) {
 	if a.misplaced {
 		return
 	}
@@ -42,7 +42,7 @@ func (c *Component) misplace(a *actor) {
 	}
 }
 
-// moves reports whether the attempt is to leave memory at its next wait. A drain halts the attempt instead (drainmove.go). Component.mu is held, as
+// moves reports whether the attempt is to leave memory at its next wait. A drain halts the attempt instead (drainmove.go). Worker.mu is held, as
 // for the two functions that follow.
 func (attempt *Attempt) moves() bool { return attempt.isWantedElsewhere() && !attempt.c.mu.draining }
 
@@ -64,7 +64,7 @@ func (attempt *Attempt) leaveIfMisplaced() {
 	}
 }
 
-// awaitMove puts off a retry that is due, so that an attempt also moves if its waits are short, or its tries overlap. It returns an error
+// awaitMove puts off a retry that is due, so that an attempt also moves if its waits are short, or its action attempts overlap. It returns an error
 // if the attempt has ended.
 func (a *Action) awaitMove(ctx context.Context) error {
 	attempt, g := a.attempt, a.attempt.progress.Load()
@@ -81,7 +81,7 @@ func (a *Action) awaitMove(ctx context.Context) error {
 	return a.sleepUntil(ctx, until, false)
 }
 
-// holdsRetries reports whether awaitMove puts retries off. Component.mu is held.
+// holdsRetries reports whether awaitMove puts retries off. Worker.mu is held.
 func (attempt *Attempt) holdsRetries() bool {
 	return time.Until(attempt.progress.Load().holdsUntil) > 0
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // With an engine in another process, a read of a map takes two round trips: it waits for the posted outcomes (post.go), and then asks.
-// A busy actor that drops duplicates would pay that for each request, only to hear that the key is new. So its component keeps a filter
+// A busy actor that drops duplicates would pay that for each request, only to hear that the key is new. So its worker keeps a filter
 // of the keys that the map may have (knownkeys.go), and answers by itself if a key is not among them.
 //
 // The filter never lacks a key of the map, because
@@ -17,7 +17,7 @@ import (
 //   - a scan adds the keys that were there before, and it waits for the posted outcomes as any read does, and
 //   - any other write comes with Handler.Forget or with a new placement, both of which drop the filter.
 //
-// It is therefore as current as the flat cells of the instance. A further key in the filter only costs the round trips, so an outcome
+// It is therefore as current as the flat durable fields of the instance. A further key in the filter only costs the round trips, so an outcome
 // that the engine refuses needs no correction.
 
 // isNewKey reports whether the actor's map is known to lack an entry, also with the outcomes that are posted.
@@ -27,10 +27,10 @@ func (attempt *Attempt) isNewKey(k engine.Key) bool {
 		return false
 	}
 	c.mu.Lock()
-	isNew := c.mu.known.find(attempt.e.actor, k.Cell).lacks(k.Entry)
+	isNew := c.mu.known.find(attempt.e.actor, k.Field).lacks(k.Entry)
 	c.mu.Unlock()
 	if isNew && c.trace != nil { // an edit whose Forget is still on its way is newer than the request
-		attempt.traceCells(trace.Read, min(c.since(), attempt.e.d.At), []trace.Cell{k.Traced()})
+		attempt.traceFields(trace.Read, min(c.since(), attempt.e.d.At), []trace.Field{k.Traced()})
 	}
 	return isNew
 }
@@ -43,9 +43,9 @@ func (attempt *Attempt) learnKeys(ctx context.Context, k engine.Key) {
 		return
 	}
 	c.mu.Lock()
-	m := c.mu.known.find(a, k.Cell)
+	m := c.mu.known.find(a, k.Field)
 	if m == nil && a.box != nil && a.box.line.Len() > 1 && !a.leaving {
-		m = c.mu.known.begin(a, k.Cell)
+		m = c.mu.known.begin(a, k.Field)
 	}
 	if m == nil || m.scan != scanning {
 		c.mu.Unlock()
@@ -53,7 +53,7 @@ func (attempt *Attempt) learnKeys(ctx context.Context, k engine.Key) {
 	}
 	from, limit := m.next, m.limit
 	c.mu.Unlock()
-	if page, err := attempt.Scan(ctx, k.Cell, from, limit); err == nil { // else the next read tries that page again
+	if page, err := attempt.Scan(ctx, k.Field, from, limit); err == nil { // else the next read tries that page again
 		c.mu.Lock()
 		defer c.mu.Unlock()
 		c.mu.known.notePage(m, from, limit, page)

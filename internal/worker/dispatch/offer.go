@@ -23,7 +23,7 @@ type Offer struct {
 }
 
 // effectsOfOffer checks an offer, and returns its effects. The labels are those of a start.
-func (c *Component) effectsOfOffer(ctx context.Context, o *Offer, labels engine.Labels) (engine.Effects, error) {
+func (c *Worker) effectsOfOffer(ctx context.Context, o *Offer, labels engine.Labels) (engine.Effects, error) {
 	e := engine.Effects{Offers: []engine.Offer{o.Offer}}
 	// stored text: a workflow can catch this error and pass its text to a step, and each replay builds the text again
 	err := cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit))
@@ -42,7 +42,7 @@ func (c *Component) effectsOfOffer(ctx context.Context, o *Offer, labels engine.
 }
 
 // Offer makes an offer from outside of methods, and returns when that is committed.
-func (c *Component) Offer(ctx context.Context, o Offer) error {
+func (c *Worker) Offer(ctx context.Context, o Offer) error {
 	committed, err := c.SendOffer(ctx, o)
 	if err != nil {
 		return err
@@ -51,7 +51,7 @@ func (c *Component) Offer(ctx context.Context, o Offer) error {
 }
 
 // SendOffer is Offer up to the record. The function that it returns waits for the commit.
-func (c *Component) SendOffer(ctx context.Context, o Offer) (committed func(context.Context) error, err error) {
+func (c *Worker) SendOffer(ctx context.Context, o Offer) (committed func(context.Context) error, err error) {
 	n, err := c.present(ctx)
 	for err == nil {
 		var at engine.Position
@@ -76,7 +76,7 @@ func (c *Component) SendOffer(ctx context.Context, o Offer) (committed func(cont
 }
 
 // offered waits for the commit of an offer. If the session ends first, one with a key is made again.
-func (c *Component) offered(ctx context.Context, o Offer, at engine.Position) error {
+func (c *Worker) offered(ctx context.Context, o Offer, at engine.Position) error {
 	err := c.commit(ctx, at)
 	if errors.Is(err, engine.ErrFenced) && o.Key != "" {
 		if next, gone := c.after(ctx); gone == nil {

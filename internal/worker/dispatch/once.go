@@ -11,7 +11,7 @@ import (
 
 // once gives a request that is made once its id: the same in every attempt of the step,
 // so that a retry finds the outcome. If that was an error, and the code has asked for
-// another attempt, it is that of the next try.
+// another attempt, it is that of the next action attempt.
 func (attempt *Attempt) once(p *Wait, call *Call) error {
 	r, known := attempt.req, true
 	if call.Once == "" && (!r.Once || !p.req.Nested()) {
@@ -67,7 +67,7 @@ func KeyRoot(r *engine.Request) engine.ID {
 // releasedKeysMessage marks the cause of such a failure whose detail lists the keys.
 const releasedKeysMessage = "an action of the call may have happened"
 
-// releasedKeys returns the keys that the last repetition of the call has listed, by releasedPlace. Component.mu is held.
+// releasedKeys returns the keys that the last repetition of the call has listed, by releasedPlace. Worker.mu is held.
 func (attempt *Attempt) releasedKeys() map[string]engine.ID {
 	keys := map[string]engine.ID{}
 	if m := attempt.e.history.find(attempt.req.ID); m != nil && m.Result != nil && m.Result.Failure != nil {
@@ -94,7 +94,7 @@ func (attempt *Attempt) releasedKey(action string) (engine.Made, bool) {
 	if r.KeyScope == 0 {
 		return engine.Made{}, false
 	}
-	own := engine.ActionID(r.Scope(), r.Step, action) // a component of format 40 may have run an earlier attempt
+	own := engine.ActionID(r.Scope(), r.Step, action) // a worker of format 40 may have run an earlier attempt
 	return engine.Made{ID: own}, attempt.e.history.find(own) != nil
 }
 

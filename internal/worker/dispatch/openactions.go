@@ -84,7 +84,7 @@ func (s *ActionScope) end(cause error) {
 	}
 }
 
-// Returned returns ErrEnded if the method has returned, so that no try of an action may begin.
+// Returned returns ErrEnded if the method has returned, so that no attempt of an action may begin.
 func (attempt *Attempt) Returned() error {
 	if !attempt.open.returned.Load() {
 		return nil

@@ -9,7 +9,7 @@ import (
 // A run that passes on the error parked is parked too, and the engine lets it continue together with the callee. The methods between
 // them fail. The SDKs pass on only the code and the message of an error, so the error of such a method gets the ids of its parked callees here.
 
-// noteParkedCall is called with each answer to a nested call. Component.mu is held.
+// noteParkedCall is called with each answer to a nested call. Worker.mu is held.
 func (attempt *Attempt) noteParkedCall(p *Wait) {
 	if attempt.run == nil && p.resp.Outcome.Failure.PassesParked() {
 		g := attempt.progressing()

@@ -9,7 +9,7 @@ import "github.com/pawl-go/pawl/internal/contract/engine"
 
 // goesAhead reports whether e may begin while outcomes of its actor are not answered: a
 // first attempt on the instance that there is. A firing waits, since such an outcome may remove it.
-// Component.mu is held.
+// Worker.mu is held.
 func (e *entry) goesAhead() bool {
 	a := e.actor
 	m := a.typ.method(e.d.Request)
@@ -19,7 +19,7 @@ func (e *entry) goesAhead() bool {
 
 // post sends an outcome that need not be waited for, and gives the turn on. Else it returns
 // when all that the attempt rests on is answered. Over says that the attempt has ended.
-func (c *Component) post(attempt *Attempt, v verdict) (next *entry, over bool) {
+func (c *Worker) post(attempt *Attempt, v verdict) (next *entry, over bool) {
 	e, o := attempt.e, v.Outcome
 	var draft engine.Draft
 	if c.mayPost(e) && !v.spoils && (o.Tail == nil || !o.Tail.InPlace) {
@@ -52,7 +52,7 @@ func (c *Component) post(attempt *Attempt, v verdict) (next *entry, over bool) {
 // mayPost reports whether the outcome of e need not be waited for. The outcome is waited
 // for after a retry, for a while after a loss, if calls are nested in e, and if e has
 // undos.
-func (c *Component) mayPost(e *entry) bool {
+func (c *Worker) mayPost(e *entry) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	m := e.actor.box
@@ -68,9 +68,9 @@ func (c *Component) mayPost(e *entry) bool {
 }
 
 // wait returns when fewer than room outcomes of e's actor are not answered, or the
-// component has ended. It reports whether e's attempt still counts. Component.mu is held,
+// worker has ended. It reports whether e's attempt still counts. Worker.mu is held,
 // and given up meanwhile.
-func (c *Component) wait(e *entry, room int) bool {
+func (c *Worker) wait(e *entry, room int) bool {
 	for p := &e.actor.box.posts; e.post != void && len(p.unanswered) >= room && !c.mu.stopped; {
 		if p.settled == nil {
 			p.settled = make(chan struct{})
@@ -104,7 +104,7 @@ func (attempt *Attempt) confirm() error {
 // answered takes the answer to a posted outcome. One that was refused is sent again when
 // the requests before it have ended, and then waited for; one that rests on it is run
 // again.
-func (c *Component) answered(attempt *Attempt, v verdict, answer engine.Answer) {
+func (c *Worker) answered(attempt *Attempt, v verdict, answer engine.Answer) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.stopped {
@@ -127,7 +127,7 @@ func (c *Component) answered(attempt *Attempt, v verdict, answer engine.Answer) 
 }
 
 // recall abandons the attempts of an actor that depend on unanswered outcomes. mu is held.
-func (c *Component) recall(a *actor) {
+func (c *Worker) recall(a *actor) {
 	a.box.recall()
 	for h := range a.box.line.Held {
 		if attempt := h.inv.Load(); h.post == void && attempt != nil {
@@ -138,7 +138,7 @@ func (c *Component) recall(a *actor) {
 }
 
 // undone ends an attempt that has begun on a refused outcome: it is run again.
-func (c *Component) undone(attempt *Attempt) *entry {
+func (c *Worker) undone(attempt *Attempt) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.trace != nil {
@@ -148,7 +148,7 @@ func (c *Component) undone(attempt *Attempt) *entry {
 }
 
 // unclaim lets a claimed entry wait again, and returns the next one for this goroutine. mu is held.
-func (c *Component) unclaim(e *entry) *entry {
+func (c *Worker) unclaim(e *entry) *entry {
 	e.phase, e.post = waiting, 0
 	e.inv.Store(nil)
 	e.actor.box.yield(e)
@@ -160,7 +160,7 @@ func (c *Component) unclaim(e *entry) *entry {
 }
 
 // goOn resumes the work that waited for answers. mu is held.
-func (c *Component) goOn(a *actor) {
+func (c *Worker) goOn(a *actor) {
 	c.restore(a)
 	c.settleDown(a)
 	c.schedule(a)
@@ -168,7 +168,7 @@ func (c *Component) goOn(a *actor) {
 }
 
 // restore ends the recall of an actor if it can. mu is held.
-func (c *Component) restore(a *actor) {
+func (c *Worker) restore(a *actor) {
 	if a.box.restore() {
 		a.stale.Store(true)
 		c.drop(a)

@@ -44,7 +44,7 @@ func (p *posts) find(r *engine.Request) *entry {
 	return nil
 }
 
-// lost notes a request whose attempt was lost with its component. The engine charges the
+// lost notes a request whose attempt was lost with its worker. The engine charges the
 // loss to the first request without an outcome, but any later one may have crashed the
 // process. So the next outcomes are waited for one by one, and a further loss is charged
 // correctly.

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// This is the protocol of posted outcomes between a component and the server of its
+// This is the protocol of posted outcomes between a worker and the server of its
 // engine, with the mailbox as it is: one actor, a few requests, and in every order what
 // may come between. An actor's state is the list of the requests that it has handled.
 
@@ -28,7 +28,7 @@ const (
 	runsAgain     postFault = "a recall ends before all outcomes are answered"
 )
 
-// postFrame goes from the component to the server.
+// postFrame goes from the worker to the server.
 type postFrame struct {
 	kind  string // post, finish, begin (with load), call, ack
 	id    int
@@ -36,7 +36,7 @@ type postFrame struct {
 	upon  bool
 }
 
-// postEvent goes from the server to the component.
+// postEvent goes from the server to the worker.
 type postEvent struct {
 	kind  string // deliver, answer, reply, forget, cancel
 	id    int
@@ -53,19 +53,19 @@ type postWalk struct {
 	n     int
 
 	// The server.
-	flow      []int
-	recorded  []int
-	state     []int
-	cut       bool
-	unseen    int // outcomes since the operator's write that have not seen it
-	refusals  int // left: a full disk
-	forces    int // left: an operator ends a request by force
-	writes    int // left: an operator writes state
-	deaths    int // left
-	toServer  []postFrame
-	component []postEvent
+	flow     []int
+	recorded []int
+	state    []int
+	cut      bool
+	unseen   int // outcomes since the operator's write that have not seen it
+	refusals int // left: a full disk
+	forces   int // left: an operator ends a request by force
+	writes   int // left: an operator writes state
+	deaths   int // left
+	toServer []postFrame
+	worker   []postEvent
 
-	// The component.
+	// The worker.
 	box     *mailbox
 	all     map[int]*entry
 	mem     []int // of the instance
@@ -89,13 +89,13 @@ func newPostWalk(n int, fault postFault) *postWalk {
 	return w
 }
 
-// join is a component that is given all that is pending.
+// join is a worker that is given all that is pending.
 func (w *postWalk) join() {
 	w.box, w.all, w.again = &mailbox{}, map[int]*entry{}, map[int][]int{}
 	w.mem, w.live, w.stale, w.run, w.wrote, w.waiting, w.called = nil, false, false, nil, nil, "", false
-	w.toServer, w.component, w.cut = nil, nil, false
+	w.toServer, w.worker, w.cut = nil, nil, false
 	for _, id := range w.flow {
-		w.component = append(slices.Clone(w.component), postEvent{kind: "deliver", id: id})
+		w.worker = append(slices.Clone(w.worker), postEvent{kind: "deliver", id: id})
 	}
 }
 
@@ -126,17 +126,17 @@ func (w *postWalk) steps() (all []postStep) {
 		can(w.forces > 0, fmt.Sprintf("operator ends %d", id), func() {
 			w.forces--
 			w.flow = slices.DeleteFunc(slices.Clone(w.flow), func(x int) bool { return x == id })
-			w.component = append(slices.Clone(w.component), postEvent{kind: "cancel", id: id})
+			w.worker = append(slices.Clone(w.worker), postEvent{kind: "cancel", id: id})
 		})
 	}
 	can(w.writes > 0, "operator writes", func() {
 		w.writes--
 		w.state = append(slices.Clone(w.state), fromOutside)
 		w.cut = w.cut || w.fault != acceptsStale
-		w.component = append(slices.Clone(w.component), postEvent{kind: "forget"})
+		w.worker = append(slices.Clone(w.worker), postEvent{kind: "forget"})
 	})
 	can(w.deaths > 0, "component dies", func() { w.deaths--; w.join() })
-	can(len(w.component) > 0, "component takes", w.take)
+	can(len(w.worker) > 0, "component takes", w.take)
 	can(w.run == nil, "component begins", w.begin)
 	can(w.run != nil && w.waiting == "" && !w.called && (w.confirmed() || w.fault == callsAhead), "method calls", func() {
 		w.called, w.waiting = true, "call"
@@ -158,7 +158,7 @@ func (w *postWalk) serve(full bool) {
 	f := w.toServer[0]
 	w.toServer = w.toServer[1:]
 	reply := func(kind string, ok bool) {
-		w.component = append(slices.Clone(w.component), postEvent{kind: kind, id: f.id, ok: ok, state: w.state})
+		w.worker = append(slices.Clone(w.worker), postEvent{kind: kind, id: f.id, ok: ok, state: w.state})
 	}
 	pending := slices.Contains(w.flow, f.id)
 	switch f.kind {
@@ -169,7 +169,7 @@ func (w *postWalk) serve(full bool) {
 			rests := f.upon && w.cut
 			w.cut = w.cut || w.fault != acceptsAll
 			reply("answer", false)
-			w.component[len(w.component)-1].rests = rests
+			w.worker[len(w.worker)-1].rests = rests
 			return
 		}
 		w.record(f)
@@ -206,10 +206,10 @@ func (w *postWalk) record(f postFrame) {
 	w.state, w.flow, w.recorded = append(slices.Clone(w.state), f.id), w.flow[1:], append(slices.Clone(w.recorded), f.id)
 }
 
-// take takes an event at the component.
+// take takes an event at the worker.
 func (w *postWalk) take() {
-	e := w.component[0]
-	w.component = w.component[1:]
+	e := w.worker[0]
+	w.worker = w.worker[1:]
 	switch e.kind {
 	case "deliver":
 		x := testEntry(uint64(e.id), nil)
@@ -362,7 +362,7 @@ func (w *postWalk) key() string {
 		}
 		b.WriteByte('|')
 	}
-	fmt.Fprint(&b, w.flow, w.recorded, w.state, w.cut, w.unseen, w.refusals, w.forces, w.writes, w.deaths, w.toServer, w.component,
+	fmt.Fprint(&b, w.flow, w.recorded, w.state, w.cut, w.unseen, w.refusals, w.forces, w.writes, w.deaths, w.toServer, w.worker,
 		w.mem, w.live, w.stale, w.again, w.wrote, w.waiting, w.called, w.box.posts.recalled)
 	list(slices.Collect(w.box.line.All))
 	list(w.box.posts.unanswered)
@@ -375,7 +375,7 @@ func (w *postWalk) key() string {
 
 // settled checks a state in which nothing more happens of itself.
 func (w *postWalk) settledInto(x *postNode) {
-	if len(w.toServer)+len(w.component) > 0 || w.run != nil {
+	if len(w.toServer)+len(w.worker) > 0 || w.run != nil {
 		return
 	}
 	if w.begin(); w.run == nil && len(w.flow) > 0 {

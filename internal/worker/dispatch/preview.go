@@ -11,8 +11,8 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// previews are the texts that the actions of a component show; internal/spec/live is the model. A preview is a
-// series of pieces, each the name of an action, its try and a text. Bytes that UTF-8 lacks separate them.
+// previews are the texts that the actions of a worker show; internal/spec/live is the model. A preview is a
+// series of pieces, each the name of an action, its attempt and a text. Bytes that UTF-8 lacks separate them.
 // The mutex is taken after all others of the dispatcher.
 type previews struct {
 	used atomic.Bool // an action has shown something
@@ -43,23 +43,23 @@ type shownPart struct {
 
 // showing is the part of an action that decides whether its text counts.
 type showing struct {
-	turn    atomic.Int32 // the number of its tries that have ended in this attempt
+	turn    atomic.Int32 // the number of its action attempts that have ended in this attempt
 	attempt atomic.Int64 // the number of the present one, over all attempts
 	shown   atomic.Bool
 	begun   map[shownIn]string // the first bytes of a character with which a text has ended; guarded by previews.mu
 }
 
-// shownIn is a log during one try of an action.
+// shownIn is a log during one attempt of an action.
 type shownIn struct {
 	log  string
 	turn int
 }
 
-// Turn identifies the present try of the action for Preview. It is 0 for the first one in an attempt.
+// Turn identifies the present attempt of the action for Preview. It is 0 for the first one in an attempt.
 func (a *Action) Turn() int { return int(a.showing.turn.Load()) }
 
-// Preview shows text to the readers of a log of the actor, until the try fails or the attempt ends.
-// It does not block, and drops the text of a try that is over.
+// Preview shows text to the readers of a log of the actor, until the action attempt fails or the attempt ends.
+// It does not block, and drops the text of an action attempt that is over.
 func (a *Action) Preview(turn int, log, text string) {
 	ps, id := &a.attempt.c.previews, a.attempt.req.Actor
 	ps.used.Store(true)
@@ -123,10 +123,10 @@ func (ps *previews) of(id engine.Actor, log string) *preview {
 	return p
 }
 
-// tryChanged notes that a try begins or ends. Only the text of one with a value stays. Component.mu is held.
-func (a *Action) tryChanged(begins bool) {
+// attemptChanged notes that an attempt begins or ends. Only the text of one with a value stays. Worker.mu is held.
+func (a *Action) attemptChanged(begins bool) {
 	if begins {
-		a.showing.attempt.Store(int64(a.failed.Tries) + 1)
+		a.showing.attempt.Store(int64(a.failed.Attempts) + 1)
 		return
 	}
 	if a.showing.turn.Add(1); !a.showing.shown.Load() {

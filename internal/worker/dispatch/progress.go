@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// progress is the state of an attempt that has actions or questions. Component.mu guards it.
+// progress is the state of an attempt that has actions or questions. Worker.mu guards it.
 type progress struct {
 	// named has the actions and questions so far, by ID.Hi. The value is true for a lasting action: see lasting.go.
 	named map[uint64]bool
@@ -36,18 +36,18 @@ type progress struct {
 	open    map[engine.ID]openAction
 	fault   *engine.Failure // why the invocation is parked when its code has returned
 	acting  int             // actions whose code may run
-	waiters []*Action       // that wait for a permit, for their next try, or for the end of a drain
+	waiters []*Action       // that wait for a permit, for their next attempt, or for the end of a drain
 	held    *held           // the place of the attempt while its code waits for room, or in a drain for a slot
 	live    int             // actions between BeginAction and Close
 	asking  int             // waits for answers
 
-	stay      *engine.Stay // the newest word to the engine (workflow_stay.go); nil while the attempt continues
-	telling   bool         // a goroutine sends stay
-	slowTries []*Action    // see slowtries.go
+	stay         *engine.Stay // the newest word to the engine (workflow_stay.go); nil while the attempt continues
+	telling      bool         // a goroutine sends stay
+	slowAttempts []*Action    // see slowattempts.go
 
 	holdsUntil time.Time               // see awaitMove
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
-	awaitsLost bool                    // see awaitLostTries
+	awaitsLost bool                    // see awaitLostAttempts
 	stays      bool                    // see Stay
 	rests      bool                    // see rest.go
 	timeout    atomic.Pointer[timeout] // nil for none
@@ -56,7 +56,7 @@ type progress struct {
 	hasLeftCalls bool // see leaveCallsBehind
 }
 
-// progressing returns the progress of the attempt, which it creates if necessary. Component.mu is held.
+// progressing returns the progress of the attempt, which it creates if necessary. Worker.mu is held.
 func (attempt *Attempt) progressing() *progress {
 	g := attempt.progress.Load()
 	if g == nil {
@@ -66,7 +66,7 @@ func (attempt *Attempt) progressing() *progress {
 	return g
 }
 
-// name checks the name of an action or question. It returns the newest try of m, which is the first.
+// name checks the name of an action or question. It returns the newest attempt of m, which is the first.
 func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, error) {
 	if err := cmp.Or(attempt.writable("have "+what+"s"), engine.CheckName("name of the "+what, name, engine.KeyLimit)); err != nil {
 		return m, err
@@ -105,7 +105,7 @@ func (attempt *Attempt) overruled() error {
 	return attempt.errorf(engine.ErrCanceled, "an operator has ended the invocation")
 }
 
-// interrupt ends the pauses of an attempt that is cancelled, or that an operator has ended. Component.mu is held.
+// interrupt ends the pauses of an attempt that is cancelled, or that an operator has ended. Worker.mu is held.
 func (attempt *Attempt) interrupt() {
 	if g := attempt.progress.Load(); g != nil {
 		select {
@@ -139,7 +139,7 @@ func pause[T any](ctx context.Context, attempt *Attempt, until <-chan T, shielde
 }
 
 // idly calls wait, during which the goroutine of a method of a does not count as running.
-func (c *Component) idly(a *actor, wait func()) {
+func (c *Worker) idly(a *actor, wait func()) {
 	c.mu.Lock()
 	c.endExtra(a)
 	c.freeSlot()
@@ -175,7 +175,7 @@ func (attempt *Attempt) cleansUp() bool {
 
 // addUndo puts the first step of an undo into the line, as engine.Undo describes. A caller in
 // which it is nested does not end, or begin again, before it. mu is held.
-func (c *Component) addUndo(e *entry) {
+func (c *Worker) addUndo(e *entry) {
 	r, line := e.d.Request, &e.actor.box.line
 	if id := r.Replaces(); !id.IsZero() && e.d.Attempts == 0 && e.actor.box.has(id) {
 		line.AddBehind(e, func(x *entry) bool { return x.d.Request.ID == id || x.d.Request.Replaces() == id })

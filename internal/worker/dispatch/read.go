@@ -12,7 +12,7 @@ import (
 
 // Read runs a read-only method: at once, outside of the flow, on a fresh copy of the
 // recorded state. Outside of methods it returns when the state that it read is committed.
-func (c *Component) Read(ctx context.Context, call Call) (*engine.Outcome, error) {
+func (c *Worker) Read(ctx context.Context, call Call) (*engine.Outcome, error) {
 	n, err := c.present(ctx)
 	for err == nil {
 		o, failed := n.tryRead(ctx, call)
@@ -27,7 +27,7 @@ func (c *Component) Read(ctx context.Context, call Call) (*engine.Outcome, error
 }
 
 // tryRead is Read in this incarnation.
-func (c *Component) tryRead(ctx context.Context, call Call) (*engine.Outcome, error) {
+func (c *Worker) tryRead(ctx context.Context, call Call) (*engine.Outcome, error) {
 	if err := c.open(); err != nil {
 		return nil, err
 	}
@@ -59,30 +59,30 @@ func (c *Component) tryRead(ctx context.Context, call Call) (*engine.Outcome, er
 }
 
 // copied makes an invocation on a fresh copy of the recorded state.
-func (c *Component) copied(ctx context.Context, r *engine.Request) (*Attempt, *engine.Failure) {
+func (c *Worker) copied(ctx context.Context, r *engine.Request) (*Attempt, *engine.Failure) {
 	k := c.types[r.Actor.Type]
 	if k == nil || k.Method(r.Method) == nil || !k.Method(r.Method).ReadOnly {
 		return nil, engine.Fail(engine.ErrNoMethod, fmt.Sprintf("type %s has no read-only method %q here", r.Actor.Type, r.Method))
 	}
 	since := c.since()
-	cells, err := c.session.Load(ctx, r.Actor)
+	fields, err := c.session.Load(ctx, r.Actor)
 	if err != nil {
 		return nil, failureOf(err)
 	}
 	inst := k.New(r.Actor.ID)
-	if err := inst.Load(cells); err != nil {
+	if err := inst.Load(fields); err != nil {
 		return nil, badState(r, err)
 	}
 	e := &entry{actor: &actor{id: r.Actor.ID, typ: k}, d: engine.Delivery{Request: r}}
 	attempt := &Attempt{c: c, e: e, req: r, n: 1, m: k.Method(r.Method), inst: inst, read: true}
 	if c.trace != nil {
-		attempt.traceCells(trace.Load, since, engine.TraceCells(cells))
+		attempt.traceFields(trace.Load, since, engine.TraceFields(fields))
 	}
 	return attempt, nil
 }
 
-// handler is a component as its engine sees it.
-type handler struct{ *Component }
+// handler is a worker as its engine sees it.
+type handler struct{ *Worker }
 
 var _ engine.Handler = handler{}
 
@@ -100,10 +100,10 @@ func (h handler) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	if answer == nil {
 		return nil, &engine.Error{Code: engine.ErrNoMethod, Err: fmt.Errorf("the process %s cannot answer the query %q", h.cfg.Name, q.Name)}
 	}
-	return answer(ctx, h.Component, q.Body)
+	return answer(ctx, h.Worker, q.Body)
 }
 
-// Read runs a read-only method here, for whichever component asked.
+// Read runs a read-only method here, for whichever worker asked.
 func (h handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, error) {
 	select { // an engine may ask before Join has returned
 	case <-h.joined:
@@ -120,7 +120,7 @@ func (h handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, 
 	defer attempt.close(errEnded)
 	res := attempt.invoke().Result
 	switch {
-	case res.Failure != nil && h.open() != nil: // the engine asks another component
+	case res.Failure != nil && h.open() != nil: // the engine asks another worker
 		return nil, h.open()
 	case res.Failure != nil:
 		return &engine.Outcome{Failure: h.shortened(res.Failure)}, nil

@@ -55,7 +55,7 @@ func (ds *declarations) noteJoin() {
 }
 
 // declaresAtStart returns engine.ReminderChange.AtStart.
-func (c *Component) declaresAtStart(ch *engine.ReminderChange) bool {
+func (c *Worker) declaresAtStart(ch *engine.ReminderChange) bool {
 	ds := &c.declared
 	ds.mu.Lock()
 	defer ds.mu.Unlock()
@@ -64,7 +64,7 @@ func (c *Component) declaresAtStart(ch *engine.ReminderChange) bool {
 }
 
 // noteDeclaration is called when the engine has taken a change of a reminder from outside of methods.
-func (c *Component) noteDeclaration(ctx context.Context, ch engine.ReminderChange) {
+func (c *Worker) noteDeclaration(ctx context.Context, ch engine.ReminderChange) {
 	ds, key, members := &c.declared, reminderName{ch.Actor, ch.Name}, c.session.Members()
 	d := &declaration{ReminderChange: ch, overruled: c.mayBeOverruled(ctx, &ch.Reminder)}
 	c.life.mu.Lock()
@@ -87,7 +87,7 @@ func (c *Component) noteDeclaration(ctx context.Context, ch engine.ReminderChang
 }
 
 // mayBeOverruled reports whether the engine may have ignored a reminder that this incarnation has set.
-func (c *Component) mayBeOverruled(ctx context.Context, set *engine.Reminder) bool {
+func (c *Worker) mayBeOverruled(ctx context.Context, set *engine.Reminder) bool {
 	if set.Declared == 0 || c.cfg.Version == "" || !slices.ContainsFunc(c.session.Members().All(), c.isOfOtherRelease) {
 		return false
 	}
@@ -99,12 +99,12 @@ func (c *Component) mayBeOverruled(ctx context.Context, set *engine.Reminder) bo
 	return true
 }
 
-func (c *Component) isOfOtherRelease(m engine.Member) bool {
+func (c *Worker) isOfOtherRelease(m engine.Member) bool {
 	return m.Version != "" && m.Version != c.cfg.Version
 }
 
 // storedReminder returns the reminder that has the name of set, or the zero value, and the number of the session with its shard.
-func (c *Component) storedReminder(ctx context.Context, set *engine.Reminder) (stored engine.Reminder, number uint64, _ error) {
+func (c *Worker) storedReminder(ctx context.Context, set *engine.Reminder) (stored engine.Reminder, number uint64, _ error) {
 	session := c.session
 	if c.shards != nil {
 		session = c.shards[set.Actor.Shard(len(c.shards))]
@@ -150,13 +150,13 @@ func (l *life) keepDeclaring(known *engine.Members) {
 }
 
 // releasesMayDiffer reports whether a change of the members may concern declarations. An operator's choice leaves the members as they are.
-func (c *Component) releasesMayDiffer(before, now *engine.Members) bool {
+func (c *Worker) releasesMayDiffer(before, now *engine.Members) bool {
 	joined, ended := now.Since(before)
 	return len(joined)+len(ended) == 0 || slices.ContainsFunc(before.All(), c.isOfOtherRelease) || slices.ContainsFunc(joined, c.isOfOtherRelease)
 }
 
 // declareAgain repeats the declarations that another release has replaced, and reports whether there may be any.
-func (c *Component) declareAgain() (someReplaced bool) {
+func (c *Worker) declareAgain() (someReplaced bool) {
 	ds := &c.declared
 	ds.mu.Lock()
 	maps.DeleteFunc(ds.byName, func(_ reminderName, d *declaration) bool { return d != nil && !d.AtStart && !d.overruled })
@@ -171,7 +171,7 @@ func (c *Component) declareAgain() (someReplaced bool) {
 	return someReplaced
 }
 
-func (c *Component) repeatIfReplaced(d *declaration) (mayBeReplaced bool) {
+func (c *Worker) repeatIfReplaced(d *declaration) (mayBeReplaced bool) {
 	ctx, ch := c.life.ctx, d.ReminderChange
 	stored, session, err := c.storedReminder(ctx, &ch.Reminder)
 	if err != nil {

@@ -33,7 +33,7 @@ func (attempt *Attempt) noteUndoOnWay(id engine.ID) {
 	}
 }
 
-// entries describes the waypoints of a method. A step without a recorded result counts as failed. Component.mu is held.
+// entries describes the waypoints of a method. A step without a recorded result counts as failed. Worker.mu is held.
 func (attempt *Attempt) entries() []rewind.Entry {
 	entries := make([]rewind.Entry, len(attempt.way))
 	for i, point := range attempt.way {

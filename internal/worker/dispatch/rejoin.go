@@ -14,26 +14,26 @@ import (
 // Rejoiner is an optional interface of a session whose engine can restart independently of
 // this process.
 type Rejoiner interface {
-	// Rejoin says, once the session has ended, for how long the component may try
+	// Rejoin says, once the session has ended, for how long the worker may try
 	// to join the engine again. 0: not at all; it was declared failed, or has left. The time may grow meanwhile.
 	Rejoin() time.Duration
 }
 
-// life is the state that the incarnations of a component share. An incarnation is one
-// membership, with all that was delivered under it: a Component. When its session has ended
+// life is the state that the incarnations of a worker share. An incarnation is one
+// membership, with all that was delivered under it: a Worker. When its session has ended
 // because the engine went away, another one follows:
 //
 //   - Running attempts are lost, as after the death of the process. Their requests are
-//     delivered again to a component that hosts their types, which may be the next
+//     delivered again to a worker that hosts their types, which may be the next
 //     incarnation.
 //   - On an actor on which code of an incarnation before still runs, and until its
-//     instance was deactivated, the next one begins nothing (Component.occupies).
+//     instance was deactivated, the next one begins nothing (Worker.occupies).
 //   - Waits from outside of methods continue: the next incarnation attaches to their
 //     ids. A request of which it is not known whether it was recorded is looked
 //     up, and sent again only if it was not.
 type life struct {
 	wg     sync.WaitGroup // runners, sweepers and watches
-	newest atomic.Pointer[Component]
+	newest atomic.Pointer[Worker]
 	over   chan struct{}   // closed when the last incarnation has ended
 	ctx    context.Context // ends when no other one may follow
 	last   context.CancelFunc
@@ -56,7 +56,7 @@ func newLife() *life {
 func (l *life) extinct() { l.once.Do(func() { close(l.over) }) }
 
 // close lets no other incarnation follow, and gives the one there is.
-func (l *life) close() *Component {
+func (l *life) close() *Worker {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	l.last()
@@ -64,7 +64,7 @@ func (l *life) close() *Component {
 }
 
 // follow puts n, which has joined, in the place of the incarnation before it.
-func (l *life) follow(before, n *Component) bool {
+func (l *life) follow(before, n *Worker) bool {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if l.ctx.Err() != nil {
@@ -75,9 +75,9 @@ func (l *life) follow(before, n *Component) bool {
 	return true
 }
 
-// present gives the incarnation that lives. While the component joins again it
+// present gives the incarnation that lives. While the worker joins again it
 // waits for that, or for the end of ctx: nothing has left then.
-func (l *life) present(ctx context.Context) (*Component, error) {
+func (l *life) present(ctx context.Context) (*Worker, error) {
 	for {
 		n := l.newest.Load()
 		select {
@@ -95,8 +95,8 @@ func (l *life) present(ctx context.Context) (*Component, error) {
 	}
 }
 
-// TakesWork reports whether a component that has joined is still a member, and does not drain. It is false while the component joins again.
-func (c *Component) TakesWork() bool {
+// TakesWork reports whether a worker that has joined is still a member, and does not drain. It is false while the worker joins again.
+func (c *Worker) TakesWork() bool {
 	select {
 	case <-c.life.newest.Load().ended:
 		return false
@@ -106,7 +106,7 @@ func (c *Component) TakesWork() bool {
 }
 
 // after gives the incarnation that lives when c, whose session has ended, has.
-func (c *Component) after(ctx context.Context) (*Component, error) {
+func (c *Worker) after(ctx context.Context) (*Worker, error) {
 	select {
 	case <-c.ended:
 		return c.present(ctx)
@@ -115,8 +115,8 @@ func (c *Component) after(ctx context.Context) (*Component, error) {
 	}
 }
 
-// returns says for how long the component may try to join again.
-func (c *Component) returns() time.Duration {
+// returns says for how long the worker may try to join again.
+func (c *Worker) returns() time.Duration {
 	s, ok := c.session.(Rejoiner)
 	if !ok || c.leaving.Load() || c.life.ctx.Err() != nil || c.losesUntraced() {
 		return 0
@@ -124,13 +124,13 @@ func (c *Component) returns() time.Duration {
 	return s.Rejoin()
 }
 
-// EndWithLostAttempts keeps the component from joining again after a session that has ended with open attempts. It is
+// EndWithLostAttempts keeps the worker from joining again after a session that has ended with open attempts. It is
 // for a host whose methods send requests without naming their attempt: the next incarnation would take those of a lost
 // attempt for requests from outside, and they could overwrite what the attempt's successor has done.
-func (c *Component) EndWithLostAttempts() { c.untraced.Store(true) }
+func (c *Worker) EndWithLostAttempts() { c.untraced.Store(true) }
 
 // losesUntraced reports whether EndWithLostAttempts applies to an open attempt of this incarnation.
-func (c *Component) losesUntraced() bool {
+func (c *Worker) losesUntraced() bool {
 	if !c.untraced.Load() {
 		return false
 	}
@@ -156,7 +156,7 @@ const (
 )
 
 // rejoin lets another incarnation follow c, and reports whether one does.
-func (c *Component) rejoin(limit time.Duration) bool {
+func (c *Worker) rejoin(limit time.Duration) bool {
 	if c.losesUntraced() { // an attempt has begun since returns has looked; none begins any more
 		return false
 	}
@@ -175,7 +175,7 @@ func (c *Component) rejoin(limit time.Duration) bool {
 		case err == nil && c.follow(c, n):
 			log.Info("joined again", "new_session", n.session.Number(), "after", time.Since(began))
 			return true
-		case err == nil: // the component is being closed
+		case err == nil: // the worker is being closed
 			n.leaving.Store(true)
 			err = n.session.Leave(ctx)
 			fallthrough
@@ -202,7 +202,7 @@ func (c *Component) rejoin(limit time.Duration) bool {
 
 // occupies reports whether an actor is still with c or an incarnation before it:
 // code of theirs runs there, or its instance is there yet.
-func (c *Component) occupies(id engine.Actor) bool {
+func (c *Worker) occupies(id engine.Actor) bool {
 	if c == nil {
 		return false
 	}
@@ -212,7 +212,7 @@ func (c *Component) occupies(id engine.Actor) bool {
 }
 
 // vacateAll lets go of all actors on which no code runs.
-func (c *Component) vacateAll() {
+func (c *Worker) vacateAll() {
 	c.mu.Lock()
 	all := make(chan *actor, c.mu.actors.Len())
 	for a := range c.mu.actors.All {
@@ -231,7 +231,7 @@ func (c *Component) vacateAll() {
 }
 
 // vacated begins the requests that waited for the release of an actor.
-func (c *Component) vacated(id engine.Actor) {
+func (c *Worker) vacated(id engine.Actor) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.before.empty() {
@@ -243,7 +243,7 @@ func (c *Component) vacated(id engine.Actor) {
 }
 
 // empty reports whether c and those before it hold nothing any more.
-func (c *Component) empty() bool {
+func (c *Worker) empty() bool {
 	if c == nil {
 		return true
 	}

@@ -16,7 +16,7 @@ import (
 // Remind sets or removes a reminder from outside of methods, and returns when
 // that is committed. If the incarnation ends meanwhile, the next one finds out whether
 // it is recorded, and does it again if it is not.
-func (c *Component) Remind(ctx context.Context, ch engine.ReminderChange) error {
+func (c *Worker) Remind(ctx context.Context, ch engine.ReminderChange) error {
 	ch.Labels, ch.Release = LabelsOf(ctx), c.releaseOf(&ch.Reminder)
 	n, err := c.present(ctx)
 	if err != nil {
@@ -71,7 +71,7 @@ func SetMonths(r *engine.Reminder, n int, from time.Time) (err error) {
 
 // checkReminder rejects a reminder that no engine should record. One of an earlier version can
 // be removed.
-func (c *Component) checkReminder(ch *engine.ReminderChange) error {
+func (c *Worker) checkReminder(ch *engine.ReminderChange) error {
 	if ch.Remove {
 		return nil
 	}
@@ -86,7 +86,7 @@ func (c *Component) checkReminder(ch *engine.ReminderChange) error {
 
 // tryRemind changes a reminder in this incarnation. Sent says that the change may be
 // recorded although there is an error.
-func (c *Component) tryRemind(ctx context.Context, ch engine.ReminderChange) (sent bool, err error) {
+func (c *Worker) tryRemind(ctx context.Context, ch engine.ReminderChange) (sent bool, err error) {
 	if err := cmp.Or(c.open(), c.checkReminder(&ch)); err != nil {
 		return false, err
 	}
@@ -103,7 +103,7 @@ func (c *Component) tryRemind(ctx context.Context, ch engine.ReminderChange) (se
 // reminded reports whether a change that was sent in an incarnation before is recorded.
 // A reminder for once that is due by now, and not there, may have fired or may never have
 // been set: that is not known, and to set it again could fire it twice.
-func (c *Component) reminded(ctx context.Context, ch *engine.ReminderChange) (bool, error) {
+func (c *Worker) reminded(ctx context.Context, ch *engine.ReminderChange) (bool, error) {
 	list, err := c.session.Reminders(ctx, ch.Actor)
 	if err == nil {
 		err = c.commit(ctx, c.session.Last())

@@ -42,7 +42,7 @@ func (c *standingCall) hasInputOf(r engine.Request, sameValue func(x, y []byte) 
 	return c.Input == digestOf(&r)
 }
 
-// earlierCalls returns the list that an earlier repetition has left. Component.mu is held.
+// earlierCalls returns the list that an earlier repetition has left. Worker.mu is held.
 func (attempt *Attempt) earlierCalls() (calls []standingCall) {
 	m := attempt.e.history.find(engine.EarlierCalls)
 	if m == nil || m.Result == nil {
@@ -56,7 +56,7 @@ func (attempt *Attempt) earlierCalls() (calls []standingCall) {
 }
 
 // earlierCall returns the call of an earlier repetition that p would repeat. A call without a note has neither an input nor a result.
-// Component.mu is held.
+// Worker.mu is held.
 func (attempt *Attempt) earlierCall(p *Wait) (_ standingCall, found bool) {
 	for _, c := range attempt.earlierCalls() {
 		if c.Name == p.id.Hi {

@@ -31,7 +31,7 @@ func checkOptions(o *Offer) error {
 }
 
 // checkEvent returns an error if an offer has options that do not fit, or a kind that its actor lacks.
-func (c *Component) checkEvent(o *Offer) error {
+func (c *Worker) checkEvent(o *Offer) error {
 	switch err := checkOptions(o); {
 	case err != nil:
 		return err
@@ -47,14 +47,14 @@ func (c *Component) checkEvent(o *Offer) error {
 }
 
 // Request makes an offer from outside of methods, and waits for its reply: see engine.OfferRequest.
-func (c *Component) Request(ctx context.Context, o Offer) (*engine.Outcome, error) {
+func (c *Worker) Request(ctx context.Context, o Offer) (*engine.Outcome, error) {
 	o.Kind = engine.OfferRequest
 	return outcomeIn(c.responseTo(ctx, o))
 }
 
 // SendRequest is Request up to the record. The function that it returns waits for the reply, whose commit includes that of the offer.
 // An offer without a key gets one, so that it can be made again in the next incarnation.
-func (c *Component) SendRequest(ctx context.Context, o Offer) (reply func(context.Context) (*engine.Outcome, error), err error) {
+func (c *Worker) SendRequest(ctx context.Context, o Offer) (reply func(context.Context) (*engine.Outcome, error), err error) {
 	o.Kind = engine.OfferRequest
 	response, err := c.sendAwaited(ctx, o)
 	if err != nil {
@@ -64,7 +64,7 @@ func (c *Component) SendRequest(ctx context.Context, o Offer) (reply func(contex
 }
 
 // responseTo is Request, and sendAwaited is SendRequest, for an offer of any kind that awaits a reply.
-func (c *Component) responseTo(ctx context.Context, o Offer) (*engine.Response, error) {
+func (c *Worker) responseTo(ctx context.Context, o Offer) (*engine.Response, error) {
 	response, err := c.sendAwaited(ctx, o)
 	if err != nil {
 		return nil, err
@@ -72,7 +72,7 @@ func (c *Component) responseTo(ctx context.Context, o Offer) (*engine.Response, 
 	return response(ctx)
 }
 
-func (c *Component) sendAwaited(ctx context.Context, o Offer) (func(context.Context) (*engine.Response, error), error) {
+func (c *Worker) sendAwaited(ctx context.Context, o Offer) (func(context.Context) (*engine.Response, error), error) {
 	n, err := c.present(ctx)
 	for err == nil {
 		var p *Wait
@@ -90,7 +90,7 @@ func (c *Component) sendAwaited(ctx context.Context, o Offer) (func(context.Cont
 }
 
 // trySendRequest records a request, or its withdrawal, in this incarnation. No Wait with an error: it did not leave.
-func (c *Component) trySendRequest(ctx context.Context, o *Offer) (*Wait, error) {
+func (c *Worker) trySendRequest(ctx context.Context, o *Offer) (*Wait, error) {
 	if err := c.open(); err != nil {
 		return nil, err
 	}

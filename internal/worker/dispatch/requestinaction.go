@@ -14,7 +14,7 @@ import (
 
 // requesting is the part of an Action for its requests.
 type requesting struct {
-	awaits  *exchange // for whose outcome the action is a waiter; Component.mu guards it
+	awaits  *exchange // for whose outcome the action is a waiter; Worker.mu guards it
 	settles bool      // the action continues after a cancel, until its requests have ended
 
 	sending   sync.Mutex // is held while a request leaves, and guards the remaining fields
@@ -23,7 +23,7 @@ type requesting struct {
 	settled   bool // no further request may leave
 }
 
-// SendRequest is Component.SendRequest for the code of the action. After a cancel, the returned function withdraws the request, and
+// SendRequest is Worker.SendRequest for the code of the action. After a cancel, the returned function withdraws the request, and
 // returns the outcome that follows. It is safe for concurrent use.
 func (a *Action) SendRequest(ctx context.Context, o Offer) (reply func(context.Context) (*engine.Outcome, error), err error) {
 	hasKey := o.Key != ""
@@ -52,7 +52,7 @@ func (a *Action) SendRequest(ctx context.Context, o Offer) (reply func(context.C
 		a.sending.Lock()
 		defer a.sending.Unlock()
 		if isOfParkedRun(outcome) {
-			a.metParked = hasKey // another try would make a second request
+			a.metParked = hasKey // another attempt would make a second request
 		} else if outcome.Failure == nil || !outcome.Failure.Is(engine.ErrNoReply) {
 			a.open = slices.DeleteFunc(a.open, func(other *exchange) bool { return other.To == x.To && other.Name == x.Name && other.Key == x.Key })
 		}
@@ -84,7 +84,7 @@ func (a *Action) awaitOwnRequest(ctx context.Context, x *exchange, p *Wait) (*en
 	return withdrawal.ask(patience.Done())
 }
 
-// MetParkedRun reports, once, whether a request of the present try has found its run parked. A workflow then tries the action again
+// MetParkedRun reports, once, whether a request of the present attempt has found its run parked. A workflow then tries the action again
 // if its code passes that error on, since the request stays open.
 func (a *Action) MetParkedRun() bool {
 	a.sending.Lock()
@@ -176,7 +176,7 @@ func (attempt *Attempt) settleBeforeUndos() error {
 	return err
 }
 
-// isInDoubt reports whether an action may have happened without an answer. Component.mu is held.
+// isInDoubt reports whether an action may have happened without an answer. Worker.mu is held.
 func (attempt *Attempt) isInDoubt(action engine.ID) bool {
 	_, open := attempt.progress.Load().open[action]
 	m := attempt.e.history.find(action)

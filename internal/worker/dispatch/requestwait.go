@@ -46,7 +46,7 @@ func requestNoteID(action engine.ID, n int) engine.ID {
 	return engine.Derive("request", action.String(), strconv.Itoa(n))
 }
 
-// notedRequests returns the requests that an action has on record. Component.mu is held.
+// notedRequests returns the requests that an action has on record. Worker.mu is held.
 func (attempt *Attempt) notedRequests(action engine.ID) (list []*exchange) {
 	for n := range mostRequestNotes {
 		m := attempt.e.history.find(requestNoteID(action, n))
@@ -204,7 +204,7 @@ func (x *exchange) nextLook() time.Time {
 	return time.Now().Add(wait).Round(0)
 }
 
-// nextLookAtRequests returns engine.Progress.WakeAt. Component.mu is held.
+// nextLookAtRequests returns engine.Progress.WakeAt. Worker.mu is held.
 func (r *Run) nextLookAtRequests() (first time.Time) {
 	for _, a := range r.attempt.progress.Load().waiters {
 		if a.awaits == nil {

@@ -23,7 +23,7 @@ import (
 // begin their actions.
 const restAfter = 10 * time.Millisecond
 
-// await is pause for an action whose next try has not begun. For announce, see sleep.
+// await is pause for an action whose next attempt has not begun. For announce, see sleep.
 func (a *Action) await(ctx context.Context, until <-chan struct{}, announce bool) error {
 	if err := a.attempt.announce(); err != nil {
 		return err
@@ -96,7 +96,7 @@ func (attempt *Attempt) settle(announce bool) {
 	}
 }
 
-// quiet reports whether the attempt waits for no callee and no answer. Component.mu is held, as for
+// quiet reports whether the attempt waits for no callee and no answer. Worker.mu is held, as for
 // the four functions that follow.
 func (attempt *Attempt) quiet() bool {
 	return attempt.out.Load() == 0 && !attempt.waiting && attempt.progress.Load().asking == 0
@@ -148,7 +148,7 @@ func (attempt *Attempt) beginRest() {
 	c, e, g := attempt.c, attempt.e, attempt.progress.Load()
 	g.rests = true
 	attempt.close(errRests)
-	if attempt.moves() { // the next component waits
+	if attempt.moves() { // the next worker waits
 		return
 	}
 	if a := g.waiters[0]; a.timer == nil {
@@ -203,7 +203,7 @@ func (attempt *Attempt) endToRest() {
 }
 
 // recordRest ends a resting attempt whose code has returned.
-func (c *Component) recordRest(attempt *Attempt) *entry {
+func (c *Worker) recordRest(attempt *Attempt) *entry {
 	e := attempt.e
 	attempt.endToRest()
 	_ = attempt.note(engine.Progress{Idle: engine.Rests}) // if it is refused, so is the beginning of the next attempt

@@ -10,7 +10,7 @@ import (
 
 // again has the step run again later. The lock is kept, but for a type that
 // lets others pass.
-func (c *Component) again(attempt *Attempt, r *Retry) *entry {
+func (c *Worker) again(attempt *Attempt, r *Retry) *entry {
 	e := attempt.e
 	attempt.endPreviews(engine.ResetRetry)
 	attempt.discard()
@@ -46,7 +46,7 @@ func (c *Component) again(attempt *Attempt, r *Retry) *entry {
 	return next
 }
 
-// noteSetback does in memory what the engine does for Session.Retry. Component.mu is held.
+// noteSetback does in memory what the engine does for Session.Retry. Worker.mu is held.
 func (e *entry) noteSetback(s *engine.Setback) {
 	e.history.renew(s)
 	e.noteSteps()
@@ -60,7 +60,7 @@ func (e *entry) noteSetback(s *engine.Setback) {
 }
 
 // tellRetry tells operators why an attempt has failed, and when the next one is due.
-func (c *Component) tellRetry(attempt *Attempt, err error, s engine.Setback) {
+func (c *Worker) tellRetry(attempt *Attempt, err error, s engine.Setback) {
 	s.Cause = engine.Fail("", "the method asks for another attempt")
 	if err != nil {
 		s.Cause = failureOf(err).Shortened(briefFailure)
@@ -74,7 +74,7 @@ func (c *Component) tellRetry(attempt *Attempt, err error, s engine.Setback) {
 	attempt.Session().Retry(attempt.ref(), s)
 }
 
-func (c *Component) postpone(attempt *Attempt) {
+func (c *Worker) postpone(attempt *Attempt) {
 	_, err := attempt.Session().Postpone(attempt.ref())
 	if err != nil {
 		c.log.Warn("cannot let later requests run ahead of a retry", "invocation", attempt.req.ID, "error", err)

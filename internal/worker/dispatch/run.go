@@ -14,7 +14,7 @@ import (
 
 // run makes one attempt of a claimed entry and records how it ended. It
 // returns the next entry of the actor, claimed, for the same goroutine.
-func (c *Component) run(e *entry) *entry {
+func (c *Worker) run(e *entry) *entry {
 	a := e.actor
 	e = c.attempt(e)
 	if c.returning.Load() {
@@ -24,7 +24,7 @@ func (c *Component) run(e *entry) *entry {
 	return e
 }
 
-func (c *Component) attempt(e *entry) *entry {
+func (c *Worker) attempt(e *entry) *entry {
 	if again := e.again; again != nil {
 		e.again = nil
 		return again()
@@ -51,7 +51,7 @@ func (c *Component) attempt(e *entry) *entry {
 	return c.attemptIn(nil, e)
 }
 
-func (c *Component) attemptIn(s *seat, e *entry) *entry {
+func (c *Worker) attemptIn(s *seat, e *entry) *entry {
 	if c.gate != nil {
 		r := e.d.Request
 		if err := c.gate.Starting(engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts + 1}, r); err != nil {
@@ -97,8 +97,8 @@ func (e *entry) waitsForCommit() bool {
 }
 
 // prepare makes the attempt: it finds the instance, and records the beginning
-// where that is due. Nil without a failure: the component ended.
-func (c *Component) prepare(e *entry) (*Attempt, *engine.Failure) {
+// where that is due. Nil without a failure: the worker ended.
+func (c *Worker) prepare(e *entry) (*Attempt, *engine.Failure) {
 	r, k := e.d.Request, e.actor.typ
 	if int(e.d.Lost) >= k.MaxAttempts {
 		return nil, engine.Fail(engine.ErrParked,
@@ -136,7 +136,7 @@ func (c *Component) prepare(e *entry) (*Attempt, *engine.Failure) {
 // begin records that the attempt begins, together with the writes so far of
 // the one below it on its actor: the flush at re-entry. A plain first attempt
 // is not recorded.
-func (c *Component) begin(attempt *Attempt) error {
+func (c *Worker) begin(attempt *Attempt) error {
 	var writes []engine.Write
 	var under engine.Attempt
 	if attempt.e.under != nil && attempt.inst != nil && !mutant.Is(mutant.NoFlushAtReentry) {
@@ -171,13 +171,13 @@ func (c *Component) begin(attempt *Attempt) error {
 }
 
 // fail makes an attempt that continues end with a failure.
-func (c *Component) fail(e *entry, err error) {
+func (c *Worker) fail(e *entry, err error) {
 	e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: failureOf(err)})
 }
 
 // insist calls record until it succeeds: a full disk delays work and does not lose it. It
-// gives up when the error is another, or the component has ended.
-func (c *Component) insist(record func() error) error {
+// gives up when the error is another, or the worker has ended.
+func (c *Worker) insist(record func() error) error {
 	for n := 1; ; n++ {
 		err := record()
 		if err == nil || !errors.Is(err, engine.ErrUnavailable) {

@@ -10,7 +10,7 @@ type runner struct {
 }
 
 // runOn hands a claimed entry, counted as running, to a runner. mu is held.
-func (c *Component) runOn(e *entry) {
+func (c *Worker) runOn(e *entry) {
 	if n := len(c.mu.idle); n > 0 {
 		r := c.mu.idle[n-1]
 		c.mu.idle = c.mu.idle[:n-1]
@@ -22,9 +22,9 @@ func (c *Component) runOn(e *entry) {
 	c.wg.Go(func() { c.loop(r) })
 }
 
-// loop is the life of a runner. It begins when the component has joined: an
+// loop is the life of a runner. It begins when the worker has joined: an
 // engine may deliver before.
-func (c *Component) loop(r *runner) {
+func (c *Worker) loop(r *runner) {
 	select {
 	case <-c.joined:
 	case <-c.ended:
@@ -43,7 +43,7 @@ func (c *Component) loop(r *runner) {
 }
 
 // rests keeps an idle runner for later.
-func (c *Component) rests(r *runner) bool {
+func (c *Worker) rests(r *runner) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.mu.stopped || len(c.mu.idle) >= idleRunners {
@@ -55,7 +55,7 @@ func (c *Component) rests(r *runner) bool {
 
 // drain runs an entry, and then the following requests of its actor: bursts for one actor
 // stay on one goroutine.
-func (c *Component) drain(e *entry) {
+func (c *Worker) drain(e *entry) {
 	for e != nil {
 		if e.phase == refusing {
 			e = c.refuse(e)

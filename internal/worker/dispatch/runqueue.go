@@ -89,9 +89,9 @@ func (b *runQueue) tidy(n *lane) {
 	}
 }
 
-// start hands a claimed entry to the caller that waits for it on this component, or to a
+// start hands a claimed entry to the caller that waits for it on this worker, or to a
 // runner of its own. mu is held, as for the functions that follow.
-func (c *Component) start(e *entry) {
+func (c *Worker) start(e *entry) {
 	switch {
 	case c.handOver(e):
 	case c.mu.running < maxRunning || c.mu.runQueue.add(e):
@@ -103,7 +103,7 @@ func (c *Component) start(e *entry) {
 }
 
 // freeSlot is called when a runner waits or ends: another may run.
-func (c *Component) freeSlot() {
+func (c *Worker) freeSlot() {
 	if c.mu.running--; c.mu.runQueue.size > 0 && c.mu.running < maxRunning {
 		c.runWaiting(c.mu.runQueue.next())
 	}
@@ -111,7 +111,7 @@ func (c *Component) freeSlot() {
 
 // endExtra is called when the code that has the turn of an actor waits or ends. It reports whether
 // that has run beyond the bound.
-func (c *Component) endExtra(a *actor) bool {
+func (c *Worker) endExtra(a *actor) bool {
 	if len(c.mu.runQueue.extras) == 0 || c.mu.runQueue.extras[a] == nil {
 		return false
 	}
@@ -121,7 +121,7 @@ func (c *Component) endExtra(a *actor) bool {
 	return true
 }
 
-func (c *Component) runWaiting(e *entry) {
+func (c *Worker) runWaiting(e *entry) {
 	c.crowd.Changed(c, slots{c.life})
 	c.mu.running++
 	c.runOn(e)

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// A long action saves its progress, so that its next try begins there. The progress belongs to the action's key. A part of the
+// A long action saves its progress, so that its next attempt begins there. The progress belongs to the action's key. A part of the
 // work has happened, so the action is in doubt from then on: a refusal keeps the undo, the key and the progress.
 
 // Saved returns the progress that the action has saved last, or nil.
@@ -22,7 +22,7 @@ func (a *Action) Saved() []byte {
 	return nil
 }
 
-// Save records the progress of the try with a turn. It waits for the commit only if commit is true. It is safe for concurrent use.
+// Save records the progress of the attempt with a turn. It waits for the commit only if commit is true. It is safe for concurrent use.
 func (a *Action) Save(ctx context.Context, turn int, value []byte, commit bool) error {
 	attempt, c := a.attempt, a.attempt.c
 	err := cmp.Or(attempt.Check(), engine.CheckSize("the progress of the action "+a.name, len(value), engine.SavedLimit))
@@ -46,7 +46,7 @@ func (a *Action) Save(ctx context.Context, turn int, value []byte, commit bool) 
 	return c.commit(ctx, c.session.Last())
 }
 
-// noteSaved returns an error if the try has ended. Otherwise it adds the value to the history.
+// noteSaved returns an error if the attempt has ended. Otherwise it adds the value to the history.
 func (a *Action) noteSaved(turn int, value []byte) error {
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()
@@ -60,7 +60,7 @@ func (a *Action) noteSaved(turn int, value []byte) error {
 		a.progressed = true
 		a.attempt.e.history.note(engine.Made{ID: a.id, Doubt: true, Saved: value})
 	}
-	a.watchTry(a.acting)
+	a.watchAttempt(a.acting)
 	return nil
 }
 
@@ -68,7 +68,7 @@ func (a *Action) savedResults(value []byte) []engine.Result {
 	return []engine.Result{{ID: a.id, Name: a.name, Outcome: engine.Outcome{Value: value}, Next: time.Now(), Doubt: true}}
 }
 
-// repeatSaved returns the result with the newest progress, for the record of a try's end, if that progress may have been lost.
+// repeatSaved returns the result with the newest progress, for the record of an attempt's end, if that progress may have been lost.
 func (a *Action) repeatSaved() []engine.Result {
 	if a.attempt.c.poster == nil {
 		return nil

@@ -13,7 +13,7 @@ import (
 
 // This file lists and triggers the schedules of an application, for all languages and for HTTP.
 
-// RemindersPerPage is the largest page of [Component.PageOfReminders].
+// RemindersPerPage is the largest page of [Worker.PageOfReminders].
 const RemindersPerPage = 1000
 
 // ErrScheduleInWorkflow is the cause of the error for an act on a schedule that a run does not record.
@@ -21,7 +21,7 @@ var ErrScheduleInWorkflow = errors.New("each replay of a workflow would repeat t
 
 // PageOfReminders returns reminders of a type, or of all types for "", by type, id and name, without payloads and labels. Next is the
 // cursor of the following page, or empty. A reminder that exists from the first page to the last is on exactly one page.
-func (c *Component) PageOfReminders(ctx context.Context, typ, cursor string, limit int) (page []engine.Reminder, next string, _ error) {
+func (c *Worker) PageOfReminders(ctx context.Context, typ, cursor string, limit int) (page []engine.Reminder, next string, _ error) {
 	s := c.Session()
 	q := engine.Inquiry{Subject: engine.SubjectReminders, Query: engine.Query{Type: typ, Limit: limit + 1}, From: cursor}
 	items, err := engine.Inquire[[]engine.ListedReminder](ctx, s.Operator(), q)
@@ -38,7 +38,7 @@ func (c *Component) PageOfReminders(ctx context.Context, typ, cursor string, lim
 }
 
 // Reminder returns one reminder of an actor, or ErrNotFound.
-func (c *Component) Reminder(ctx context.Context, a engine.Actor, name string) (*engine.Reminder, error) {
+func (c *Worker) Reminder(ctx context.Context, a engine.Actor, name string) (*engine.Reminder, error) {
 	list, err := c.Session().Reminders(ctx, a)
 	if i := slices.IndexFunc(list, func(r engine.Reminder) bool { return r.Name == name }); i >= 0 {
 		return &list[i], nil
@@ -46,7 +46,7 @@ func (c *Component) Reminder(ctx context.Context, a engine.Actor, name string) (
 	return nil, cmp.Or(err, engine.NoReminder(a, name))
 }
 
-// Triggered is the result of [Component.Trigger].
+// Triggered is the result of [Worker.Trigger].
 type Triggered struct {
 	Started
 	Run string // the id of the workflow's run; empty for the method of an actor
@@ -54,7 +54,7 @@ type Triggered struct {
 
 // Trigger fires a reminder now, also during a pause. Triggers with the same key fire once, since the id of the run has a digest of the
 // key. With an empty key that id has the time, like the id of any firing.
-func (c *Component) Trigger(ctx context.Context, a engine.Actor, name, key string) (t Triggered, _ error) {
+func (c *Worker) Trigger(ctx context.Context, a engine.Actor, name, key string) (t Triggered, _ error) {
 	r, err := c.Reminder(ctx, a, name)
 	if err = cmp.Or(engine.CheckName("key", key, engine.KeyLimit), err); err != nil {
 		return t, err
@@ -87,7 +87,7 @@ func firingOf(ctx context.Context, r *engine.Reminder, due time.Time) Call {
 // isNamedFiring reports whether the call is a firing by hand whose run has the id To, whatever its due time.
 func (call *Call) isNamedFiring() bool { return call.fires != nil && firesRuns(call.fires) }
 
-func (c *Component) fire(ctx context.Context, call Call) (Started, error) {
+func (c *Worker) fire(ctx context.Context, call Call) (Started, error) {
 	if err := engine.CheckNames(call.To, call.Method); err != nil {
 		return Started{}, err
 	}

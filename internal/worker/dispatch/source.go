@@ -18,7 +18,7 @@ func ofStep(id engine.ID, o *engine.Outcome) *engine.Outcome {
 	return &engine.Outcome{Failure: o.Failure.From(id)}
 }
 
-// forCode is ofStep for the answer to a question, a sleep or a delegate of a run. Component.mu is held.
+// forCode is ofStep for the answer to a question, a sleep or a delegate of a run. Worker.mu is held.
 func (q *Question) forCode(answer *engine.Outcome) *engine.Outcome {
 	switch {
 	case answer.Failure == nil, !q.IsDelegate():

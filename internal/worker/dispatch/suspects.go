@@ -29,7 +29,7 @@ const (
 )
 
 // delayLost delays a request whose attempts were lost more than once. mu is held.
-func (c *Component) delayLost(e *entry) {
+func (c *Worker) delayLost(e *entry) {
 	lost, most, wait := int(e.d.Lost), e.actor.typ.MaxAttempts, c.jittered(afterDeaths.Wait(int(e.d.Lost)-1), upToHalf)
 	if lost < max(leastSuspect, most/2) || lost >= most {
 		c.backoff(e, wait)
@@ -46,7 +46,7 @@ func (c *Component) delayLost(e *entry) {
 }
 
 // nextSuspect gives the turn to a suspect if none has it. mu is held.
-func (c *Component) nextSuspect() {
+func (c *Worker) nextSuspect() {
 	s := &c.mu.suspects
 	if s.running != nil || len(s.waiting) == 0 {
 		return
@@ -58,14 +58,14 @@ func (c *Component) nextSuspect() {
 	c.later(suspectTurn, func() { c.endSuspect(e) })
 }
 
-func (c *Component) releaseSuspect(i int) {
+func (c *Worker) releaseSuspect(i int) {
 	s := &c.mu.suspects
 	c.backoff(s.waiting[i].entry, max(1, time.Until(s.waiting[i].due)))
 	s.waiting = slices.Delete(s.waiting, i, i+1)
 }
 
 // endSuspect ends the turn of e, or its wait for one. mu is held.
-func (c *Component) endSuspect(e *entry) {
+func (c *Worker) endSuspect(e *entry) {
 	s := &c.mu.suspects
 	if s.running == e {
 		s.running = nil
@@ -76,7 +76,7 @@ func (c *Component) endSuspect(e *entry) {
 }
 
 // later calls do with mu held, after a time.
-func (c *Component) later(d time.Duration, do func()) {
+func (c *Worker) later(d time.Duration, do func()) {
 	time.AfterFunc(d, func() {
 		c.mu.Lock()
 		defer c.mu.Unlock()

@@ -6,7 +6,7 @@ import (
 )
 
 // This file traces the actions of the dispatcher that leave no record. The functions of
-// this file are called only if the engine records a trace: Component.trace is not nil.
+// this file are called only if the engine records a trace: Worker.trace is not nil.
 
 // event gives an event about the attempt.
 func (attempt *Attempt) event(kind trace.Kind) trace.Event {
@@ -32,7 +32,7 @@ func (attempt *Attempt) traceBegin() bool {
 	e.Fresh, e.AtOnce = attempt.inst == nil, attempt.e.actor.typ.ActionsOnly
 	if attempt.inst != nil {
 		if unrecorded, err := attempt.inst.Writes(nil); err == nil {
-			e.Cells = engine.TraceWrites(unrecorded)
+			e.Fields = engine.TraceWrites(unrecorded)
 		}
 	}
 	if under := attempt.e.under; under != nil {
@@ -66,20 +66,20 @@ func (attempt *Attempt) traceReturn(p *Wait) {
 	attempt.c.trace.Record(e)
 }
 
-// traceCells traces the recorded cells that the attempt, or a copy for a read, was given.
+// traceFields traces the recorded durable fields that the attempt, or a copy for a read, was given.
 // They are as of the record at since, or later.
-func (attempt *Attempt) traceCells(kind trace.Kind, since engine.Position, cells []trace.Cell) {
+func (attempt *Attempt) traceFields(kind trace.Kind, since engine.Position, fields []trace.Field) {
 	e := attempt.event(kind)
-	e.At, e.Cells = uint64(since), cells
+	e.At, e.Fields = uint64(since), fields
 	if attempt.read {
 		e.Op = "read"
 	}
 	attempt.c.trace.Record(e)
 }
 
-// traceRelease traces that a result which depends on the record at p leaves the component.
+// traceRelease traces that a result which depends on the record at p leaves the worker.
 // op names the operation; o is the outcome, if there is one.
-func (c *Component) traceRelease(op string, id engine.ID, p engine.Position, o *engine.Outcome) {
+func (c *Worker) traceRelease(op string, id engine.ID, p engine.Position, o *engine.Outcome) {
 	e := trace.Event{Kind: trace.Release, Session: c.session.Number(), Op: op, At: uint64(p)}
 	if !id.IsZero() {
 		e.ID = id.String()
@@ -92,7 +92,7 @@ func (c *Component) traceRelease(op string, id engine.ID, p engine.Position, o *
 }
 
 // since is the newest record, if it is needed for a trace.
-func (c *Component) since() engine.Position {
+func (c *Worker) since() engine.Position {
 	if c.trace == nil {
 		return 0
 	}

@@ -60,7 +60,7 @@ func (attempt *Attempt) await(ctx context.Context, p *Wait) (*engine.Outcome, er
 }
 
 // leaveToOthers says that nobody will run the callee on his own goroutine: if it was
-// handed over already, it gets one. Component.mu is held.
+// handed over already, it gets one. Worker.mu is held.
 func (p *Wait) leaveToOthers() {
 	p.inline = false
 	if e := p.claimed.Swap(nil); e != nil {
@@ -77,7 +77,7 @@ func (attempt *Attempt) took(p *Wait) (*engine.Outcome, error) {
 }
 
 // join holds the method at its end until every nested call has ended: the
-// predicate joined. Only a run that a drain moves does not wait. It fails when the component has ended. It returns the
+// predicate joined. Only a run that a drain moves does not wait. It fails when the worker has ended. It returns the
 // outcome that an operator, or the engine, has given the invocation meanwhile.
 func (attempt *Attempt) join() (cancel *engine.Outcome, err error) {
 	select {
@@ -117,7 +117,7 @@ func (attempt *Attempt) join() (cancel *engine.Outcome, err error) {
 	return attempt.join()
 }
 
-// returned counts a nested call that has ended. Component.mu is held.
+// returned counts a nested call that has ended. Worker.mu is held.
 func (attempt *Attempt) returned() {
 	attempt.run.advance()
 	if attempt.out.Add(-1) == 0 {
@@ -126,7 +126,7 @@ func (attempt *Attempt) returned() {
 	}
 }
 
-// endJoin wakes join, if the attempt waits there. Component.mu is held.
+// endJoin wakes join, if the attempt waits there. Worker.mu is held.
 func (attempt *Attempt) endJoin() {
 	if attempt.joining != nil {
 		close(attempt.joining)
@@ -134,7 +134,7 @@ func (attempt *Attempt) endJoin() {
 	}
 }
 
-// giveUp passes the turn to the next request that may have it. Component.mu is held.
+// giveUp passes the turn to the next request that may have it. Worker.mu is held.
 func (attempt *Attempt) giveUp() {
 	c, e := attempt.c, attempt.e
 	e.actor.box.yield(e)

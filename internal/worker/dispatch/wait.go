@@ -14,10 +14,10 @@ import (
 )
 
 // Wait is the wait for the outcome of one invocation. It is made by the
-// calls of Component and Attempt. Outside of methods any number of
+// calls of Worker and Attempt. Outside of methods any number of
 // goroutines may ask for the outcome, any number of times.
 type Wait struct {
-	c       *Component
+	c       *Worker
 	id      engine.ID
 	attempt *Attempt // the waiting attempt; nil outside of methods
 	nested  bool     // counted in Attempt.out
@@ -35,7 +35,7 @@ type Wait struct {
 	claimed atomic.Pointer[entry] // the entry that the caller is to run itself
 	settled atomic.Bool           // resp is there
 
-	// Guarded by Component.mu; resp until it is settled.
+	// Guarded by Worker.mu; resp until it is settled.
 	inline bool          // the caller would run it itself
 	ready  chan struct{} // closed when it is settled; the first waiter creates it
 	resp   engine.Response
@@ -219,20 +219,20 @@ func (p *Wait) actorName() string {
 }
 
 // addWait registers a wait. mu is held.
-func (c *Component) addWait(id engine.ID, p *Wait) {
+func (c *Worker) addWait(id engine.ID, p *Wait) {
 	p.also = c.mu.waits[id]
 	c.mu.waits[id] = p
 }
 
 // dropWait takes a wait out again.
-func (c *Component) dropWait(p *Wait) {
+func (c *Worker) dropWait(p *Wait) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.removeWait(p)
 }
 
 // removeWait is dropWait with mu held.
-func (c *Component) removeWait(p *Wait) {
+func (c *Worker) removeWait(p *Wait) {
 	head := c.mu.waits[p.id]
 	if head == p {
 		if p.also == nil {
@@ -251,7 +251,7 @@ func (c *Component) removeWait(p *Wait) {
 }
 
 // resume counts a goroutine as running again, after rest.
-func (c *Component) resume() {
+func (c *Worker) resume() {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.mu.running++

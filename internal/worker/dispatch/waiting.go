@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// An attempt that waits for the next try of an action, or for its permit, keeps its goroutine. So each method has a bound on
+// An attempt that waits for the next attempt of an action, or for its permit, keeps its goroutine. So each method has a bound on
 // such waits (Method.MaxWaiting), beyond which its further requests do not begin. An outage then holds up only the
 // methods that suffer from it, and no code runs twice because of load. The runs of workflows count while they wait in memory.
 //
@@ -18,9 +18,9 @@ import (
 // defaultMaxWaiting is the default of Method.MaxWaiting.
 const defaultMaxWaiting = 10_000
 
-// waitingRoom counts the waits of one method, and holds its further requests. Component.mu guards it.
+// waitingRoom counts the waits of one method, and holds its further requests. Worker.mu guards it.
 type waitingRoom struct {
-	c      *Component
+	c      *Worker
 	typ    *hosted
 	size   int
 	count  int
@@ -49,8 +49,8 @@ type held struct {
 	admit chan struct{} // of an attempt; nil once that has given up
 }
 
-// shareOf returns the share of a request. Component.mu is held, as for all functions of waitingRoom and share.
-func (c *Component) shareOf(e *entry, m *Method) *share {
+// shareOf returns the share of a request. Worker.mu is held, as for all functions of waitingRoom and share.
+func (c *Worker) shareOf(e *entry, m *Method) *share {
 	k := e.actor.typ
 	w := k.rooms[m]
 	if w == nil {
@@ -72,7 +72,7 @@ func (c *Component) shareOf(e *entry, m *Method) *share {
 }
 
 // countWait counts a wait of an attempt, which is for a permit unless that is nil. The caller must call leave.
-// Component.mu is held.
+// Worker.mu is held.
 func (attempt *Attempt) countWait(p *engine.Permit) *share {
 	s := attempt.c.shareOf(attempt.e, attempt.m)
 	w := s.room
@@ -182,7 +182,7 @@ func (e *entry) mayLackRoom() bool { return e.actor.typ.fullRooms.Load() > 0 || 
 
 // holdIfFull ends the claim of an entry whose method has no room, and then returns the next entry for this goroutine.
 // A cancel needs no room, and neither does an attempt that has rested for its permit.
-func (c *Component) holdIfFull(e *entry, m *Method) (next *entry, holds bool) {
+func (c *Worker) holdIfFull(e *entry, m *Method) (next *entry, holds bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	passes := func(s *share) bool {

@@ -19,12 +19,12 @@ import (
 // Run is an attempt of a workflow's run. Its code begins again from the top after each long wait, so the engine records
 // each step under a name. Package replay decides which record a step has, and when the code gets its end.
 //
-// Component.mu guards a Run.
+// Worker.mu guards a Run.
 type Run struct {
 	sawBug atomic.Bool // the last step that has failed has passed on a bug
 
 	attempt   *Attempt
-	c         *Component
+	c         *Worker
 	replay    *replay.Run
 	recording chan struct{}  // has an element for each record that is under way
 	draws     map[string]int // counts the random values by their names
@@ -84,7 +84,7 @@ func (attempt *Attempt) RunFor(what, instead string) (*Run, error) {
 }
 
 // prepareRun makes an attempt that of a run, if its request is one.
-func (c *Component) prepareRun(attempt *Attempt) (err error) {
+func (c *Worker) prepareRun(attempt *Attempt) (err error) {
 	req, e := attempt.req, attempt.e
 	if !req.IsRun() || attempt.m.Name != engine.WorkflowMethod || req.ID != c.session.Origin().RunID(req.Actor) {
 		return nil
@@ -133,7 +133,7 @@ func (c *Component) prepareRun(attempt *Attempt) (err error) {
 	return nil
 }
 
-// isRecorded reports whether an action, a call or a delegate of the trail may have begun. Component.mu is held.
+// isRecorded reports whether an action, a call or a delegate of the trail may have begun. Worker.mu is held.
 func (r *Run) isRecorded(s *replay.Step) bool {
 	e := r.attempt.e
 	if s.Kind == replay.Delegate {
@@ -155,7 +155,7 @@ func (r *Run) loadTrail() (*replay.Run, error) {
 	return loaded, err
 }
 
-// cutPage lets the attempt's next record have the trail so far. The run may be nil. Component.mu is held.
+// cutPage lets the attempt's next record have the trail so far. The run may be nil. Worker.mu is held.
 func (r *Run) cutPage() {
 	if r == nil {
 		return
@@ -197,7 +197,7 @@ func (r *Run) begin(kind replay.Kind, name string, in func() replay.Input) (_ *r
 	return s, s.Unique, nil
 }
 
-// match is the part of begin with Component.mu held.
+// match is the part of begin with Worker.mu held.
 func (r *Run) match(kind replay.Kind, name string, in replay.Input) (*replay.Step, error) {
 	attempt := r.attempt
 	if err := r.check(); err != nil {
@@ -275,7 +275,7 @@ func withUndo(in replay.Input, undo *Call) replay.Input {
 }
 
 // halt ends the attempt without an error that its code could handle. The run is parked, unless its replay has to begin again.
-// Component.mu is held.
+// Worker.mu is held.
 func (r *Run) halt(why error) {
 	var f *engine.Failure
 	if !errors.Is(why, replay.ErrAgain) && !r.attempt.over.Load() {
@@ -347,7 +347,7 @@ func (r *Run) conclude(end ending) {
 	_ = cmp.Or(r.recordLabels(), r.recordAdoptions()) // if one is refused, so is the outcome
 }
 
-// skippedWait returns the open wait before which the code has failed while another branch has replayed to its end, or nil. Component.mu is held.
+// skippedWait returns the open wait before which the code has failed while another branch has replayed to its end, or nil. Worker.mu is held.
 func (r *Run) skippedWait(end ending) *replay.Step {
 	if end.Failure == nil || r.attempt.progress.Load().fault != nil || r.attempt.e.canceled() != nil {
 		return nil
@@ -356,7 +356,7 @@ func (r *Run) skippedWait(end ending) *replay.Step {
 }
 
 // parksFor reports whether the error with which a run ends is a bug, and no decision of its code. The run may be nil.
-// Component.mu is held.
+// Worker.mu is held.
 func (r *Run) parksFor(f *engine.Failure) bool {
 	if r == nil {
 		return false

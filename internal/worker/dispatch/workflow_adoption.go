@@ -10,7 +10,7 @@ import (
 // A replay adopts the undos of the present code, so that a release can add or correct the undo of a step that has happened. The engine
 // gets them once the replay has come to its frontier, so a replay that differs changes no undo.
 
-// adoptions has the undos of a replay that are not those on record. Component.mu guards it.
+// adoptions has the undos of a replay that are not those on record. Worker.mu guards it.
 type adoptions struct {
 	recordedUndos map[engine.ID]engine.UndoDigest // nil until the first recorded step with an undo
 	adopted       []adoption

@@ -34,7 +34,7 @@ func (r *Run) BeginAgentRun(adapter, agent, prompt, shown string, continues bool
 	return r.findLane(adapter, replay.AgentInput(agent, prompt, shown), continues)
 }
 
-// findLane is called with Component.mu held, as are the functions below.
+// findLane is called with Worker.mu held, as are the functions below.
 func (r *Run) findLane(adapter string, in replay.Input, continues bool) (lane AgentLane, _ error) {
 	if err := r.check(); err != nil {
 		return lane, err

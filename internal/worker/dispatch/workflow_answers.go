@@ -58,7 +58,7 @@ func (r *Run) stopBeforeEffect(kind replay.Kind) error {
 }
 
 // passesOnDoubtedAnswer reports whether the run ends with a value that may rest on a doubted answer, and that other code of the
-// application will use. Component.mu is held.
+// application will use. Worker.mu is held.
 func (r *Run) passesOnDoubtedAnswer(end ending) bool {
 	req := r.attempt.req
 	isAwaited := req.Caller != nil || req.Delegation != nil || req.Starter != nil
@@ -66,7 +66,7 @@ func (r *Run) passesOnDoubtedAnswer(end ending) bool {
 	return r.doubtedAnswer != nil && isUsed
 }
 
-// storedResult returns nil unless the history has the outcome of a step. Component.mu is held.
+// storedResult returns nil unless the history has the outcome of a step. Worker.mu is held.
 func (r *Run) storedResult(s *replay.Step) *engine.Outcome {
 	if m := r.attempt.e.history.find(s.FirstID(r.c.session.Origin(), r.attempt.req)); m != nil {
 		return m.Result
@@ -78,7 +78,7 @@ func (r *Run) storedResult(s *replay.Step) *engine.Outcome {
 // answer the new one, so the old question takes that event first, and its answer counts as received.
 func (r *Run) replaceQuestion(s *replay.Step) (err error) {
 	r.c.mu.Lock()
-	id := r.newestTry(s.FirstID(r.c.session.Origin(), r.attempt.req))
+	id := r.newestAttempt(s.FirstID(r.c.session.Origin(), r.attempt.req))
 	isOpen := r.storedResult(s) == nil && r.c.rehearsal == nil
 	r.c.mu.Unlock()
 	if isOpen {

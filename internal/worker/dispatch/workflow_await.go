@@ -15,7 +15,7 @@ import (
 // the same way, so the end of a sleep is recorded, and so is the end of a wait for several: which part was first, and
 // that it came before a cancel.
 
-// inRun has the fields of a Question that only runs use. Component.mu guards them.
+// inRun has the fields of a Question that only runs use. Worker.mu guards them.
 type inRun struct {
 	step    *replay.Step
 	sleep   bool
@@ -303,7 +303,7 @@ func (w *Awaiting) all(ctx context.Context) error {
 	return nil
 }
 
-// setLost is called with Component.mu held.
+// setLost is called with Worker.mu held.
 func (r *Run) setLost(q *Question, lost bool) {
 	list := slices.DeleteFunc(r.lost[q.Name()], func(x *Question) bool { return x == q })
 	if lost {

@@ -53,7 +53,7 @@ const (
 	open
 )
 
-// outcome returns the answer to a question of a run, or nil. Component.mu is held, as for the two functions that follow.
+// outcome returns the answer to a question of a run, or nil. Worker.mu is held, as for the two functions that follow.
 func (q *Question) outcome() (*engine.Outcome, rank) {
 	if q.placeholder != nil {
 		return q.placeholder, succeeded
@@ -132,7 +132,7 @@ func (w *Awaiting) firstOf(ctx context.Context, parts []*Question) (int, rank, e
 	}
 }
 
-// noteEnd makes the end of a part that of the wait, if it is the latest. Component.mu is held, as for waitFor.
+// noteEnd makes the end of a part that of the wait, if it is the latest. Worker.mu is held, as for waitFor.
 func (w *Awaiting) noteEnd(q *Question, r rank) {
 	m := q.record()
 	if q.placeholder != nil {
@@ -231,7 +231,7 @@ func (q *Question) Record() {
 	_ = q.send(engine.Progress{}) // the wait tries again, and returns the error
 }
 
-// settle lets the time of a wait run, once the engine has said that no answer is there. Component.mu is held, as for end.
+// settle lets the time of a wait run, once the engine has said that no answer is there. Worker.mu is held, as for end.
 func (w *wait) settle() {
 	if !w.begun || !w.poll.IsZero() || w.ended || w.timer != nil {
 		return
@@ -302,7 +302,7 @@ func (r *Run) listen(w *wait) (stop func()) {
 	}
 }
 
-// hear takes the answer to a question, a join or a poll. Component.mu is held, as for the functions that follow.
+// hear takes the answer to a question, a join or a poll. Worker.mu is held, as for the functions that follow.
 func (w *wait) hear(answer engine.Response) {
 	if answer.ID == w.poll {
 		w.poll = engine.ID{}

@@ -56,13 +56,13 @@ func (r *Run) closeOtherForm(s *replay.Step, name string) error {
 }
 
 // dropOpenQuestion drops the record of replay.Run.OpenQuestion, and returns the id of that question. It returns the zero id if there is
-// none, or if the code may have acted on its answer or its expiry. Component.mu is held.
+// none, or if the code may have acted on its answer or its expiry. Worker.mu is held.
 func (r *Run) dropOpenQuestion(name string) engine.ID {
 	s := r.replay.OpenQuestion(name)
 	if s == nil {
 		return engine.ID{}
 	}
-	id := r.newestTry(s.FirstID(r.c.session.Origin(), r.attempt.req))
+	id := r.newestAttempt(s.FirstID(r.c.session.Origin(), r.attempt.req))
 	if m := r.attempt.e.history.find(id); m != nil && m.Failed || r.replay.Received(id) {
 		return engine.ID{}
 	}

@@ -152,7 +152,7 @@ func (r *Run) noteGoroutine() {
 	}
 }
 
-// noteForeign is called with Component.mu held, like the functions that follow.
+// noteForeign is called with Worker.mu held, like the functions that follow.
 func (r *Run) noteForeign() {
 	r.sawForeign = true
 	r.replay.SetUnordered()
@@ -181,7 +181,7 @@ func (h *Handover) resume() {
 }
 
 // awaitDismissal waits for the turn after the end of the attempt, so that the deferred functions of branches do not
-// run side by side either. Component.mu is released meanwhile.
+// run side by side either. Worker.mu is released meanwhile.
 func (h *Handover) awaitDismissal() {
 	r := h.run
 	if r.host != nil || h.wait.Foreign {

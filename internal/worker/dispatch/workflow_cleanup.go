@@ -46,7 +46,7 @@ func (j *Join) shielded() bool {
 	return !slices.ContainsFunc(j.Parts, func(q *Question) bool { return !q.ask.Shielded })
 }
 
-// onlyCleansUp reports whether all waits of a run, which may be nil, are shielded. Component.mu is held.
+// onlyCleansUp reports whether all waits of a run, which may be nil, are shielded. Worker.mu is held.
 func (r *Run) onlyCleansUp() bool {
 	if r == nil {
 		return false

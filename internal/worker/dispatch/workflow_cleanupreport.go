@@ -17,7 +17,7 @@ type cleanUpStep struct {
 	id   engine.ID
 	what string       // names the step in a report
 	step *replay.Step // nil in a method
-	// outcome returns the outcome so far, or nil. Component.mu is held.
+	// outcome returns the outcome so far, or nil. Worker.mu is held.
 	outcome func() *engine.Outcome
 }
 
@@ -120,7 +120,7 @@ func (r *Run) endsInCleanUp() bool {
 	return g.fault == nil && g.cleanUps != nil && g.cleanUps[len(g.cleanUps)-1].step == r.replay.Last()
 }
 
-// noteSteps sets entry.hasSteps from the history. Component.mu is held.
+// noteSteps sets entry.hasSteps from the history. Worker.mu is held.
 func (e *entry) noteSteps() {
 	e.hasSteps = e.d.Request.IsRun() && e.history.find(replay.PageID(0)) != nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// Canceler is a Component outside of methods, and an Attempt in one.
+// Canceler is a Worker outside of methods, and an Attempt in one.
 type Canceler interface {
 	Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error)
 	Stop(ctx context.Context, ids []engine.ID, reason string) error
@@ -41,7 +41,7 @@ func CancelActor(ctx context.Context, by Canceler, a engine.Actor, reason string
 }
 
 // Timeline returns the report engine.SubjectSteps for the run of a workflow's actor, once the records that it shows are committed.
-func Timeline[T any](ctx context.Context, c *Component, a engine.Actor) (T, error) {
+func Timeline[T any](ctx context.Context, c *Worker, a engine.Actor) (T, error) {
 	s := c.Session()
 	t, err := engine.Inquire[T](ctx, engine.Answering(s), engine.Inquiry{Subject: engine.SubjectSteps, Invocation: s.Origin().RunID(a)})
 	if errors.Is(err, engine.ErrNotFound) {
@@ -55,7 +55,7 @@ func Timeline[T any](ctx context.Context, c *Component, a engine.Actor) (T, erro
 
 // WaitUndos returns when the run of a workflow has ended, and so have its undos and those of its children. It returns ErrParked
 // if the run is parked, and if nothing is left but parked undos.
-func (c *Component) WaitUndos(ctx context.Context, run engine.Actor) error {
+func (c *Worker) WaitUndos(ctx context.Context, run engine.Actor) error {
 	id := c.Session().Origin().RunID(run)
 	for awaited := id; ; {
 		if _, err := c.Await(ctx, awaited); err != nil && !errors.Is(err, engine.ErrNotFound) {
@@ -78,7 +78,7 @@ func (c *Component) WaitUndos(ctx context.Context, run engine.Actor) error {
 }
 
 // nextUndo returns the first of some undos that is not parked, or zero if there are none.
-func (c *Component) nextUndo(ctx context.Context, open []engine.ID) (none engine.ID, parked error) {
+func (c *Worker) nextUndo(ctx context.Context, open []engine.ID) (none engine.ID, parked error) {
 	for _, id := range open {
 		in, err := c.Session().Operator().Invocation(ctx, id)
 		if err != nil && !errors.Is(err, engine.ErrNotFound) {

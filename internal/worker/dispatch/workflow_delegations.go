@@ -70,7 +70,7 @@ func (r *Run) addDelegate(q *Question) {
 	}
 }
 
-// departures returns delegations.left. Component.mu is held, as for renewalOf.
+// departures returns delegations.left. Worker.mu is held, as for renewalOf.
 func (r *Run) departures() map[string][]*departure {
 	if r.left != nil {
 		return r.left
@@ -138,7 +138,7 @@ func asksOperator(f *engine.Failure) bool {
 	return f != nil && f.Is(engine.CodeUndeclared) && len(f.Causes) > 0
 }
 
-// parkForChoices ends the attempt if that is the answer to a join. A canceled run gets the error of its child. Component.mu is held.
+// parkForChoices ends the attempt if that is the answer to a join. A canceled run gets the error of its child. Worker.mu is held.
 func (r *Run) parkForChoices(join engine.ID) {
 	m := r.attempt.e.history.find(join)
 	if m == nil || m.Result == nil || !asksOperator(m.Result.Failure) || r.attempt.e.canceled() != nil {
@@ -192,7 +192,7 @@ func (r *Run) withdrawJoins() {
 // stored text: a workflow can catch this error, and may have passed its text to a step
 var lostDelegate = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "the delegate has lost a wait for any")}
 
-// resultIn is Question.outcome for a delegate in a join, which is zero until the delegate has left. Component.mu is held.
+// resultIn is Question.outcome for a delegate in a join, which is zero until the delegate has left. Worker.mu is held.
 func (r *Run) resultIn(join engine.ID, name string) (*engine.Outcome, rank) {
 	m := r.attempt.e.history.find(join)
 	switch {

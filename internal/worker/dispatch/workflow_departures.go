@@ -12,7 +12,7 @@ import (
 // The delegates of a run leave at its next wait, in the order in which the code has made them. Those for which that wait is
 // share a join. Each of the others has a join of its own, so that any later wait can have it.
 
-// departing has the fields of a Question that only the delegates of runs use. Component.mu guards them.
+// departing has the fields of a Question that only the delegates of runs use. Worker.mu guards them.
 type departing struct {
 	join    engine.ID       // zero until the delegate has left
 	number  int             // its position in delegations.made
@@ -45,7 +45,7 @@ func (r *Run) groupDelegates(w *Awaiting) {
 	w.due = r.grouped
 }
 
-// closeGroups holds the new delegates back if the engine has no room for so many joins. Component.mu is held, as for owesDelegates.
+// closeGroups holds the new delegates back if the engine has no room for so many joins. Worker.mu is held, as for owesDelegates.
 func (r *Run) closeGroups() {
 	if fresh := r.made[r.grouped:]; len(fresh) > engine.DelegateLimit {
 		for _, q := range fresh {
@@ -115,7 +115,7 @@ func (q *Question) mayLeave() bool {
 	return q.IsDelegate() && q.join.IsZero() && q.placeholder == nil && !q.cancelHolds()
 }
 
-// send lets a delegate leave with its group, unless it has left. Component.mu is held, and is released meanwhile.
+// send lets a delegate leave with its group, unless it has left. Worker.mu is held, and is released meanwhile.
 func (r *Run) send(q *Question) error {
 	if !q.mayLeave() {
 		return nil
@@ -136,7 +136,7 @@ func (r *Run) send(q *Question) error {
 	return err
 }
 
-// openJoin records a join with its delegates. After an error the id is zero. Component.mu is held, and is released meanwhile.
+// openJoin records a join with its delegates. After an error the id is zero. Worker.mu is held, and is released meanwhile.
 func (r *Run) openJoin(parts []*Question, all bool) (none engine.ID, _ error) {
 	r.c.mu.Unlock()
 	defer r.c.mu.Lock() // also if package pawltest ends the goroutine in the record

@@ -8,7 +8,7 @@ import "github.com/pawl-go/pawl/internal/rules/replay"
 // mostTestReplays is the number of rests after which a run is only replayed before its end. The time grows with the square of this number.
 const mostTestReplays = 32
 
-// replayAfterStep is called before a wait gets its end. Component.mu is held.
+// replayAfterStep is called before a wait gets its end. Worker.mu is held.
 func (r *Run) replayAfterStep(end replay.End) {
 	if !r.owesTestReplay() || r.returned || r.attempt.e.d.Rests >= mostTestReplays {
 		return
@@ -33,7 +33,7 @@ func (r *Run) replayBeforeEnd(end ending) {
 	}
 }
 
-// owesTestReplay reports whether the attempt has taken a step that no replay has seen, and may rest. Component.mu is held.
+// owesTestReplay reports whether the attempt has taken a step that no replay has seen, and may rest. Worker.mu is held.
 func (r *Run) owesTestReplay() bool {
 	attempt, last := r.attempt, r.replay.Last()
 	return r.c.cfg.OnTestReplay != nil && last != nil && last.IsNew() && !r.replay.Unordered() &&

@@ -10,7 +10,7 @@ import (
 // A run keeps the name with which it has recorded a step. So a release can rename a step, or a method that runs have called, if it
 // declares the former name.
 
-// recordedName returns the name under which the run has a step, or else the present name. Component.mu is held.
+// recordedName returns the name under which the run has a step, or else the present name. Worker.mu is held.
 func (r *Run) recordedName(kind replay.Kind, name string) string {
 	if !r.hasRecord || kind == replay.Question || r.replay.HasName(kind, name) { // senders know a question by its name
 		return name
@@ -30,7 +30,7 @@ func (r *Run) recordedName(kind replay.Kind, name string) string {
 	return name
 }
 
-// noteFormerName records the former name of a new step, by which older code knows that it must not make that step. Component.mu is held.
+// noteFormerName records the former name of a new step, by which older code knows that it must not make that step. Worker.mu is held.
 func (r *Run) noteFormerName(s *replay.Step) {
 	if declared := r.attempt.e.actor.typ.FormerSteps; len(declared) > 0 && s.IsNew() && s.IsNamed() {
 		for _, former := range formerSteps(declared, s.Name) {
@@ -54,8 +54,8 @@ func formerSteps(declared map[string]string, name string) (names []string) {
 	return names
 }
 
-// otherNames returns the further names of a method, as this code or a living component declares them.
-func (c *Component) otherNames(typ, method string) (names []string) {
+// otherNames returns the further names of a method, as this code or a living worker declares them.
+func (c *Worker) otherNames(typ, method string) (names []string) {
 	hosts := c.cfg.callees
 	if hosts == nil {
 		hosts = c.callees()
@@ -72,7 +72,7 @@ func (c *Component) otherNames(typ, method string) (names []string) {
 }
 
 // callees returns the function that finds the descriptions of a type.
-func (c *Component) callees() func(typ string) []*engine.Type {
+func (c *Worker) callees() func(typ string) []*engine.Type {
 	return func(typ string) []*engine.Type { return c.session.Members().Hosting(typ) }
 }
 

@@ -38,7 +38,7 @@ func (r *Run) declare(ctx context.Context, s *replay.Step, d Declaration) {
 	r.replay.Declare(s, d.choice(), cleansUp)
 }
 
-// prepareToGoBack is called before the replay. Component.mu is held.
+// prepareToGoBack is called before the replay. Worker.mu is held.
 func (r *Run) prepareToGoBack() {
 	for _, id := range r.replay.Retired(r.attempt.req) {
 		r.attempt.e.history.reach(id)
@@ -74,7 +74,7 @@ func (r *Run) readDelegates() error {
 	return nil
 }
 
-// entryOf is replay.Run.Describe. Component.mu is held, as for hasUndo.
+// entryOf is replay.Run.Describe. Worker.mu is held, as for hasUndo.
 func (r *Run) entryOf(s *replay.Step) rewind.Entry {
 	e := s.Entry()
 	if m := r.attempt.e.history.find(s.FirstID(0, r.attempt.req)); m != nil && m.AtMostOnce && (m.Doubt || m.Result != nil && !m.Failed) {
@@ -93,7 +93,7 @@ func (r *Run) entryOf(s *replay.Step) rewind.Entry {
 }
 
 func (r *Run) hasUndo(s *replay.Step) bool {
-	id := r.newestTry(s.FirstID(0, r.attempt.req)) // only questions depend on the origin
+	id := r.newestAttempt(s.FirstID(0, r.attempt.req)) // only questions depend on the origin
 	return slices.ContainsFunc(r.attempt.e.d.UndoDigests, func(d engine.UndoDigest) bool { return d.Of == id }) ||
 		slices.ContainsFunc(r.undoable, func(u undoable) bool { return u.step == s })
 }
@@ -124,7 +124,7 @@ func (r *Run) goBack(kind replay.Kind, name string, in replay.Input) error {
 	return r.attempt.Check()
 }
 
-// askAgain follows replay.Run.DropChanged. The old answer counts as received, so that it answers no later question. Component.mu is held.
+// askAgain follows replay.Run.DropChanged. The old answer counts as received, so that it answers no later question. Worker.mu is held.
 func (r *Run) askAgain(s *replay.Step) error {
 	if m := r.attempt.e.history.find(s.FirstID(r.c.session.Origin(), r.attempt.req)); m != nil {
 		r.replay.SetReceived(m.ID, true)

@@ -15,7 +15,7 @@ const checkRunAfter = time.Second
 
 // CheckHandle is called before a client describes or cancels the run with a token. It returns ErrNotFound if a later run has the id.
 // The token 0 stands for any run.
-func (c *Component) CheckHandle(ctx context.Context, id engine.ID, token uint64) error {
+func (c *Worker) CheckHandle(ctx context.Context, id engine.ID, token uint64) error {
 	if token == 0 {
 		return nil
 	}
@@ -37,7 +37,7 @@ func (c *Component) CheckHandle(ctx context.Context, id engine.ID, token uint64)
 }
 
 // AwaitRun is Await for the run with a token.
-func (c *Component) AwaitRun(ctx context.Context, id engine.ID, token uint64) (*engine.Outcome, error) {
+func (c *Worker) AwaitRun(ctx context.Context, id engine.ID, token uint64) (*engine.Outcome, error) {
 	resp, err := c.Attach(id).responseUnlessReplaced(ctx, token)
 	if err == nil && engine.CheckSameRun(id, token, resp.StartToken) != nil { // the outcome of an earlier run may have been on its way to another wait
 		if resp, err = c.Attach(id).responseUnlessReplaced(ctx, token); err == nil {

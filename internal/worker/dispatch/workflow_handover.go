@@ -31,7 +31,7 @@ type handovers struct {
 // Host is a binding whose code runs in another process.
 type Host struct {
 	// AskIdle asks for a call of Run.Idle, once the code is idle and its steps so far have begun. It is called with locks
-	// held: it must not block, or call the component.
+	// held: it must not block, or call the worker.
 	AskIdle func()
 	// HasDefaults is true if the host can call Run.Describe.
 	HasDefaults bool
@@ -89,7 +89,7 @@ func (r *Run) Returned() {
 	r.advance()
 }
 
-// check is Attempt.Check, and also fails once the function has returned. Component.mu is held, as for the four functions that follow.
+// check is Attempt.Check, and also fails once the function has returned. Worker.mu is held, as for the four functions that follow.
 func (r *Run) check() error {
 	if err := r.attempt.Check(); err != nil || !r.returned {
 		return err
@@ -154,7 +154,7 @@ type Handover struct {
 	taken  bool          // its goroutine has called take
 	handed bool          // the code has received the end
 	owed   bool          // it counts in undelivered
-	// ended, if set, is called with Component.mu held when the code gets the end, and when it abandons the wait.
+	// ended, if set, is called with Worker.mu held when the code gets the end, and when it abandons the wait.
 	ended func(got bool)
 }
 
@@ -189,7 +189,7 @@ func (r *Run) Prompt() *Handover { return r.open(nil, nil) }
 // Take returns when the code may get the answer of Prompt.
 func (h *Handover) Take() error { return h.take(replay.End{}) }
 
-// goOn wakes the goroutine of a wait that replay.Run.Next has returned. Component.mu is held.
+// goOn wakes the goroutine of a wait that replay.Run.Next has returned. Worker.mu is held.
 func (h *Handover) goOn() {
 	r := h.run
 	if h.wait.Stage() == replay.Over {
@@ -212,7 +212,7 @@ func (h *Handover) signal() {
 	}
 }
 
-// await returns when the wait has left a stage, or with the end of the attempt. Component.mu is held, and is released meanwhile.
+// await returns when the wait has left a stage, or with the end of the attempt. Worker.mu is held, and is released meanwhile.
 func (h *Handover) await(stage replay.Stage) error {
 	r := h.run
 	for h.wait.Stage() == stage {
@@ -252,7 +252,7 @@ func (h *Handover) admit(looks bool) (*replay.End, error) {
 	return h.wait.Recorded(), err
 }
 
-// move is called with Component.mu held.
+// move is called with Worker.mu held.
 func (h *Handover) move(to replay.Stage) {
 	h.run.replay.Move(&h.wait, to)
 	h.run.advance()
@@ -396,7 +396,7 @@ func (h *Handover) Abandon() {
 	r.advance()
 }
 
-// endOf returns the end of a wait for the outcome of an action, a call, a question or a note. Component.mu is not held.
+// endOf returns the end of a wait for the outcome of an action, a call, a question or a note. Worker.mu is not held.
 func (r *Run) endOf(id engine.ID, o *engine.Outcome, stored bool) (end replay.End) {
 	if end.Result = o; !stored {
 		end.Happened = time.Now()

@@ -11,7 +11,7 @@ import (
 // happen twice. So a new effect that comes before the code has reached those results waits for a dry pass, which must reach them all.
 // The run gets its trail only then, since a part of a trail would hide the results that it lacks.
 
-// inheritance is the part of a Run for that. Component.mu is held for the functions of this file.
+// inheritance is the part of a Run for that. Worker.mu is held for the functions of this file.
 type inheritance struct {
 	lacksTrail bool
 	inherited  []engine.ID // the entries that the code has to reach, from the first one that it may not have reached

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// runLabels are the labels of a run (engine.IsLabelNote). Component.mu guards them.
+// runLabels are the labels of a run (engine.IsLabelNote). Worker.mu guards them.
 type runLabels struct {
 	recorded map[string]string // the sum of the notes, with "" for a removed label
 	notes    int
@@ -17,7 +17,7 @@ type runLabels struct {
 	keys     int               // counts the keys of both maps
 }
 
-// loadLabels reads the notes of earlier attempts. Component.mu is held.
+// loadLabels reads the notes of earlier attempts. Worker.mu is held.
 func (r *Run) loadLabels() {
 	for l := &r.labels; ; l.notes++ {
 		m := r.attempt.e.history.reach(engine.LabelNoteID(l.notes))
@@ -79,7 +79,7 @@ func (r *Run) recordLabels() error {
 	return r.attempt.note(engine.Progress{})
 }
 
-// noteLabels lets the attempt's next record have the changed labels, unless the run replays. Component.mu is held.
+// noteLabels lets the attempt's next record have the changed labels, unless the run replays. Worker.mu is held.
 func (r *Run) noteLabels() bool {
 	l := &r.labels
 	if len(l.changed) == 0 || r.inherits() || r.replay.Behind() && r.suspendedFor == nil { // a run that waits before its frontier is really there

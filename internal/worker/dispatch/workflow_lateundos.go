@@ -28,7 +28,7 @@ func (r *Run) dropLateUndos(drop *replay.Step) error {
 }
 
 // takeLateUndos removes the steps that have succeeded from Run.undropped. It returns the joined ids of those that have begun after a
-// DropUndos was recorded. Component.mu is held.
+// DropUndos was recorded. Worker.mu is held.
 func (r *Run) takeLateUndos(drop *replay.Step) string {
 	var ids []byte
 	r.undropped = slices.DeleteFunc(r.undropped, func(u heldUndo) bool {

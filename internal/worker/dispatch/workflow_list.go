@@ -9,7 +9,7 @@ import (
 )
 
 // Invocations is engine.Operator.Invocations. A query for the run with one id reads only that run, however many runs there are.
-func (c *Component) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engine.Info, error] {
+func (c *Worker) Invocations(ctx context.Context, q engine.Query) iter.Seq2[engine.Info, error] {
 	s := c.Session()
 	if !q.OnlyRuns || q.ID == "" {
 		return s.Operator().Invocations(ctx, q)

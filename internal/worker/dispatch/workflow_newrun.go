@@ -13,7 +13,7 @@ import (
 var errNoStart = &engine.Error{Code: engine.ErrBadMethod, Err: errors.New("only the start of a workflow can ask for a new run")}
 
 // offerOfNewRun returns the offer for a start.
-func (c *Component) offerOfNewRun(call *Call) (Offer, error) {
+func (c *Worker) offerOfNewRun(call *Call) (Offer, error) {
 	o := Offer{Offer: engine.Offer{
 		Actor: call.To, Name: engine.StartName, Key: call.Key, Value: call.Payload, Kind: engine.OfferStart,
 		NextRun: &engine.NextRun{Labels: call.labels, NotBefore: call.NotBefore, Within: min(max(call.Within, 0), longestWait), Release: c.cfg.Version},
@@ -28,7 +28,7 @@ func (c *Component) offerOfNewRun(call *Call) (Offer, error) {
 }
 
 // sendNewRun is SendStart with Call.NewRun.
-func (c *Component) sendNewRun(ctx context.Context, call Call) (func(context.Context) (Started, error), error) {
+func (c *Worker) sendNewRun(ctx context.Context, call Call) (func(context.Context) (Started, error), error) {
 	n, err := c.present(ctx)
 	if err != nil {
 		return nil, err

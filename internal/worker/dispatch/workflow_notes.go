@@ -48,14 +48,14 @@ func (r *Run) keep(result engine.Result) error {
 	return r.sendNoted(engine.Effects{}, engine.Progress{Results: []engine.Result{result}})
 }
 
-// keepLater lets the attempt's next record have a result. Component.mu is held.
+// keepLater lets the attempt's next record have a result. Worker.mu is held.
 func (r *Run) keepLater(result *engine.Result) {
 	g := r.attempt.progress.Load()
 	g.unsure = append(g.unsure, *result)
 	r.noted(result)
 }
 
-// noted adds the result of a note to the history. Component.mu is held.
+// noted adds the result of a note to the history. Worker.mu is held.
 func (r *Run) noted(result *engine.Result) {
 	m := engine.Made{ID: result.ID, Note: result.Note, Next: result.Next}
 	if result.Next.IsZero() {

@@ -30,7 +30,7 @@ func (r *Run) passOver(ctx context.Context, s *replay.Step) bool {
 	return true
 }
 
-// mayPassOver bounds the steps, since a loop may repeat one until it has a real result. Component.mu is held.
+// mayPassOver bounds the steps, since a loop may repeat one until it has a real result. Worker.mu is held.
 func (r *Run) mayPassOver(s *replay.Step) bool {
 	return s.Added() && r.replay.CatchingUp() && !s.HasRecordedEnd() && r.passes < rehearsal.SparePlaceholders+len(r.attempt.e.history)
 }

@@ -49,7 +49,7 @@ const (
 	proofStallsAfter = 30 * time.Second
 )
 
-// awaitProofs makes the replay of a run with a record wait for the judgement of its new steps. Component.mu is held.
+// awaitProofs makes the replay of a run with a record wait for the judgement of its new steps. Worker.mu is held.
 func (r *Run) awaitProofs() {
 	r.replay.Proven, r.replay.Turns, r.replay.OwnerOf = r.isProven, r.turns, r.ownerOf
 	if p := r.attempt.e.proofs; p != nil {
@@ -63,7 +63,7 @@ func (r *Run) awaitProofs() {
 	}
 }
 
-// isProven is replay.Run.Proven. Component.mu is held.
+// isProven is replay.Run.Proven. Worker.mu is held.
 func (r *Run) isProven(kind replay.Kind, name string) bool {
 	p := r.attempt.e.proofs
 	if r.attempt.e.canceled() != nil && !r.replay.HasRecordsAhead() { // no new step runs but a clean-up
@@ -72,7 +72,7 @@ func (r *Run) isProven(kind replay.Kind, name string) bool {
 	return p != nil && (p.admitsAll || p.admitted[rehearsal.Step{Kind: kind, Name: name}])
 }
 
-// ownerOf is replay.Run.OwnerOf. Component.mu is held.
+// ownerOf is replay.Run.OwnerOf. Worker.mu is held.
 func (r *Run) ownerOf(step int) (owner replay.Owner) {
 	if p := r.attempt.e.proofs; p != nil {
 		owner = p.owners[step]
@@ -151,7 +151,7 @@ func (r *Run) judge() (j rehearsal.Judgement, err error) {
 	return j, err
 }
 
-// rehearse calls passes with the record of the run, and a context that ends with the component.
+// rehearse calls passes with the record of the run, and a context that ends with the worker.
 func (r *Run) rehearse(passes func(context.Context, *rehearsal.Rehearser, *engine.SavedRun) error) error {
 	c := r.c
 	ctx, stop := context.WithCancel(context.Background())
@@ -181,7 +181,7 @@ func (r *Run) rehearse(passes func(context.Context, *rehearsal.Rehearser, *engin
 	return passes(ctx, x, saved)
 }
 
-// turns is replay.Run.Turns. It ends the attempt if the patch has not been judged. Component.mu is held.
+// turns is replay.Run.Turns. It ends the attempt if the patch has not been judged. Worker.mu is held.
 func (r *Run) turns(patch string) bool {
 	e := r.attempt.e
 	if e.proofs != nil {
@@ -208,7 +208,7 @@ func tooManyProofs(step string) rehearsal.Judgement {
 	}
 }
 
-// noteDifference is called with each reason to park a run. Component.mu is held.
+// noteDifference is called with each reason to park a run. Worker.mu is held.
 func (r *Run) noteDifference(why error) {
 	if c, ok := errors.AsType[*replay.Conflict](why); ok && r.differsAt == nil {
 		r.differsAt, r.conflict = new(c.Step.CommonName()), c
@@ -265,17 +265,17 @@ func (r *Run) markBug(f *engine.Failure) *engine.Failure {
 }
 
 // replaysBug reports whether the record would stop corrected code too, since only a resume renews the step that has met the bug: a
-// call, or an action without a further try. Component.mu is held.
+// call, or an action without a further attempt. Worker.mu is held.
 func (r *Run) replaysBug() bool {
 	s := r.replay.Last()
 	if s == nil || s.Kind > replay.Call {
 		return false
 	}
 	m := r.attempt.e.history.find(s.FirstID(0, r.attempt.req))
-	return m != nil && (m.Unexpected == engine.NoTryLeft || m.Failed && r.sawBug.Load())
+	return m != nil && (m.Unexpected == engine.NoAttemptLeft || m.Failed && r.sawBug.Load())
 }
 
-// isInDoubt reports whether a step, which may be nil, is an action without a result that may have happened. Component.mu is held.
+// isInDoubt reports whether a step, which may be nil, is an action without a result that may have happened. Worker.mu is held.
 func (r *Run) isInDoubt(s *replay.Step) bool {
 	if s == nil || s.Kind > replay.ActionWithInput {
 		return false
@@ -301,7 +301,7 @@ func (r *Run) WantsDefaults() bool {
 	return r.attempt.e.wantsDefaults || r.c.rehearsal != nil
 }
 
-// askForDefaults begins the replay again, and returns true, if the host could have described its inputs. Component.mu is held.
+// askForDefaults begins the replay again, and returns true, if the host could have described its inputs. Worker.mu is held.
 func (r *Run) askForDefaults() bool {
 	if r.host == nil || !r.host.HasDefaults || r.attempt.e.wantsDefaults || r.c.rehearsal != nil {
 		return false

@@ -16,7 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/rehearsal"
 )
 
-// NewRehearser returns a rehearser for the types, the version, the limits and the owner of a configuration. A living component may have the same types.
+// NewRehearser returns a rehearser for the types, the version, the limits and the owner of a configuration. A living worker may have the same types.
 func NewRehearser(of Config) *rehearsal.Rehearser {
 	cfg := Config{Name: "rehearsal", Logger: slog.New(slog.DiscardHandler), Depth: of.Depth, PayloadLimit: of.PayloadLimit, OutcomeLimit: of.OutcomeLimit, Owner: of.Owner}
 	cfg.Version, cfg.callees = of.Version, withTypes(of.Types, of.callees)
@@ -39,8 +39,8 @@ func NewRehearser(of Config) *rehearsal.Rehearser {
 	return x
 }
 
-// Rehearser returns a rehearser for other types, with the limits of the component.
-func (c *Component) Rehearser(types []*Type) *rehearsal.Rehearser {
+// Rehearser returns a rehearser for other types, with the limits of the worker.
+func (c *Worker) Rehearser(types []*Type) *rehearsal.Rehearser {
 	cfg := c.cfg
 	cfg.Types, cfg.callees = types, c.callees()
 	return NewRehearser(cfg)
@@ -48,12 +48,12 @@ func (c *Component) Rehearser(types []*Type) *rehearsal.Rehearser {
 
 // rehearsalHost implements rehearsal.Host.
 type rehearsalHost struct {
-	*Component
+	*Worker
 	sync.Locker
 }
 
 func (h rehearsalHost) Close(ctx context.Context) error {
-	err := h.Component.Close(ctx)
+	err := h.Worker.Close(ctx)
 	h.Lock()
 	defer h.Unlock()
 	if t := h.mu.stalls.timer; t != nil {
@@ -106,7 +106,7 @@ func (m *made) try() *engine.Made {
 }
 
 // finishRehearsed is finish in a rehearsal.
-func (c *Component) finishRehearsed(attempt *Attempt, end ending) *entry {
+func (c *Worker) finishRehearsed(attempt *Attempt, end ending) *entry {
 	res := attempt.afterCancel(end)
 	x := rehearsal.Ending{Failure: res.Failure, Fault: attempt.fault(res.Failure), Rests: end.how == rests}
 	if res.Retry != nil {

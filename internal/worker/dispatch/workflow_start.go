@@ -17,8 +17,8 @@ func idTaken(r *engine.Request) error {
 }
 
 // refuseIfIDTaken gives such a delegate its error without a turn. It would otherwise wait behind that run while the run is in
-// memory, and not while it is suspended. Component.mu is held.
-func (c *Component) refuseIfIDTaken(e *entry) {
+// memory, and not while it is suspended. Worker.mu is held.
+func (c *Worker) refuseIfIDTaken(e *entry) {
 	if r := e.d.Request; r.Delegation != nil && r.Method == engine.WorkflowMethod && !r.Keyed && r.Step == 1 && e.d.Attempts == 0 {
 		e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: failureOf(idTaken(r))})
 		c.refuseIfOverruled(e)
@@ -59,8 +59,8 @@ func (attempt *Attempt) holdStart() error {
 	return nil
 }
 
-// releaseOf returns engine.Reminder.Release for a reminder that the component sets. An operator's change is no input of this release.
-func (c *Component) releaseOf(r *engine.Reminder) string {
+// releaseOf returns engine.Reminder.Release for a reminder that the worker sets. An operator's change is no input of this release.
+func (c *Worker) releaseOf(r *engine.Reminder) string {
 	if r.Edited || r.Method != engine.WorkflowMethod {
 		return r.Release
 	}

@@ -24,7 +24,7 @@ func (s Started) Began() *bool {
 }
 
 // Start is Tell with the answer to the start of a workflow. With Call.NewRun it may wait for the last run and its undos.
-func (c *Component) Start(ctx context.Context, call Call) (Started, error) {
+func (c *Worker) Start(ctx context.Context, call Call) (Started, error) {
 	answer, err := c.SendStart(ctx, call)
 	if err != nil {
 		return Started{}, err
@@ -33,7 +33,7 @@ func (c *Component) Start(ctx context.Context, call Call) (Started, error) {
 }
 
 // SendStart is Start up to the record, so that a sender can share one commit among many requests. Answer does the rest, and is called once.
-func (c *Component) SendStart(ctx context.Context, call Call) (answer func(context.Context) (Started, error), err error) {
+func (c *Worker) SendStart(ctx context.Context, call Call) (answer func(context.Context) (Started, error), err error) {
 	if call.NewRun {
 		return c.sendNewRun(ctx, call)
 	}
@@ -52,7 +52,7 @@ func (c *Component) SendStart(ctx context.Context, call Call) (answer func(conte
 }
 
 // nameStart gives a client's call its token, if the call is a start with a key.
-func (c *Component) nameStart(call *Call) {
+func (c *Worker) nameStart(call *Call) {
 	if call.Method == engine.WorkflowMethod && call.Key != "" {
 		call.startToken = engine.StartToken(call.Key)
 	}
@@ -60,7 +60,7 @@ func (c *Component) nameStart(call *Call) {
 
 // repeatStart is send for a start whose answer an earlier incarnation has lost. It looks for the run of that start first, since a brief
 // Keep may have freed the id meanwhile.
-func (c *Component) repeatStart(ctx context.Context, lost *Wait, call Call, inline bool) (*Wait, engine.Position, error) {
+func (c *Worker) repeatStart(ctx context.Context, lost *Wait, call Call, inline bool) (*Wait, engine.Position, error) {
 	r := &lost.req
 	if in, err := c.sessionOf(r.Actor).Operator().Invocation(ctx, r.ID); err == nil && isRunOf(r, in.Request) {
 		p := &Wait{c: c, id: r.ID}
@@ -71,7 +71,7 @@ func (c *Component) repeatStart(ctx context.Context, lost *Wait, call Call, inli
 		return p, c.session.Last(), p.err
 	}
 	p, at, err := c.send(ctx, call, r.Kind, inline)
-	if err != nil && engine.CodeOf(err) != engine.ErrOutcomeUnknown { // the first try may have counted
+	if err != nil && engine.CodeOf(err) != engine.ErrOutcomeUnknown { // the first attempt may have counted
 		return nil, 0, lost.unknown(err)
 	}
 	return p, at, err

@@ -131,7 +131,7 @@ func (r *Run) pauseBeforeLook(ctx context.Context, looks int) error {
 	return cmp.Or(attempt.Check(), ctx.Err())
 }
 
-// whileIdle calls wait, during which the run holds neither a permit nor a slot of its component.
+// whileIdle calls wait, during which the run holds neither a permit nor a slot of its worker.
 func (r *Run) whileIdle(wait func()) {
 	r.attempt.seat.leave()
 	defer r.attempt.seat.retake()

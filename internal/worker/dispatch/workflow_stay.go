@@ -11,7 +11,7 @@ import (
 )
 
 // The engine is told why a run is in memory and makes no step (engine.Stay): it only waits, or it is stalled. One timer of
-// the component looks for the stalled runs, and for the tries of actions that make no progress (tries.go).
+// the worker looks for the stalled runs, and for the attempts of actions that make no progress (actionattempts.go).
 
 // staying is the part of a Run for the look at it.
 type staying struct {
@@ -19,12 +19,12 @@ type staying struct {
 	warned    bool
 }
 
-// stallWatch has the runs that have changed lately. Component.mu guards it.
+// stallWatch has the runs that have changed lately. Worker.mu guards it.
 type stallWatch struct {
-	runs  map[*Run]struct{}
-	tries map[*Action]int // the tries that run, with the looks until they are slow
-	timer *time.Timer     // nil while none runs
-	due   time.Time       // of the next look
+	runs     map[*Run]struct{}
+	attempts map[*Action]int // the attempts that run, with the looks until they are slow
+	timer    *time.Timer     // nil while none runs
+	due      time.Time       // of the next look
 }
 
 // A run is examined at the third look after its last change, which is after 60 to 90 s.
@@ -36,7 +36,7 @@ const (
 // mostLag is the delay of a look above which the process counts as overloaded, so that the look blames no code.
 const mostLag = time.Second
 
-// setStay tells the engine of a change in the background. Component.mu is held.
+// setStay tells the engine of a change in the background. Worker.mu is held.
 func (attempt *Attempt) setStay(s *engine.Stay) {
 	g := attempt.progress.Load()
 	if g.stay == s {
@@ -60,17 +60,17 @@ func (attempt *Attempt) tellStay(s *engine.Stay) {
 	}
 }
 
-// watchStalls returns the watch, whose timer runs. Component.mu is held.
-func (c *Component) watchStalls() *stallWatch {
+// watchStalls returns the watch, whose timer runs. Worker.mu is held.
+func (c *Worker) watchStalls() *stallWatch {
 	w := &c.mu.stalls
 	if w.timer == nil {
-		w.runs, w.tries, w.timer = map[*Run]struct{}{}, map[*Action]int{}, time.AfterFunc(stallLookEvery, c.lookForStalls)
+		w.runs, w.attempts, w.timer = map[*Run]struct{}{}, map[*Action]int{}, time.AfterFunc(stallLookEvery, c.lookForStalls)
 		w.due = time.Now().Add(stallLookEvery)
 	}
 	return w
 }
 
-// watchForStall is called after a change of the run. Component.mu is held.
+// watchForStall is called after a change of the run. Worker.mu is held.
 func (r *Run) watchForStall() {
 	if r.looksLeft == 0 {
 		r.c.watchStalls().runs[r] = struct{}{}
@@ -87,7 +87,7 @@ func (r *Run) unwatch() {
 	}
 }
 
-func (c *Component) lookForStalls() {
+func (c *Worker) lookForStalls() {
 	if lag := c.lagOfLook(); lag > mostLag {
 		c.log.Warn("the process is overloaded, and its runs are slow: give it more processor time, or add workers", "lag", lag.Round(time.Second))
 		c.mu.Lock()
@@ -102,7 +102,7 @@ func (c *Component) lookForStalls() {
 
 // lagOfLook returns the time for which a look has waited for a processor and for the engine, or 0 if no run seems stalled. A run that
 // waits for either looks like a run whose code hangs.
-func (c *Component) lagOfLook() time.Duration {
+func (c *Worker) lagOfLook() time.Duration {
 	c.mu.Lock()
 	due, suspects := c.mu.stalls.due, false
 	for r := range c.mu.stalls.runs {
@@ -118,14 +118,14 @@ func (c *Component) lagOfLook() time.Duration {
 	return time.Since(due)
 }
 
-// lookLater sets the timer for the next look. Component.mu is held.
+// lookLater sets the timer for the next look. Worker.mu is held.
 func (w *stallWatch) lookLater() {
 	w.due = time.Now().Add(stallLookEvery)
 	w.timer.Reset(stallLookEvery)
 }
 
 // findStalls tells the engine of the stalled runs, and returns those that are not logged yet.
-func (c *Component) findStalls() map[*Run]string {
+func (c *Worker) findStalls() map[*Run]string {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	w, found := &c.mu.stalls, map[*Run]string{}
@@ -139,10 +139,10 @@ func (c *Component) findStalls() map[*Run]string {
 				r.warned, found[r] = true, why
 			}
 		} else {
-			r.attempt.showSlowTry()
+			r.attempt.showSlowAttempt()
 		}
 	}
-	if w.findSlowTries(); len(w.runs)+len(w.tries) == 0 {
+	if w.findSlowAttempts(); len(w.runs)+len(w.attempts) == 0 {
 		*w = stallWatch{}
 	} else {
 		w.lookLater()
@@ -150,7 +150,7 @@ func (c *Component) findStalls() map[*Run]string {
 	return found
 }
 
-// stall explains why a run that has not changed for a minute is stalled, or returns "". Component.mu is held.
+// stall explains why a run that has not changed for a minute is stalled, or returns "". Worker.mu is held.
 func (r *Run) stall() string {
 	attempt, g := r.attempt, r.attempt.progress.Load()
 	works := r.replay.Count(replay.Looking, replay.Polling, replay.Working) > 0
@@ -176,7 +176,7 @@ func (r *Run) stall() string {
 	return fmt.Sprintf("the run %s. It has not reached its first step. %s", what, remedy)
 }
 
-// endSleeps makes the open sleeps due that are among the waits of TryNow. The run may be nil. Component.mu is held.
+// endSleeps makes the open sleeps due that are among the waits of TryNow. The run may be nil. Worker.mu is held.
 func (r *Run) endSleeps(waits []engine.ID) {
 	if r == nil {
 		return
@@ -194,7 +194,7 @@ func (r *Run) endSleeps(waits []engine.ID) {
 	}
 }
 
-// suspendWaitingRun lets the run of a paused actor leave memory if it only waits. Component.mu is held.
+// suspendWaitingRun lets the run of a paused actor leave memory if it only waits. Worker.mu is held.
 func (a *actor) suspendWaitingRun() {
 	if a.box == nil || !a.paused {
 		return

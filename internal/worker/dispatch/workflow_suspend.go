@@ -41,7 +41,7 @@ func (r *Run) suspendAfter() time.Duration {
 	return cmp.Or(r.attempt.e.actor.typ.Linger, r.c.cfg.Linger)
 }
 
-// watchIdleness restarts the timer after which leaveIfIdle looks at the run. Component.mu is held, as for stopWatching.
+// watchIdleness restarts the timer after which leaveIfIdle looks at the run. Worker.mu is held, as for stopWatching.
 func (r *Run) watchIdleness() {
 	r.attempt.setStay(nil)
 	r.watchForStall()
@@ -120,7 +120,7 @@ func (r *Run) leaveIfIdle() {
 	}
 }
 
-// waitForThreads is called when the threads of an unordered run have not begun a recorded step in time. Component.mu is held.
+// waitForThreads is called when the threads of an unordered run have not begun a recorded step in time. Worker.mu is held.
 func (r *Run) waitForThreads() {
 	if r.looks++; r.looks < r.replay.Looks(false) {
 		r.timer.Reset(replay.Patience)
@@ -138,7 +138,7 @@ func (r *Run) awaitSaving() {
 	}
 }
 
-// whereabouts decides whether the run stays in memory, and when to ask again. Component.mu is held, as for the functions that follow.
+// whereabouts decides whether the run stays in memory, and when to ask again. Worker.mu is held, as for the functions that follow.
 func (r *Run) whereabouts() (replay.Whereabouts, time.Duration) {
 	s, waits := r.attempt.idleness()
 	if !waits || !r.onlyWaits() || r.owesDelegates() {
@@ -206,7 +206,7 @@ func (r *Run) beginSuspension() {
 }
 
 // recordSuspension tells the engine to move the run to disk. The code has returned.
-func (c *Component) recordSuspension(attempt *Attempt) *entry {
+func (c *Worker) recordSuspension(attempt *Attempt) *entry {
 	e := attempt.e
 	attempt.endToRest()
 	r := attempt.run

@@ -18,7 +18,7 @@ type heldUndo struct {
 	step        *replay.Step
 	of          engine.ID
 	invocations []engine.ID // that do the work of a Finally
-	succeeded   func() bool // reports whether the code has received the value of its step; Component.mu is held
+	succeeded   func() bool // reports whether the code has received the value of its step; Worker.mu is held
 }
 
 // noteUndo remembers a step of a run, which may be nil, if it has an undo.
@@ -32,7 +32,7 @@ func (r *Run) noteUndo(id engine.ID, s *replay.Step, undo *Call) {
 	r.undoable = append(r.undoable, undoable{id, s})
 }
 
-// forgetUndo takes noteUndo back. The run may be nil. Component.mu is held.
+// forgetUndo takes noteUndo back. The run may be nil. Worker.mu is held.
 func (r *Run) forgetUndo(of engine.ID) {
 	if r != nil {
 		r.undoable = slices.DeleteFunc(r.undoable, func(u undoable) bool { return u.id == of })
@@ -61,7 +61,7 @@ func (r *Run) holdUndo(of engine.ID, s *replay.Step, undo *Call, succeeded func(
 	r.finallys = append(r.finallys, heldUndo{s, of, ids, succeeded})
 }
 
-// takeFinallys returns the invocations of the Finallys that a DropUndos sends, in their order. Component.mu is held.
+// takeFinallys returns the invocations of the Finallys that a DropUndos sends, in their order. Worker.mu is held.
 func (r *Run) takeFinallys() (ids []engine.ID) {
 	for _, x := range slices.Backward(r.finallys) {
 		if x.succeeded() {
@@ -73,7 +73,7 @@ func (r *Run) takeFinallys() (ids []engine.ID) {
 	return ids
 }
 
-// forgetFinallys removes the Finallys that a DropUndos has sent, in this attempt or an earlier one. Component.mu is held.
+// forgetFinallys removes the Finallys that a DropUndos has sent, in this attempt or an earlier one. Worker.mu is held.
 func (r *Run) forgetFinallys() {
 	r.finallys = slices.DeleteFunc(r.finallys, func(x heldUndo) bool { return x.succeeded() && x.step.Freed() })
 }
@@ -124,7 +124,7 @@ func (r *Run) DropUndos() error {
 	return r.awaitEnds(sent)
 }
 
-// openUndos returns engine.DropUndos.Except. Component.mu is held.
+// openUndos returns engine.DropUndos.Except. Worker.mu is held.
 func (r *Run) openUndos() (ids []engine.ID) {
 	r.undoable = slices.DeleteFunc(r.undoable, func(u undoable) bool {
 		m := r.attempt.e.history.find(u.id)
@@ -139,27 +139,27 @@ func (r *Run) openUndos() (ids []engine.ID) {
 		}
 	}
 	for _, s := range r.replay.Loose() { // a redo has kept these steps, and the code has not come to them again
-		ids = append(ids, r.newestTry(s.FirstID(0, r.attempt.req))) // only questions depend on the origin
+		ids = append(ids, r.newestAttempt(s.FirstID(0, r.attempt.req))) // only questions depend on the origin
 	}
 	return ids
 }
 
 // undosInUse returns the further exceptions of a DropUndos before the frontier: the Finallys, the recorded steps behind it, and the
-// results that going back has replaced. Component.mu is held, as for newestTry.
+// results that going back has replaced. Worker.mu is held, as for newestAttempt.
 func (r *Run) undosInUse() (ids []engine.ID) {
 	for _, x := range r.finallys {
 		ids = append(ids, x.of)
 	}
 	for _, s := range r.replay.EffectsAhead() {
-		ids = append(ids, r.newestTry(s.FirstID(0, r.attempt.req)))
+		ids = append(ids, r.newestAttempt(s.FirstID(0, r.attempt.req)))
 	}
 	for _, id := range r.replay.Retired(r.attempt.req) {
-		ids = append(ids, r.newestTry(id))
+		ids = append(ids, r.newestAttempt(id))
 	}
 	return ids
 }
 
-func (r *Run) newestTry(first engine.ID) engine.ID {
+func (r *Run) newestAttempt(first engine.ID) engine.ID {
 	if m := r.attempt.e.history.find(first); m != nil {
 		return m.ID
 	}

@@ -52,7 +52,7 @@ func sizeOfResult(o *engine.Outcome) int {
 	return len(o.Value)
 }
 
-// withResult returns false unless the history has the result. Component.mu is held.
+// withResult returns false unless the history has the result. Worker.mu is held.
 func (r *Run) withResult(next replay.Upcoming) (u Upcoming, known bool) {
 	h := r.attempt.e.history
 	u = Upcoming{Upcoming: next, ID: next.Step.FirstID(r.c.session.Origin(), r.attempt.req)}

@@ -27,7 +27,7 @@ func (r *Run) NoteFormerEncoding(value, former []byte) {
 }
 
 // withValuesInTests adds the values of a difference, which may be empty, to its message if Config.ShowsValues.
-func (c *Component) withValuesInTests(message, values string) string {
+func (c *Worker) withValuesInTests(message, values string) string {
 	if !c.cfg.ShowsValues || values == "" {
 		return message
 	}

@@ -10,7 +10,7 @@ import (
 // An SDK finds some differences that the trail does not show, such as a recorded member that a type lacks. It names each by its
 // cause. A waiver is the record of a cause for which the run is never parked again. Each waiver is a note.
 
-// waivers is the part of a Run for those causes. Component.mu guards it.
+// waivers is the part of a Run for those causes. Worker.mu guards it.
 type waivers struct {
 	waived  []string
 	accepts bool // an operator has resumed the run with engine.AcceptRecorded, so this attempt waives each cause that it meets
@@ -24,7 +24,7 @@ const (
 
 func (r *Run) waiverID(n int) engine.ID { return replay.WaiverID(r.attempt.req, n) }
 
-// loadWaivers is called with Component.mu held.
+// loadWaivers is called with Worker.mu held.
 func (r *Run) loadWaivers() {
 	for {
 		m := r.attempt.e.history.reach(r.waiverID(len(r.waived)))
@@ -52,7 +52,7 @@ func (r *Run) Waive(cause string) {
 	r.waive(cause)
 }
 
-// waive is called with Component.mu held.
+// waive is called with Worker.mu held.
 func (r *Run) waive(cause string) {
 	if r.attempt.Check() == nil && len(r.waived) < mostWaivers && len(cause) <= mostCauseBytes && !slices.Contains(r.waived, cause) {
 		r.keepLater(&engine.Result{ID: r.waiverID(len(r.waived)), Note: engine.NoteRead, Outcome: engine.Outcome{Value: []byte(cause)}})

@@ -88,7 +88,7 @@ func recordedTypes(ctx context.Context, op engine.Operator) ([]string, error) {
 	return append(types, subscribed...), err
 }
 
-// foreign reports whether a type belongs to another program: a living component hosts it, and
+// foreign reports whether a type belongs to another program: a living worker hosts it, and
 // none of the build's types.
 func (b *Build) foreign(members *engine.Members, typ string) bool {
 	return slices.ContainsFunc(members.All(), func(m engine.Member) bool {
@@ -116,7 +116,7 @@ func (b *Build) uses(ctx context.Context, s engine.Session, typ string) (uses []
 }
 
 // Conflict returns the sentence for a renamed field that is recorded under its present name, although
-// it declares that it keeps the cell of its former one.
+// it declares that it keeps the durable field of its former one.
 func Conflict(typ string, u *report.Use, former string) string {
 	hidden := "Where an actor has both, the value of " + former + " counts"
 	if u.Kind == report.UseMap {

@@ -14,7 +14,7 @@ import (
 // ReaderLimit bounds the readers of a hub.
 const ReaderLimit = 10_000
 
-// Source is the component through which a hub reads. If it has a method Fenced, as dispatch.Component
+// Source is the worker through which a hub reads. If it has a method Fenced, as dispatch.Worker
 // does, the hub waits for its next session until that channel is closed.
 type Source interface {
 	Session() engine.Session

@@ -20,7 +20,7 @@ const (
 // logView is a committed state of a log, and a preview that is not newer. It never changes.
 type logView struct {
 	head    Head
-	tail    []engine.Cell // the last entries, or none
+	tail    []engine.Field // the last entries, or none
 	writes  uint64
 	preview uint64
 	shown   []byte
@@ -133,7 +133,7 @@ func reserve(ctx context.Context, room *claim, at *cursor, v *logView, least int
 	return entries, room.take(ctx, size(entries))
 }
 
-func sizeOf(entries []engine.Cell) (size int) {
+func sizeOf(entries []engine.Field) (size int) {
 	for _, e := range entries {
 		size += len(e.Value)
 	}
@@ -147,7 +147,7 @@ func (l *log) updates(ctx context.Context, at *cursor, v *logView, room *claim, 
 	}
 	missing := at.missing(v)
 	most, err := reserve(ctx, room, at, v, least)
-	var entries []engine.Cell
+	var entries []engine.Field
 	switch {
 	case err != nil:
 		return nil, err
@@ -243,7 +243,7 @@ func (l *log) read(ctx context.Context, s engine.Session, v *logView, room *clai
 }
 
 func (l *log) head(ctx context.Context, s engine.Session) (Head, error) {
-	value, ok, err := s.Lookup(ctx, l.actor, engine.Key{Cell: l.name})
+	value, ok, err := s.Lookup(ctx, l.actor, engine.Key{Field: l.name})
 	if err != nil || !ok {
 		return Head{}, err
 	}
@@ -255,8 +255,8 @@ func (l *log) head(ctx context.Context, s engine.Session) (Head, error) {
 }
 
 // entries reads up to limit of the entries that h has. It returns none if they were trimmed or purged meanwhile.
-func (l *log) entries(ctx context.Context, s engine.Session, h *Head, from int64, limit int) ([]engine.Cell, error) {
-	cells, err := s.Scan(ctx, l.actor, l.name, Key(from), limit)
+func (l *log) entries(ctx context.Context, s engine.Session, h *Head, from int64, limit int) ([]engine.Field, error) {
+	fields, err := s.Scan(ctx, l.actor, l.name, Key(from), limit)
 	if err != nil {
 		return nil, err
 	}
@@ -264,5 +264,5 @@ func (l *log) entries(ctx context.Context, s engine.Session, h *Head, from int64
 	if err != nil || now.ID != h.ID || now.First > from {
 		return nil, err
 	}
-	return slices.DeleteFunc(cells, func(c engine.Cell) bool { p := Position(c.Entry); return p < from || p >= h.Next }), nil
+	return slices.DeleteFunc(fields, func(c engine.Field) bool { p := Position(c.Entry); return p < from || p >= h.Next }), nil
 }

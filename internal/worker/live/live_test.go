@@ -39,7 +39,7 @@ func FuzzUpdatesHaveTheBytesOfMarshal(f *testing.F) {
 	f.Add("{ \"a b\\\\\" :\r\n[1, \"\\\" <>&\u2028\u2029€\xff\xe2\"] } \t")
 	f.Add(strings.Repeat("€😀\x00<\x80\"", textPart))
 	f.Fuzz(func(t *testing.T, text string) {
-		updates := []Update{{Kind: Preview, Cursor: "k.1", Action: text, Try: 1, Text: text}}
+		updates := []Update{{Kind: Preview, Cursor: "k.1", Action: text, Attempt: 1, Text: text}}
 		if json.Valid([]byte(text)) {
 			updates = append(updates, Update{Kind: Entry, Position: 1, Value: []byte(text)})
 		}

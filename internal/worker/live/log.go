@@ -20,7 +20,7 @@ const (
 	pageBytes     = 1 << 20
 )
 
-// Head is the flat cell of a log, always as JSON. The entries are in the map of the same name. The zero
+// Head is the flat durable field of a log, always as JSON. The entries are in the map of the same name. The zero
 // value is a log to which nothing was appended.
 type Head struct {
 	ID      string `json:"log"`     // drawn at the first append, so that a log after its removal is another one
@@ -52,18 +52,18 @@ func isID(text string) bool {
 	return text != "" && strings.Trim(text, "0123456789abcdefghijklmnopqrstuvwxyz") == ""
 }
 
-// Encode returns the value of the cell.
+// Encode returns the value of the durable field.
 func (h *Head) Encode() []byte {
 	return fmt.Appendf(nil, `{"log":%q,"first":%d,"next":%d,"stored":%d,"largest":%d,"largest_at":%d,"later":%d}`,
 		h.ID, h.First, h.Next, h.Stored, h.Largest, h.LargestAt, h.Later)
 }
 
-// Write returns the write that stores h in a cell. The zero value, which a removed log has, deletes the cell.
-func (h *Head) Write(cell string) engine.Write {
+// Write returns the write that stores h in a durable field. The zero value, which a removed log has, deletes the field.
+func (h *Head) Write(field string) engine.Write {
 	if h.ID == "" {
-		return engine.Write{Op: engine.Delete, Key: engine.Key{Cell: cell}}
+		return engine.Write{Op: engine.Delete, Key: engine.Key{Field: field}}
 	}
-	return engine.Write{Op: engine.Put, Key: engine.Key{Cell: cell}, Value: h.Encode()}
+	return engine.Write{Op: engine.Put, Key: engine.Key{Field: field}, Value: h.Encode()}
 }
 
 // Key returns the key of the entry at a position. Keys have the order of their positions.

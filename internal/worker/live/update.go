@@ -26,7 +26,7 @@ type Update struct {
 	Position int64           `json:"position,omitempty"` // of an entry; after a gap, of the next one
 	Value    json.RawMessage `json:"value,omitempty"`    // of an entry, as it is recorded
 	Action   string          `json:"action,omitempty"`
-	Try      int             `json:"try,omitempty"`
+	Attempt  int             `json:"try,omitempty"`
 	Text     string          `json:"text,omitempty"`
 	Cut      bool            `json:"cut,omitempty"`
 	Reason   engine.Reset    `json:"reason,omitempty"`
@@ -124,7 +124,7 @@ func (c *cursor) previews(updates []Update, v *logView) []Update {
 	return updates
 }
 
-// firstPreview joins the first pieces of a preview that are of one try, and returns their size.
+// firstPreview joins the first pieces of a preview that are of one attempt, and returns their size.
 func firstPreview(shown []byte) (u Update, size int) {
 	fields := bytes.SplitN(shown[:bytes.IndexByte(shown, dispatch.AfterPiece[0])+1], []byte(dispatch.AfterField), 3)
 	if len(fields) < 3 {
@@ -136,6 +136,6 @@ func firstPreview(shown []byte) (u Update, size int) {
 		text.Write(piece)
 		size = min(size+len(header)+len(piece)+1, len(shown))
 	}
-	try, _ := strconv.Atoi(string(fields[1]))
-	return Update{Kind: Preview, Action: string(fields[0]), Try: try, Text: text.String()}, size
+	attempt, _ := strconv.Atoi(string(fields[1]))
+	return Update{Kind: Preview, Action: string(fields[0]), Attempt: attempt, Text: text.String()}, size
 }

@@ -67,14 +67,14 @@ func (f *Feed) Take(ctx context.Context) (taken []Row, err error) {
 }
 
 // Send returns when the engine has recorded the row.
-func (r *Row) Send(ctx context.Context, client *dispatch.Component) error {
+func (r *Row) Send(ctx context.Context, client *dispatch.Worker) error {
 	if err := r.send(ctx, client); err != nil {
 		return fmt.Errorf("send the row of the outbox for %v.%s: %w", r.To, r.Method, err)
 	}
 	return nil
 }
 
-func (r *Row) send(ctx context.Context, client *dispatch.Component) error {
+func (r *Row) send(ctx context.Context, client *dispatch.Worker) error {
 	var members map[string]string
 	if err := json.Unmarshal(r.labels, &members); err != nil {
 		return fmt.Errorf("its labels are not a JSON object of strings: %w", err)

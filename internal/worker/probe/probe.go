@@ -22,15 +22,15 @@ type Source interface {
 type Probe interface {
 	// Begins comes before the code of a method; actor is its receiver. Read-only
 	// methods are among them.
-	Begins(try *dispatch.Attempt, actor any)
+	Begins(attempt *dispatch.Attempt, actor any)
 	// Ended comes when the code has returned or panicked, before its outcome is
 	// recorded. It does not come for a goroutine that Begins has ended.
-	Ended(try *dispatch.Attempt, actor any)
-	// Acts comes before each try of an action.
-	Acts(try *dispatch.Attempt, name string)
-	// Touched comes before Ended, for each cell whose decoded value was changed in
-	// place: a change that is not recorded. Cell is "Type.field".
-	Touched(try *dispatch.Attempt, cell string)
+	Ended(attempt *dispatch.Attempt, actor any)
+	// Acts comes before each attempt of an action.
+	Acts(attempt *dispatch.Attempt, name string)
+	// Touched comes before Ended, for each durable field whose decoded value was changed in
+	// place: a change that is not recorded. Field is "Type.field".
+	Touched(attempt *dispatch.Attempt, field string)
 	// Jitter takes the place of chance in backoffs; see dispatch.Config.
 	Jitter(n time.Duration) time.Duration
 }
@@ -49,14 +49,14 @@ type Replaying interface {
 
 // Losing is an optional interface of a Probe.
 type Losing interface {
-	// Tries runs the code of one try of an action, or does not, and returns the end of the try.
-	Tries(try *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error)
+	// Attempts runs the code of one attempt of an action, or does not, and returns the end of the attempt.
+	Attempts(attempt *dispatch.Attempt, a *dispatch.Action, code func() (any, error)) (any, error)
 }
 
 // Mortal is an optional interface of a Probe.
 type Mortal interface {
-	// UntilDeath returns a context for a try of an action, which also ends if the test kills the process.
-	UntilDeath(ctx context.Context, try *dispatch.Attempt) (context.Context, context.CancelFunc)
+	// UntilDeath returns a context for an attempt of an action, which also ends if the test kills the process.
+	UntilDeath(ctx context.Context, attempt *dispatch.Attempt) (context.Context, context.CancelFunc)
 }
 
 // Tail is an error by which a method ends with a tail call.
@@ -79,8 +79,8 @@ var (
 	AppName func(context.Context) string
 	// Origin gives the identity of that application's data. The app must run.
 	Origin func(context.Context) (engine.Origin, error)
-	// Component gives the component of a *pawl.App that has started.
-	Component func(app any) *dispatch.Component
+	// Worker gives the worker of a *pawl.App that has started.
+	Worker func(app any) *dispatch.Worker
 	// FailureOf encodes an error as an outcome keeps it.
 	FailureOf func(error) *engine.Failure
 )

@@ -115,7 +115,7 @@ func (p *Pass) Meet(s *replay.Step, kind replay.Kind) {
 	}
 	id := s.FirstID(p.saved.Origin, p.run.Request())
 	m := p.run.Find(id)
-	if m != nil && !p.lacksTrail && p.isUnanswered(s, m) && !m.Doubt { // a refusal is renewed, so the next try is a new effect
+	if m != nil && !p.lacksTrail && p.isUnanswered(s, m) && !m.Doubt { // a refusal is renewed, so the next attempt is a new effect
 		id, m = m.ID, nil
 	}
 	switch {
@@ -145,7 +145,7 @@ func (p *Pass) Meet(s *replay.Step, kind replay.Kind) {
 	}
 }
 
-// isUnanswered reports whether a step is an action or a call whose newest try, m, has no outcome.
+// isUnanswered reports whether a step is an action or a call whose newest attempt, m, has no outcome.
 func (p *Pass) isUnanswered(s *replay.Step, m *engine.Made) bool {
 	isEffect := s.Kind == replay.Action || s.Kind == replay.ActionWithInput || s.Kind == replay.Call
 	return isEffect && m.Result == nil && !m.Failed && p.calls[m.ID] == nil

@@ -1,7 +1,7 @@
 // Package rehearsal replays a saved run on some code without any effect, and says what the next attempt of the run would do.
 // The check before a deployment uses it, and so does a worker whose replay meets a new step.
 //
-// Each replay, a [Pass], is an ordinary attempt on a component of its own, whose session has no engine (session.go).
+// Each replay, a [Pass], is an ordinary attempt on a worker of its own, whose session has no engine (session.go).
 // judgement.go, keptsteps.go and survey.go decide which passes a question needs, and forecast.go what the end of a pass means.
 //
 // This file has all that the package needs of the dispatcher. The mutex of the [Host] guards a Pass and its [Run]. It is held
@@ -21,13 +21,13 @@ type Rehearser struct {
 	Version   string
 	Workflows []string
 	Languages map[string]string // by workflow, as in fate.Language
-	NewHost   func(*Pass) Host  // returns a component with the code, which reports its attempt to the pass
+	NewHost   func(*Pass) Host  // returns a worker with the code, which reports its attempt to the pass
 	IsBug     func(*engine.Failure) bool
 	// Decides is true if a run waits for the passes, and may be parked by their result.
 	Decides bool
 }
 
-// Host is the component of one pass.
+// Host is the worker of one pass.
 type Host interface {
 	sync.Locker
 	Join(context.Context, engine.Engine) error
@@ -47,10 +47,10 @@ type Run interface {
 	MayRepeatInherited(*replay.Step) bool // and the step is a new effect
 	HasSent(*replay.Step) bool            // an earlier attempt has sent this delegate
 
-	Find(engine.ID) *engine.Made  // returns the newest try of an action, a call or a question, or nil
+	Find(engine.ID) *engine.Made  // returns the newest attempt of an action, a call or a question, or nil
 	Reach(engine.ID) *engine.Made // is Find, and notes that the code has come to the step
-	Note(engine.Made)             // adds a try
-	Made() []engine.Made          // returns all tries in their order, with the trail so far
+	Note(engine.Made)             // adds an attempt
+	Made() []engine.Made          // returns all attempts in their order, with the trail so far
 
 	AskIdle() // asks code in another process whether it only waits
 	Halt()    // ends the attempt

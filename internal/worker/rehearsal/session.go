@@ -23,7 +23,7 @@ func (s *session) refuse() error {
 	return errRehearsal
 }
 
-func (s *session) Join(context.Context, engine.Component, engine.Handler) (engine.Session, error) {
+func (s *session) Join(context.Context, engine.Worker, engine.Handler) (engine.Session, error) {
 	return s, nil
 }
 
@@ -90,7 +90,7 @@ func (*session) Acquire(*engine.Permit, func(engine.Grant)) engine.Grant {
 	return engine.GrantOnce
 }
 
-func (s *session) Load(context.Context, engine.Actor) ([]engine.Cell, error) {
+func (s *session) Load(context.Context, engine.Actor) ([]engine.Field, error) {
 	return nil, s.refuse()
 }
 
@@ -98,7 +98,7 @@ func (s *session) Lookup(context.Context, engine.Actor, engine.Key) ([]byte, boo
 	return nil, false, s.refuse()
 }
 
-func (s *session) Scan(context.Context, engine.Actor, string, string, int) ([]engine.Cell, error) {
+func (s *session) Scan(context.Context, engine.Actor, string, string, int) ([]engine.Field, error) {
 	return nil, s.refuse()
 }
 

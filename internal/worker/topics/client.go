@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// Caller is a component, from outside of methods. *dispatch.Component is one.
+// Caller is a worker, from outside of methods. *dispatch.Worker is one.
 type Caller interface {
 	Session() engine.Session
 	Call(ctx context.Context, c dispatch.Call) (*engine.Outcome, error)
@@ -22,7 +22,7 @@ type Caller interface {
 // Each change holds when the method has returned. Safe for concurrent use.
 type Client struct{ c Caller }
 
-// Of makes a Client of a component that has joined.
+// Of makes a Client of a worker that has joined.
 func Of(c Caller) Client { return Client{c} }
 
 // Subscribe sets a subscription, replacing the one of the same name that its
@@ -69,7 +69,7 @@ func (c Client) remove(ctx context.Context, a engine.Actor, purge func() error) 
 	return purge() // events published meanwhile
 }
 
-// hosted reports whether a living component hosts subscribers.
+// hosted reports whether a living worker hosts subscribers.
 func (c Client) hosted() bool {
 	return len(c.c.Session().Members().Hosting(SubscriberType)) > 0
 }
@@ -88,10 +88,10 @@ func (c Client) List(ctx context.Context, a engine.Actor) ([]Subscription, error
 // created or has any.
 func (c Client) Subscribers(ctx context.Context, topic string) (list []Subscription, known bool, err error) {
 	s := c.c.Session()
-	if list, err = recorded(ctx, s, topicActor(topic), subscriptionCell); err != nil {
+	if list, err = recorded(ctx, s, topicActor(topic), subscriptionField); err != nil {
 		return nil, false, fmt.Errorf("list subscribers of %s: %w", topic, err)
 	}
-	if _, known, err = s.Lookup(ctx, topicActor(topic), engine.Key{Cell: existsCell}); err != nil {
+	if _, known, err = s.Lookup(ctx, topicActor(topic), engine.Key{Field: existsField}); err != nil {
 		return nil, false, fmt.Errorf("look up topic %s: %w", topic, err)
 	}
 	return list, known, c.commit(ctx)
@@ -133,21 +133,21 @@ func (c Client) ask(ctx context.Context, a engine.Actor, method string, payload 
 }
 
 // SubscribeIn makes a method subscribe: by tells that leave with its outcome.
-func SubscribeIn(try *dispatch.Attempt, s Subscription) error {
-	return tellBoth(try, &s, subscribe)
+func SubscribeIn(attempt *dispatch.Attempt, s Subscription) error {
+	return tellBoth(attempt, &s, subscribe)
 }
 
 // UnsubscribeIn makes a method give up a subscription to a topic, by tells that
 // leave with its outcome.
-func UnsubscribeIn(try *dispatch.Attempt, s Subscription) error {
-	return tellBoth(try, &s, unsubscribe)
+func UnsubscribeIn(attempt *dispatch.Attempt, s Subscription) error {
+	return tellBoth(attempt, &s, unsubscribe)
 }
 
 // tellBoth tells the topic, so that later events see the change, and the subscriber, whose
 // state is authoritative.
-func tellBoth(try *dispatch.Attempt, s *Subscription, method string) error {
+func tellBoth(attempt *dispatch.Attempt, s *Subscription, method string) error {
 	for _, to := range []engine.Actor{topicActor(s.Topic), subscriberActor(s.Actor)} {
-		if _, err := try.Tell(try, dispatch.Call{To: to, Method: method, Payload: messageOf(s).encode()}); err != nil {
+		if _, err := attempt.Tell(attempt, dispatch.Call{To: to, Method: method, Payload: messageOf(s).encode()}); err != nil {
 			return err
 		}
 	}
@@ -155,21 +155,21 @@ func tellBoth(try *dispatch.Attempt, s *Subscription, method string) error {
 }
 
 // ListIn lists the recorded subscriptions of an actor, in a method.
-func ListIn(try *dispatch.Attempt, a engine.Actor) ([]Subscription, error) {
-	if err := try.Check(); err != nil {
+func ListIn(attempt *dispatch.Attempt, a engine.Actor) ([]Subscription, error) {
+	if err := attempt.Check(); err != nil {
 		return nil, err
 	}
-	return recorded(try, try.Component().Session(), subscriberActor(a), "")
+	return recorded(attempt, attempt.Worker().Session(), subscriberActor(a), "")
 }
 
 func recorded(ctx context.Context, s engine.Session, a engine.Actor, prefix string) ([]Subscription, error) {
-	cells, err := s.Load(ctx, a)
+	fields, err := s.Load(ctx, a)
 	if err != nil {
 		return nil, err
 	}
 	var list []Subscription
-	for _, c := range cells {
-		if !strings.HasPrefix(c.Cell, prefix) {
+	for _, c := range fields {
+		if !strings.HasPrefix(c.Field, prefix) {
 			continue
 		}
 		m, err := decode(c.Value)

@@ -9,7 +9,7 @@
 //	                          │
 //	subscribe ─────▶ pawl.subscriber/{type}/{id}
 //
-// Two actor types of our own do it, hosted by every component that hosts anything
+// Two actor types of our own do it, hosted by every worker that hosts anything
 // ([Types]). A topic keeps its subscribers; its method publish tells each of them, and the
 // tells are recorded with its outcome, so that a retry sends none twice and loses none. If
 // they exceed one outcome it continues in a tail call to itself, which keeps the lock:

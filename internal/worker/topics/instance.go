@@ -10,24 +10,24 @@ import (
 )
 
 // step is a method of one of the types here.
-type step func(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result
+type step func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result
 
-// instance is a topic or a subscriber in memory: flat cells by name. It belongs to the
+// instance is a topic or a subscriber in memory: flat durable fields by name. It belongs to the
 // attempt that has the actor's turn.
 type instance struct {
 	outcomeLimit int
-	cells        map[string][]byte
-	sorted       []string          // the names of cells; nil: to be made
-	before       map[string][]byte // the recorded values of changed cells; nil: none
+	fields       map[string][]byte
+	sorted       []string          // the names of durable fields; nil: to be made
+	before       map[string][]byte // the recorded values of changed durable fields; nil: none
 }
 
 var _ dispatch.Instance = (*instance)(nil)
 
 // Load implements dispatch.Instance.
-func (i *instance) Load(cells []engine.Cell) error {
-	i.cells, i.before = make(map[string][]byte, len(cells)), map[string][]byte{}
-	for _, c := range cells {
-		i.cells[c.Cell] = c.Value
+func (i *instance) Load(fields []engine.Field) error {
+	i.fields, i.before = make(map[string][]byte, len(fields)), map[string][]byte{}
+	for _, c := range fields {
+		i.fields[c.Field] = c.Value
 	}
 	return nil
 }
@@ -36,15 +36,15 @@ func (i *instance) Load(cells []engine.Cell) error {
 func (i *instance) Activate(*dispatch.Attempt) error { return nil }
 
 // Invoke implements dispatch.Instance.
-func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []byte) dispatch.Result {
-	return m.Code.(step)(i, try, payload)
+func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) dispatch.Result {
+	return m.Code.(step)(i, attempt, payload)
 }
 
 // Writes implements dispatch.Instance.
 func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	for _, name := range slices.Sorted(maps.Keys(i.before)) {
-		w := engine.Write{Op: engine.Delete, Key: engine.Key{Cell: name}}
-		if v, ok := i.cells[name]; ok {
+		w := engine.Write{Op: engine.Delete, Key: engine.Key{Field: name}}
+		if v, ok := i.fields[name]; ok {
 			w.Op, w.Value = engine.Put, v
 		}
 		dst = append(dst, w)
@@ -59,9 +59,9 @@ func (i *instance) Recorded() { clear(i.before) }
 func (i *instance) Discard() {
 	for name, v := range i.before {
 		if v == nil {
-			delete(i.cells, name)
+			delete(i.fields, name)
 		} else {
-			i.cells[name] = v
+			i.fields[name] = v
 		}
 	}
 	i.sorted = nil
@@ -74,33 +74,33 @@ func (i *instance) Settle() {}
 // Deactivate implements dispatch.Instance.
 func (i *instance) Deactivate() {}
 
-// put sets a cell. It takes v over.
+// put sets a durable field. It takes v over.
 func (i *instance) put(name string, v []byte) {
 	i.remember(name)
-	i.cells[name], i.sorted = v, nil
+	i.fields[name], i.sorted = v, nil
 }
 
-// drop removes a cell, and reports whether it was there.
+// drop removes a durable field, and reports whether it was there.
 func (i *instance) drop(name string) bool {
-	if _, ok := i.cells[name]; !ok {
+	if _, ok := i.fields[name]; !ok {
 		return false
 	}
 	i.remember(name)
-	delete(i.cells, name)
+	delete(i.fields, name)
 	i.sorted = nil
 	return true
 }
 
 func (i *instance) remember(name string) {
 	if _, known := i.before[name]; !known {
-		i.before[name] = i.cells[name]
+		i.before[name] = i.fields[name]
 	}
 }
 
-// names lists the cells in byte order.
+// names lists the durable fields in byte order.
 func (i *instance) names() []string {
 	if i.sorted == nil {
-		i.sorted = slices.Sorted(maps.Keys(i.cells))
+		i.sorted = slices.Sorted(maps.Keys(i.fields))
 	}
 	return i.sorted
 }

@@ -35,10 +35,10 @@ func (m *message) subscription() Subscription {
 	}
 }
 
-// key is the cell of a topic that holds the subscription: short, and different
+// key is the durable field of a topic that holds the subscription: short, and different
 // for different ones whatever their bytes.
 func (m *message) key() string {
-	return subscriptionCell + engine.Derive("subscription", string(m.Type), string(m.ID), string(m.Name)).String()
+	return subscriptionField + engine.Derive("subscription", string(m.Type), string(m.ID), string(m.Name)).String()
 }
 
 func (m *message) encode() []byte {

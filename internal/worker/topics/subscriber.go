@@ -7,27 +7,27 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// A subscriber has a cell for each subscription, by its name.
+// A subscriber has a durable field for each subscription, by its name.
 
 // subscribeStep sets a subscription; it says whether there was one of the name.
-func subscribeStep(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
+func subscribeStep(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
 	m, err := decode(payload)
 	if err != nil {
 		return failed(err)
 	}
-	old := i.cells[string(m.Name)]
+	old := i.fields[string(m.Name)]
 	if old != nil {
 		was, err := decode(old)
 		if err != nil {
 			return failed(&engine.Error{Code: engine.ErrBadState, Err: err})
 		}
 		if was.Topic != m.Topic {
-			if res := pass(try, was, unsubscribe); res != nil {
+			if res := pass(attempt, was, unsubscribe); res != nil {
 				return *res
 			}
 		}
 	}
-	if res := pass(try, m, subscribe); res != nil {
+	if res := pass(attempt, m, subscribe); res != nil {
 		return *res
 	}
 	i.put(string(m.Name), payload)
@@ -36,27 +36,27 @@ func subscribeStep(i *instance, try *dispatch.Attempt, payload []byte) dispatch.
 
 // unsubscribeStep gives up a subscription by its name, if it is to the topic that
 // is named; empty: whatever it is to. It says whether there was one.
-func unsubscribeStep(i *instance, try *dispatch.Attempt, payload []byte) dispatch.Result {
+func unsubscribeStep(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
 	m, err := decode(payload)
 	if err != nil {
 		return failed(err)
 	}
-	return i.giveUp(try, string(m.Name), m.Topic)
+	return i.giveUp(attempt, string(m.Name), m.Topic)
 }
 
 // clearStep gives up all subscriptions.
-func clearStep(i *instance, try *dispatch.Attempt, _ []byte) dispatch.Result {
+func clearStep(i *instance, attempt *dispatch.Attempt, _ []byte) dispatch.Result {
 	names := slices.Clone(i.names())
 	for _, name := range names {
-		if res := i.giveUp(try, name, ""); res.Value == nil {
+		if res := i.giveUp(attempt, name, ""); res.Value == nil {
 			return res
 		}
 	}
 	return said(len(names) > 0)
 }
 
-func (i *instance) giveUp(try *dispatch.Attempt, name string, topic text) dispatch.Result {
-	old := i.cells[name]
+func (i *instance) giveUp(attempt *dispatch.Attempt, name string, topic text) dispatch.Result {
+	old := i.fields[name]
 	if old == nil {
 		return said(false)
 	}
@@ -67,20 +67,20 @@ func (i *instance) giveUp(try *dispatch.Attempt, name string, topic text) dispat
 	if topic != "" && was.Topic != topic {
 		return said(false)
 	}
-	if res := pass(try, was, unsubscribe); res != nil {
+	if res := pass(attempt, was, unsubscribe); res != nil {
 		return *res
 	}
 	return said(i.drop(name))
 }
 
 // pass passes a change on to the topic; not nil: it could not.
-func pass(try *dispatch.Attempt, m *message, method string) *dispatch.Result {
+func pass(attempt *dispatch.Attempt, m *message, method string) *dispatch.Result {
 	call, o := dispatch.Call{To: topicActor(string(m.Topic)), Method: method, Payload: m.encode()}, &engine.Outcome{}
 	var err error
-	if try.HasGroups() { // the topic has the tell before the subscriber's caller has its answer
-		_, err = try.Tell(try, call)
+	if attempt.HasGroups() { // the topic has the tell before the subscriber's caller has its answer
+		_, err = attempt.Tell(attempt, call)
 	} else {
-		o, err = try.Call(try, call)
+		o, err = attempt.Call(attempt, call)
 	}
 	switch {
 	case err != nil:

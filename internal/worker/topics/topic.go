@@ -9,11 +9,11 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// The cells of a topic.
+// The durable fields of a topic.
 const (
-	existsCell       = "exists"
-	reachedCell      = "reached" // the last subscription told the event that is being published
-	subscriptionCell = "to:"     // and the key of the subscription
+	existsField       = "exists"
+	reachedField      = "reached" // the last subscription told the event that is being published
+	subscriptionField = "to:"     // and the key of the subscription
 )
 
 // atOnce is how many subscribers are told an event in one record.
@@ -21,19 +21,19 @@ const atOnce = 1000
 
 // publishStep tells the event to as many subscribers as one outcome takes, and
 // continues by a tail call to itself.
-func publishStep(i *instance, try *dispatch.Attempt, event []byte) dispatch.Result {
-	from := subscriptionCell
-	if try.Step() > 1 {
-		from = string(i.cells[reachedCell]) + "\x00"
+func publishStep(i *instance, attempt *dispatch.Attempt, event []byte) dispatch.Result {
+	from := subscriptionField
+	if attempt.Step() > 1 {
+		from = string(i.fields[reachedField]) + "\x00"
 	}
 	names := i.names()
 	at, _ := slices.BinarySearch(names, from)
 	size, n, reached := len(event), 0, "" // a tail call's argument is the event once more
 	for _, name := range names[at:] {
-		if !strings.HasPrefix(name, subscriptionCell) {
+		if !strings.HasPrefix(name, subscriptionField) {
 			break
 		}
-		m, err := decode(i.cells[name])
+		m, err := decode(i.fields[name])
 		if err != nil {
 			return failed(&engine.Error{Code: engine.ErrBadState, Err: err})
 		}
@@ -43,46 +43,46 @@ func publishStep(i *instance, try *dispatch.Attempt, event []byte) dispatch.Resu
 		}
 		size += len(payload)
 		if n > 0 && (n == atOnce || size > i.outcomeLimit/2) {
-			i.put(reachedCell, []byte(reached))
-			return dispatch.Result{Tail: &dispatch.Tail{To: try.Self(), Method: publish, Payload: event}}
+			i.put(reachedField, []byte(reached))
+			return dispatch.Result{Tail: &dispatch.Tail{To: attempt.Self(), Method: publish, Payload: event}}
 		}
-		_, err = try.Tell(try, dispatch.Call{To: m.actor(), Method: string(m.Method), Payload: payload})
+		_, err = attempt.Tell(attempt, dispatch.Call{To: m.actor(), Method: string(m.Method), Payload: payload})
 		if err != nil {
 			return failed(err)
 		}
 		n, reached = n+1, name
 	}
-	i.drop(reachedCell)
+	i.drop(reachedField)
 	return dispatch.Result{}
 }
 
 // createStep makes the topic known; it says whether it was not.
 func createStep(i *instance, _ *dispatch.Attempt, _ []byte) dispatch.Result {
-	if i.cells[existsCell] != nil {
+	if i.fields[existsField] != nil {
 		return said(false)
 	}
-	i.put(existsCell, []byte("true"))
+	i.put(existsField, []byte("true"))
 	return said(true)
 }
 
 // removeStep forgets the topic, with all subscriptions to it.
-func removeStep(i *instance, try *dispatch.Attempt, _ []byte) dispatch.Result {
+func removeStep(i *instance, attempt *dispatch.Attempt, _ []byte) dispatch.Result {
 	for _, name := range slices.Clone(i.names()) {
-		if !strings.HasPrefix(name, subscriptionCell) {
+		if !strings.HasPrefix(name, subscriptionField) {
 			continue
 		}
-		m, err := decode(i.cells[name])
+		m, err := decode(i.fields[name])
 		if err != nil {
 			return failed(&engine.Error{Code: engine.ErrBadState, Err: err})
 		}
 		i.drop(name)
-		if _, err := try.Tell(try, dispatch.Call{
+		if _, err := attempt.Tell(attempt, dispatch.Call{
 			To: subscriberActor(m.actor()), Method: unsubscribe, Payload: m.encode(),
 		}); err != nil {
 			return failed(err)
 		}
 	}
-	return said(i.drop(existsCell))
+	return said(i.drop(existsField))
 }
 
 func topicSubscribe(i *instance, _ *dispatch.Attempt, payload []byte) dispatch.Result {
@@ -90,10 +90,10 @@ func topicSubscribe(i *instance, _ *dispatch.Attempt, payload []byte) dispatch.R
 	if err != nil {
 		return failed(err)
 	}
-	if i.cells[existsCell] == nil {
-		i.put(existsCell, []byte("true"))
+	if i.fields[existsField] == nil {
+		i.put(existsField, []byte("true"))
 	}
-	_, known := i.cells[m.key()]
+	_, known := i.fields[m.key()]
 	i.put(m.key(), payload)
 	return said(known)
 }

@@ -42,7 +42,7 @@ type Subscription struct {
 	ContentType string
 }
 
-// Types are the actor types that a component hosts for topics. OutcomeLimit is
+// Types are the actor types that a worker hosts for topics. OutcomeLimit is
 // that of its dispatch.Config; 0 stands for the same default.
 func Types(outcomeLimit int) []*dispatch.Type {
 	if outcomeLimit <= 0 {
@@ -71,7 +71,7 @@ func newType(name string, outcomeLimit int, steps map[string]step) *dispatch.Typ
 }
 
 // Event is the request that publishes an event: a tell, to be made by a
-// component or in a method, with whatever else a tell may have (a key, a delay).
+// worker or in a method, with whatever else a tell may have (a key, a delay).
 func Event(topic string, event []byte) dispatch.Call {
 	return dispatch.Call{To: topicActor(topic), Method: publish, Payload: event}
 }

@@ -71,9 +71,9 @@ func TestExactlyOnce(t *testing.T) {
 	}, pawltest.Schedules(400))
 }
 
-// component joins a component on fresh data that hosts topics and a type Box,
+// worker joins a worker on fresh data that hosts topics and a type Box,
 // which says on heard what its method put is told.
-func component(t *testing.T, outcomeLimit int) (c *dispatch.Component, heard chan string) {
+func worker(t *testing.T, outcomeLimit int) (c *dispatch.Worker, heard chan string) {
 	t.Helper()
 	eng, err := engine.Open(t.Context(), "local:"+t.TempDir()+"?durability=process",
 		engine.Options{App: "topics", Logger: slog.New(slog.DiscardHandler)})
@@ -104,7 +104,7 @@ type box struct {
 	heard chan string
 }
 
-func (b *box) Load([]engine.Cell) error                          { return nil }
+func (b *box) Load([]engine.Field) error                         { return nil }
 func (b *box) Activate(*dispatch.Attempt) error                  { return nil }
 func (b *box) Writes(dst []engine.Write) ([]engine.Write, error) { return dst, nil }
 func (b *box) Recorded()                                         {}
@@ -126,7 +126,7 @@ func subscribe(t *testing.T, c topics.Client, s topics.Subscription) (replaced b
 }
 
 func TestSubscriptionsByName(t *testing.T) {
-	comp, heard := component(t, 0)
+	comp, heard := worker(t, 0)
 	c, ctx := topics.Of(comp), t.Context()
 	odd := engine.Actor{Type: "Box", ID: "a/b \xff ü_"}
 	one := topics.Subscription{Actor: odd, Name: "s\xff", Topic: "x/y", Method: "put", ContentType: "text/plain"}
@@ -165,7 +165,7 @@ func TestSubscriptionsByName(t *testing.T) {
 }
 
 func TestDeleteAndClear(t *testing.T) {
-	comp, _ := component(t, 0)
+	comp, _ := worker(t, 0)
 	c, ctx := topics.Of(comp), t.Context()
 	a := engine.Actor{Type: "Box", ID: "a"}
 	if created, err := c.Create(ctx, "x"); !created || err != nil {
@@ -196,7 +196,7 @@ func TestDeleteAndClear(t *testing.T) {
 // TestMoreThanOneOutcome: an event that one outcome cannot carry to all reaches
 // each once, and the next one comes behind it everywhere.
 func TestMoreThanOneOutcome(t *testing.T) {
-	comp, heard := component(t, 10_000)
+	comp, heard := worker(t, 10_000)
 	c, ctx := topics.Of(comp), t.Context()
 	const readers = 17
 	for n := range readers {

@@ -23,7 +23,7 @@ type CLI struct {
 
 	Engine    string
 	App       string
-	Guest     string // the component that this command is, if it has joined the application
+	Guest     string // the worker that this command is, if it has joined the application
 	TokenFile string
 	Format    string
 	watch     bool

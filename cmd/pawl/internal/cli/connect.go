@@ -129,14 +129,14 @@ func namesOf(types []v1.Type) (names []string) {
 	return names
 }
 
-// IsHosted reports whether a living component hosts the type.
+// IsHosted reports whether a living worker hosts the type.
 func IsHosted(typ string, types []v1.Type) bool {
 	return slices.ContainsFunc(types, func(t v1.Type) bool { return t.Name == typ && len(t.Hosts) > 0 })
 }
 
 func nearestType(typ string, types []v1.Type) string { return v1.Nearest(typ, namesOf(types)) }
 
-// Sendable warns on the standard error if no component hosts the type of a request. The
+// Sendable warns on the standard error if no worker hosts the type of a request. The
 // request then waits for one, as it would over Go or HTTP. An unknown name
 // that looks misspelt is refused, unless anyway is set.
 func (c *CLI) Sendable(ctx context.Context, cl *client.Client, typ string, anyway bool) error {

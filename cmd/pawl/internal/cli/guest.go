@@ -21,7 +21,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// guestPatience is how long a command waits for a keeper: longer than a take-over lasts.
+// guestPatience is how long a command waits for a leader: longer than a take-over lasts.
 const guestPatience = 10 * time.Second
 
 // SharedAdvice says what to do when an application on other systems does not answer.
@@ -34,9 +34,9 @@ func Shared(name string) bool {
 	return ok && engine.Registered(scheme) && !slices.Contains([]string{"local", "pawl", "pawl+unix"}, scheme)
 }
 
-// Join adds a component that hosts nothing to an application, for its /v1.
+// Join adds a worker that hosts nothing to an application, for its /v1.
 func Join(ctx context.Context, eng engine.Engine, app string, log *slog.Logger) (*member.Member, error) {
-	m, err := member.New(eng, member.Config{Component: dispatch.Config{Logger: log}, API: v1.Config{App: app}})
+	m, err := member.New(eng, member.Config{Worker: dispatch.Config{Logger: log}, API: v1.Config{App: app}})
 	if err != nil {
 		return nil, err
 	}
@@ -81,8 +81,8 @@ func (c *CLI) visit(ctx context.Context, engineURL string) (*client.Client, erro
 	return cl, nil
 }
 
-// Leave closes a component that hosts nothing. It does not wait long for a keeper: without
-// one the component counts as failed, which repeats no work.
+// Leave closes a worker that hosts nothing. It does not wait long for a leader: without
+// one the worker counts as failed, which repeats no work.
 func Leave(m *member.Member) {
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()

@@ -21,19 +21,19 @@ func Version() string {
 	return "pawl " + v + " " + info.GoVersion
 }
 
-// KeeperText is the line of pawl ps for the keeper or a candidate.
-func KeeperText(k v1.Keeper) string {
-	text := fmt.Sprintf("%-9s  %s", k.Role, strings.TrimSpace(k.Component+"  "+k.Address))
+// LeaderText is the line of pawl ps for the leader or a candidate.
+func LeaderText(k v1.Leader) string {
+	text := fmt.Sprintf("%-9s  %s", k.Role, strings.TrimSpace(k.Worker+"  "+k.Address))
 	if k.Lag != nil {
 		text += fmt.Sprintf("  lag %d", *k.Lag)
 	}
 	return text
 }
 
-// RelayedText names the components that reach the keeper through the database; "" if there are none.
-func RelayedText(components []v1.Component) string {
+// RelayedText names the workers that reach the leader through the database; "" if there are none.
+func RelayedText(workers []v1.Worker) string {
 	var names []string
-	for _, c := range components {
+	for _, c := range workers {
 		if c.Relayed {
 			names = append(names, c.Name)
 		}

@@ -114,7 +114,7 @@ type pruner struct {
 type keyRow struct{ Key, Invocation, Root, Owner string }
 
 func (p *pruner) run(ctx context.Context) error {
-	about, err := p.app.Components(ctx)
+	about, err := p.app.Workers(ctx)
 	if err != nil {
 		return err
 	}

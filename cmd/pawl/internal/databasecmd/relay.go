@@ -23,7 +23,7 @@ type borrowed struct{ engine.Engine }
 func (borrowed) Close() error { return nil }
 
 // Relay sends the rows of the outbox in db to the application on eng, until stop is called. With a nil db it does
-// nothing. It returns after its first try to join. If that fails, or if its component is declared failed, it joins again.
+// nothing. It returns after its first attempt to join. If that fails, or if its worker is declared failed, it joins again.
 func Relay(ctx context.Context, db *sql.DB, eng engine.Engine, app string, log *slog.Logger) (stop func()) {
 	if db == nil {
 		return func() {}
@@ -49,14 +49,14 @@ func Relay(ctx context.Context, db *sql.DB, eng engine.Engine, app string, log *
 	return func() { cancel(); relaying.Wait() }
 }
 
-// relayOnce relays for the life of one component.
+// relayOnce relays for the life of one worker.
 func relayOnce(ctx context.Context, db *sql.DB, eng engine.Engine, cfg pawl.Config, joined func()) error {
 	made, err := probe.NewApp(borrowed{eng}, cfg)
 	if err != nil {
 		return err
 	}
 	app := made.(*pawl.App)
-	defer func() { _ = app.Close() }() // a component that cannot leave counts as failed, which repeats no row
+	defer func() { _ = app.Close() }() // a worker that cannot leave counts as failed, which repeats no row
 	relay := outbox.Register(app, db)
 	relay.Logger = cfg.Logger
 	if err := app.Start(ctx); err != nil {

@@ -18,7 +18,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/databasecmd"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/encryption"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/rules/cron"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
@@ -95,7 +95,7 @@ func (c *commands) examineServers(ctx context.Context, engineURL string) (out []
 	}
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
-	for _, f := range keeper.Examine(ctx, u, c.GuestOptions()) {
+	for _, f := range leader.Examine(ctx, u, c.GuestOptions()) {
 		out = append(out, finding{f.Check, f.Level == engine.Fine, strings.Join(strings.Fields(f.Says), " ")})
 	}
 	return out
@@ -117,19 +117,19 @@ func (c *commands) examineEngine(ctx context.Context) []finding {
 	if cert := cl.Expiring(); cert != nil {
 		out = append(out, examineCertificate(cert, time.Now()))
 	}
-	all, err := cl.Components(ctx)
+	all, err := cl.Workers(ctx)
 	if err != nil {
 		return append(out, finding{"components", false, err.Error()})
 	}
 	out = append(out, examineVersion(release.Version(), all.Version))
-	out = append(out, examineShards(all.Engine.Durability, all.Keepers, len(all.Shards))...)
-	out = append(out, examineStandbys(all.Engine.Durability, all.Keepers)...)
+	out = append(out, examineShards(all.Engine.Durability, all.Leaders, len(all.Shards))...)
+	out = append(out, examineStandbys(all.Engine.Durability, all.Leaders)...)
 	out = append(out, examineReleases(all.Items)...)
-	others := slices.DeleteFunc(slices.Clone(all.Items), func(m v1.Component) bool { return m.Name == c.Guest })
+	others := slices.DeleteFunc(slices.Clone(all.Items), func(m v1.Worker) bool { return m.Name == c.Guest })
 	if relayed := cli.RelayedText(others); relayed != "" {
 		out = append(out, finding{"relay", true, relayed})
 	}
-	if losses := v1.Losses(all.Keepers); len(losses) > 0 {
+	if losses := v1.Losses(all.Leaders); len(losses) > 0 {
 		f := engine.ExamineLosses(losses, time.Now())
 		out = append(out, finding{f.Check, f.Level == engine.Fine, f.Says})
 	}
@@ -196,7 +196,7 @@ func examineVersion(mine, its string) finding {
 // advice returns the text of an error, followed by the next step for the user.
 func (c *commands) advice(err error) string {
 	if errors.Is(err, context.DeadlineExceeded) {
-		return noKeeper + "; " + c.noKeeperAdvice()
+		return noLeader + "; " + c.noLeaderAdvice()
 	}
 	if _, next := c.Meaning(err); next != "" {
 		return err.Error() + "; " + next

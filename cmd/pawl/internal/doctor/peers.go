@@ -15,11 +15,11 @@ import (
 	"github.com/pawl-go/pawl/queue/replica"
 )
 
-// noKeeper replaces the error of a command that has waited for the engine in vain.
-const noKeeper = "no leader answers"
+// noLeader replaces the error of a command that has waited for the engine in vain.
+const noLeader = "no leader answers"
 
-// examinePeers asks the running host of a data directory why there is no keeper. It reports nothing if no host
-// runs there, or if the host has a keeper.
+// examinePeers asks the running host of a data directory why there is no leader. It reports nothing if no host
+// runs there, or if the host has a leader.
 func examinePeers(ctx context.Context, dir string) (out []finding) {
 	ctx, cancel := context.WithTimeout(ctx, 5*time.Second)
 	defer cancel()
@@ -52,8 +52,8 @@ func examinePeers(ctx context.Context, dir string) (out []finding) {
 	return out
 }
 
-// noKeeperAdvice says what to do when no keeper answers.
-func (c *commands) noKeeperAdvice() string {
+// noLeaderAdvice says what to do when no leader answers.
+func (c *commands) noLeaderAdvice() string {
 	if cli.Shared(c.engineName()) {
 		return cli.SharedAdvice
 	}

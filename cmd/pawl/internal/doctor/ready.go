@@ -54,7 +54,7 @@ seconds. If the wait times out, the command says what is missing.`,
 			}
 			since = time.Time{}
 			if errors.Is(err, context.DeadlineExceeded) {
-				err = &cli.Failure{Exit: v1.ExitNobody, Text: noKeeper, Next: c.noKeeperAdvice()}
+				err = &cli.Failure{Exit: v1.ExitNobody, Text: noLeader, Next: c.noLeaderAdvice()}
 			}
 			if !c.mayPass(err) || cmd.Context().Err() != nil || time.Now().After(end) {
 				return err
@@ -78,11 +78,11 @@ func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int)
 	if err := cl.Ready(ctx, 5*time.Second); err != nil {
 		return false, err
 	}
-	all, err := cl.Components(ctx)
+	all, err := cl.Workers(ctx)
 	if err != nil {
 		return false, err
 	}
-	for _, f := range examineShards(all.Engine.Durability, all.Keepers, len(all.Shards)) {
+	for _, f := range examineShards(all.Engine.Durability, all.Leaders, len(all.Shards)) {
 		if !f.OK {
 			return false, &cli.Failure{Exit: v1.ExitFound, Text: f.Says}
 		}
@@ -98,19 +98,19 @@ func checkReady(ctx context.Context, cl *client.Client, replicas map[string]int)
 			return false, &cli.Failure{Exit: v1.ExitFound, Text: fmt.Sprintf("%d of %d workers host %s", have, want, typ), Next: "pawl ps lists them"}
 		}
 	}
-	return len(all.Keepers) > max(len(all.Shards), 1), nil
+	return len(all.Leaders) > max(len(all.Shards), 1), nil
 }
 
 // examineShards is examineHosts for each of several shards, or for the one log.
-func examineShards(durability string, hosts []v1.Keeper, shards int) (out []finding) {
+func examineShards(durability string, hosts []v1.Leader, shards int) (out []finding) {
 	if shards == 0 {
 		return []finding{examineHosts(durability, hosts)}
 	}
 	for shard := range shards {
 		own := v1.OfShard(hosts, shard)
 		f := examineHosts(durability, own)
-		if keeper := slices.IndexFunc(own, func(k v1.Keeper) bool { return engine.KeeperRole(k.Role) == engine.RoleKeeper }); f.OK && keeper >= 0 {
-			f.Says += "; the leader is " + cmp.Or(own[keeper].Component, own[keeper].Address)
+		if leader := slices.IndexFunc(own, func(k v1.Leader) bool { return engine.LeaderRole(k.Role) == engine.RoleLeader }); f.OK && leader >= 0 {
+			f.Says += "; the leader is " + cmp.Or(own[leader].Worker, own[leader].Address)
 		}
 		f.Says = fmt.Sprintf("shard %d: %s", shard, f.Says)
 		out = append(out, f)
@@ -119,21 +119,21 @@ func examineShards(durability string, hosts []v1.Keeper, shards int) (out []find
 }
 
 // examineHosts checks that each host of a replicated engine could take over.
-func examineHosts(durability string, hosts []v1.Keeper) finding {
+func examineHosts(durability string, hosts []v1.Leader) finding {
 	if durability != "replicated" {
 		return finding{"hosts", true, "one"}
 	}
 	kept := false
 	for _, h := range hosts {
-		switch role := engine.KeeperRole(h.Role); {
-		case role == engine.RoleKeeper:
+		switch role := engine.LeaderRole(h.Role); {
+		case role == engine.RoleLeader:
 			kept = true
 		case role == engine.RoleDown:
-			return finding{"hosts", false, cmp.Or(h.Address, h.Component) + " is down: start it, or read its log"}
+			return finding{"hosts", false, cmp.Or(h.Address, h.Worker) + " is down: start it, or read its log"}
 		case role == engine.RoleFilling:
 			return finding{"hosts", false, h.Address + " is still copying the data, and cannot take over yet: wait, or read its log"}
 		case h.Lag != nil && *h.Lag > mostLag:
-			return finding{"hosts", false, fmt.Sprintf("%s: if it does not catch up, check its disk and its network", cli.KeeperText(h))}
+			return finding{"hosts", false, fmt.Sprintf("%s: if it does not catch up, check its disk and its network", cli.LeaderText(h))}
 		}
 	}
 	if !kept {
@@ -143,11 +143,11 @@ func examineHosts(durability string, hosts []v1.Keeper) finding {
 }
 
 // examineStandbys reports the processes that should follow the log of a shared engine, and cannot read it.
-func examineStandbys(durability string, processes []v1.Keeper) []finding {
+func examineStandbys(durability string, processes []v1.Leader) []finding {
 	var down []string
 	for _, p := range processes {
-		if engine.KeeperRole(p.Role) == engine.RoleDown {
-			down = append(down, p.Component)
+		if engine.LeaderRole(p.Role) == engine.RoleDown {
+			down = append(down, p.Worker)
 		}
 	}
 	if len(down) == 0 || durability == "replicated" { // examineHosts reports those

@@ -9,14 +9,14 @@ import (
 
 func TestHostThatIsBehind(t *testing.T) {
 	for lag, want := range map[uint64]bool{mostLag: true, mostLag + 1: false} {
-		if f := examineHosts("replicated", []v1.Keeper{{Role: "keeper"}, {Role: "candidate", Lag: &lag}}); f.OK != want {
+		if f := examineHosts("replicated", []v1.Leader{{Role: "keeper"}, {Role: "candidate", Lag: &lag}}); f.OK != want {
 			t.Errorf("lag %d: %+v", lag, f)
 		}
 	}
 }
 
 func TestStandbyThatIsCutOff(t *testing.T) {
-	processes := []v1.Keeper{{Role: "keeper"}, {Role: "candidate", Component: "web"}, {Role: "down", Component: "worker"}}
+	processes := []v1.Leader{{Role: "keeper"}, {Role: "candidate", Worker: "web"}, {Role: "down", Worker: "worker"}}
 	if f := examineStandbys("shared", processes[:2]); f != nil {
 		t.Errorf("with a standby that reads the log: %+v", f)
 	}

@@ -9,9 +9,9 @@ import (
 )
 
 // examineReleases names the hosts by their releases while an upgrade is unfinished, also if their formats are the same.
-func examineReleases(components []v1.Component) []finding {
+func examineReleases(workers []v1.Worker) []finding {
 	hosts := map[string][]string{}
-	for _, c := range components {
+	for _, c := range workers {
 		if c.Release != "" && c.Release != "(devel)" { // an unstamped build may be of any release
 			hosts[c.Release] = append(hosts[c.Release], c.Name)
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 // headroom is the garbage that a small heap may gather between two collections. By default Go allows
-// as much as is live, and a keeper with a heap of a few megabytes then collects many times a second.
+// as much as is live, and a leader with a heap of a few megabytes then collects many times a second.
 const headroom = 48 << 20
 
 // tuneRuntime sets Go's memory limit and adjusts the garbage collector, until restore is called. GOMEMLIMIT and GOGC each turn their part off.

@@ -85,7 +85,7 @@ func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (e
 	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()
 	var review dev.Review
 	m, err := member.New(eng, member.Config{
-		Component: dispatch.Config{Logger: s.log, Linger: time.Second}, API: v1.Config{App: s.app}, // developers see replays first
+		Worker: dispatch.Config{Logger: s.log, Linger: time.Second}, API: v1.Config{App: s.app}, // developers see replays first
 		Hosted: func(ctx context.Context, session engine.Session, types map[string]*lines.Type) {
 			for _, line := range review.Of(ctx, session, types) {
 				loop.Say("%s", cli.VisibleLines(line))
@@ -111,7 +111,7 @@ func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (e
 	}
 	loop.Env = []string{"PAWL_ENGINE=" + data, "PAWL_BIN=" + self, "PAWL_APP=" + s.app}
 	if runtime.GOOS == "windows" {
-		loop.Dismiss = func() bool { return dev.DrainJava(context.WithoutCancel(ctx), m.Component.Session(), v1.QuestionDrain) }
+		loop.Dismiss = func() bool { return dev.DrainJava(context.WithoutCancel(ctx), m.Worker.Session(), v1.QuestionDrain) }
 	}
 	loop.Say("console at http://%s/ui/", tcp.Addr())
 	return loop.Run(ctx)

@@ -134,7 +134,7 @@ func (c *commands) embed(ctx context.Context, parent io.ReadWriteCloser) error {
 	}
 }
 
-// refuse tells the parent that another try is useless, and returns the error.
+// refuse tells the parent that another attempt is useless, and returns the error.
 func refuse(parent io.Writer, err error) error {
 	bye := lines.Message{Op: "bye", Body: lines.Body{Error: lines.Refusal(err)}}
 	_, _ = parent.Write(bye.Append(nil)) // the parent may have ended

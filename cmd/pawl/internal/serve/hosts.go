@@ -70,8 +70,8 @@ func (s *serveCLI) runHost(ctx context.Context, tcp net.Listener) (err error) {
 	}()
 	go Splitter{
 		http: requests.Offer, Host: host.ReceiveHost,
-		Component: func(c net.Conn) { host.ReceiveComponent(life, c) },
-		state:     func(c net.Conn) { host.SendState(life, c) },
+		Worker: func(c net.Conn) { host.ReceiveWorker(life, c) },
+		state:  func(c net.Conn) { host.SendState(life, c) },
 	}.Accept(tcp)
 	return s.relay(ctx, host.Connect, api, tcp)
 }

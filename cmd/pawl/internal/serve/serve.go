@@ -285,14 +285,14 @@ func (s *serveCLI) serveSocket(ctx context.Context, server *remote.Server) error
 	return nil
 }
 
-// face serves /v1, as a component that hosts nothing, and waits for the end.
+// face serves /v1, as a worker that hosts nothing, and waits for the end.
 func (s *serveCLI) face(ctx context.Context, eng remote.Host, server *remote.Server, tcp net.Listener) (err error) {
 	var requests net.Listener
-	if tcp != nil { // before the join, which waits for the components of the last server
-		components, others := inlet.New(tcp.Addr()), inlet.New(tcp.Addr())
+	if tcp != nil { // before the join, which waits for the workers of the last server
+		workers, others := inlet.New(tcp.Addr()), inlet.New(tcp.Addr())
 		defer others.Close()
-		server.Serve(components, s.token.Text)
-		go Splitter{http: others.Offer, Component: components.Offer}.Accept(tcp)
+		server.Serve(workers, s.token.Text)
+		go Splitter{http: others.Offer, Worker: workers.Offer}.Accept(tcp)
 		requests = others
 	}
 	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()

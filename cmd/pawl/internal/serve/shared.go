@@ -58,8 +58,8 @@ func withDefault(engineURL, name, value string) string {
 	return engineURL + separator(engineURL) + name + "=" + url.QueryEscape(value)
 }
 
-// relay answers /v1 for an engine whose keeper may be another process, until ctx ends. If its
-// component is declared failed, as after this process was stopped for a while, a new one joins.
+// relay answers /v1 for an engine whose leader may be another process, until ctx ends. If its
+// worker is declared failed, as after this process was stopped for a while, a new one joins.
 func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine.Engine, error), api *v1.Relay, tcp net.Listener) (err error) {
 	eng, err := open(ctx)
 	if err != nil {

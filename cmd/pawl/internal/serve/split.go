@@ -13,9 +13,9 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 
-// Splitter shares a port between HTTP, components and other hosts: the first bytes tell
+// Splitter shares a port between HTTP, workers and other hosts: the first bytes tell
 // them apart. Each function takes a connection, and may block.
-type Splitter struct{ http, Component, Host, state func(net.Conn) }
+type Splitter struct{ http, Worker, Host, state func(net.Conn) }
 
 // firstBytes bounds the wait for them.
 const firstBytes = 10 * time.Second
@@ -51,7 +51,7 @@ func (s Splitter) sort(c net.Conn) {
 	case protocol == local.StateProtocol && s.state != nil:
 		s.state(p)
 	default:
-		s.Component(p)
+		s.Worker(p)
 	}
 }
 

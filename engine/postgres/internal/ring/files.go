@@ -64,7 +64,7 @@ type FilesPlan struct {
 	Waits    bool // a later pass has work, even if no file is written or ends
 }
 
-// Continue lets new files go into the table that an earlier keeper has used last. If each keeper opened another table, all
+// Continue lets new files go into the table that an earlier leader has used last. If each leader opened another table, all
 // tables would have files of all ages.
 func (f *Files) Continue(table int) { f.fresh = opening{table: table} }
 

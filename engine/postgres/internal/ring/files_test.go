@@ -87,7 +87,7 @@ func TestTheCostOfFreeingFiles(t *testing.T) {
 		name             string
 		life             func() time.Duration
 		inParent         int  // files of an earlier release
-		dumps            bool // the tables are locked for a tenth of the time, and the keeper changes every minute
+		dumps            bool // the tables are locked for a tenth of the time, and the leader changes every minute
 		mostWAL, mostUse float64
 	}{
 		{"one Keep", func() time.Duration { return keep }, 0, false, 0, 1.4},

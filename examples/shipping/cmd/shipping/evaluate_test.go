@@ -40,7 +40,7 @@ func TestSittings(t *testing.T) {
 				t.Fatalf("%+v, %v", r, err)
 			}
 			pair, all := r.Group(chaos.Pair).All, r.Group(chaos.All)
-			if pair.Detection.Max == 0 || pair.Agreement.Max == 0 || pair.Highest.Min == 0 || (all.Keeper.Count == 0) != (engine.Name == single) {
+			if pair.Detection.Max == 0 || pair.Agreement.Max == 0 || pair.Highest.Min == 0 || (all.Leader.Count == 0) != (engine.Name == single) {
 				t.Errorf("the output no longer has the signs of the phases or of the keeper: %+v", r.Runs[0].Failures)
 			}
 			e.pawl = "nowhere"

@@ -168,7 +168,7 @@ func (c columns) outages() report.Table {
 		}, name, paper))
 	}
 	for i, node := range []string{"with", "without"} {
-		of := func(g report.Group) report.Times { return []report.Times{g.Keeper, g.Others}[i] }
+		of := func(g report.Group) report.Times { return []report.Times{g.Leader, g.Others}[i] }
 		row("**one node "+node+" the leader**", whole(p.Outage), chaos.One, func(g report.Group) report.Spread { return of(g).Outage })
 		row("detection", report.Time(p.Detection), chaos.One, func(g report.Group) report.Spread { return of(g).Detection })
 		row("agreement and recovery", report.Time(p.Outage.Median-p.Detection), chaos.One, func(g report.Group) report.Spread { return of(g).Rest })

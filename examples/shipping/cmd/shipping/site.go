@@ -100,7 +100,7 @@ func (s *site) plan(seed uint64, listen string, simulate ...string) (*chaos.Plan
 	layout := servers.Layout{URL: "pawl://" + addrs[1], Addrs: slices.Repeat(addrs[1:2], len(replicas))}
 	if s.systems == nil {
 		server := s.server(single, "serve", "--app", app, "--data", "${DIR}/data", "--listen", addrs[1], "--trace", p.Trace)
-		p.Nodes, p.Signs.Keeper = []chaos.Node{{Name: single, Spared: true, Processes: []chaos.Process{server}}}, server.Ready
+		p.Nodes, p.Signs.Leader = []chaos.Node{{Name: single, Spared: true, Processes: []chaos.Process{server}}}, server.Ready
 	} else if layout, err = s.systems.Layout(app, "${DIR}"); err != nil {
 		return nil, err
 	}

@@ -2,7 +2,7 @@
 //
 //	go test -v ./internal/bench/internal/cost
 //
-// Four workers, each with a connection of its own, use a keeper with two standbys. The log commits one frame at a time, as on
+// Four workers, each with a connection of its own, use a leader with two standbys. The log commits one frame at a time, as on
 // PostgreSQL. Time is virtual, so the counts do not depend on the machine's speed.
 package cost
 
@@ -22,7 +22,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/bench/internal/order"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/local"
 	"github.com/pawl-go/pawl/internal/engine/tape"
 )
@@ -59,7 +59,7 @@ func TestCountsOfAnOrder(t *testing.T) {
 
 func (l load) check(t *testing.T) {
 	s := newSite()
-	s.startKeeper(t)
+	s.startLeader(t)
 	var fleet []context.Context
 	for i := range workers {
 		fleet = append(fleet, startWorker(t, fmt.Sprint("worker-", i), func(app *pawl.App) {
@@ -101,12 +101,12 @@ func (l load) place(t *testing.T, fleet []context.Context, series string) {
 var kept engine.Engine
 
 // unclosed lets several workers share an engine.
-type unclosed struct{ *keeper.Engine }
+type unclosed struct{ *leader.Engine }
 
 func (unclosed) Close() error { return nil }
 
-// Join denies a worker the early deliveries, which only the keeper's own process gets.
-func (e unclosed) Join(ctx context.Context, c engine.Component, h engine.Handler) (engine.Session, error) {
+// Join denies a worker the early deliveries, which only the leader's own process gets.
+func (e unclosed) Join(ctx context.Context, c engine.Worker, h engine.Handler) (engine.Session, error) {
 	c.Types = slices.Clone(c.Types)
 	for i := range c.Types {
 		c.Types[i].ActionsOnly = false
@@ -120,8 +120,8 @@ func init() {
 
 var silent = slog.New(slog.DiscardHandler)
 
-// startKeeper starts the keeper and its standbys.
-func (s *site) startKeeper(t *testing.T) {
+// startLeader starts the leader and its standbys.
+func (s *site) startLeader(t *testing.T) {
 	t.Cleanup(func() {
 		s.Kill()
 		pass(time.Minute) // for the goroutines of the network
@@ -132,7 +132,7 @@ func (s *site) startKeeper(t *testing.T) {
 	}
 	log := tape.Config{InFlight: 1, CycleBytes: cycleBytes}
 	for i := range 1 + standbys {
-		e, err := keeper.Open(t.Context(), s, keeper.Config{Network: s, Engine: maps.Clone(s.parameters), Log: log, History: s.history}, engine.Options{App: "shop", Logger: silent})
+		e, err := leader.Open(t.Context(), s, leader.Config{Network: s, Engine: maps.Clone(s.parameters), Log: log, History: s.history}, engine.Options{App: "shop", Logger: silent})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -142,7 +142,7 @@ func (s *site) startKeeper(t *testing.T) {
 	}
 }
 
-// startWorker starts a worker of that keeper, and returns the context of its clients.
+// startWorker starts a worker of that leader, and returns the context of its clients.
 func startWorker(t *testing.T, name string, register func(*pawl.App)) context.Context {
 	app, err := pawl.Open(t.Context(), "counted:", pawl.Config{App: "shop", Component: name, Logger: silent})
 	if err != nil {

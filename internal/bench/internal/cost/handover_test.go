@@ -12,13 +12,13 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// A worker lends its large results to the keeper in its own process. When that hands over, the unanswered calls go to another process.
+// A worker lends its large results to the leader in its own process. When that hands over, the unanswered calls go to another process.
 func TestLentResultsOutliveAHandover(t *testing.T) {
 	const reader pawl.Workflow[int, int] = "reader"
 	const clients, steps = 4, 5
 	pageOf := func(n int) string { return strings.Repeat(fmt.Sprintf("%07d ", n), 256) }
 	synctest.Test(t, func(t *testing.T) {
-		newSite().startKeeper(t)
+		newSite().startLeader(t)
 		own := kept.(unclosed).Engine
 		var reads, runs atomic.Int64
 		read := func(_ context.Context, n int) (string, error) { reads.Add(1); return pageOf(n), nil }
@@ -35,7 +35,7 @@ func TestLentResultsOutliveAHandover(t *testing.T) {
 		for range clients {
 			all.Go(func() {
 				for isOwn := true; isOwn && runs.Load() < 20_000; {
-					isOwn = own.Server() != nil // so each client ends with a run at the next keeper
+					isOwn = own.Server() != nil // so each client ends with a run at the next leader
 					run := int(runs.Add(1))
 					if _, err := reader.Start(ctx, fmt.Sprint(run), run).Wait(ctx); err != nil {
 						t.Error(err)

@@ -23,7 +23,7 @@ func TestTheBytesOfARunStayFlat(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s, text := newSite(), shape.NewText(1<<20)
 		s.parameters = url.Values{"cache": {"1536KiB"}, "checkpoint": {"128KiB"}, "cycle": {"1MiB"}, "history": {"1h"}, "retain_bytes": {"4MiB"}}
-		s.startKeeper(t)
+		s.startLeader(t)
 		ctx := startWorker(t, "worker", func(app *pawl.App) { pages.Register(app, text, time.Hour) })
 		half := payloadLoad{shape: shape.Shape{Steps: 3, Bytes: 3 << 10}, clients: 2, runs: 1600}
 		half.run(ctx, t, "first")
@@ -62,7 +62,7 @@ func TestNoRunWaitsForTheHistory(t *testing.T) {
 		var appends atomic.Int64
 		s.parameters = url.Values{"checkpoint": {"128KiB"}, "cycle": {"1MiB"}, "retain": {"0s"}}
 		s.history = func(context.Context) (tape.Tape, error) { return slowOnce{history.Open(), delay, &appends}, nil }
-		s.startKeeper(t)
+		s.startLeader(t)
 		ctx := startWorker(t, "worker", func(app *pawl.App) { pages.Register(app, text, time.Hour) })
 		for n := 0; appends.Load() < 2; n++ {
 			began := time.Now() //nolint:forbidigo // the time is virtual

@@ -54,7 +54,7 @@ func (l payloadLoad) check(t *testing.T, text shape.Text) {
 	const keep = time.Minute
 	s := newSite()
 	s.parameters = smallEngine()
-	s.startKeeper(t)
+	s.startLeader(t)
 	ctx := startWorker(t, "worker", func(app *pawl.App) { pages.Register(app, text, keep) })
 	var before, after runtime.MemStats
 	runtime.ReadMemStats(&before)

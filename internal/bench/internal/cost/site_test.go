@@ -37,17 +37,17 @@ const (
 	shelfBytes   = "bytes written to the shelf"
 )
 
-// site is a keeper.System and a keeper.Network in memory, which count their use.
+// site is a leader.System and a leader.Network in memory, which count their use.
 type site struct {
 	log   *memtape.Disk
 	store *memshelf.Disk
 	*memnet.Host
 	parameters url.Values                               // of the engine
-	history    func(context.Context) (tape.Tape, error) // is keeper.Config.History; nil: the history is on the shelf
+	history    func(context.Context) (tape.Tape, error) // is leader.Config.History; nil: the history is on the shelf
 
 	mu     sync.Mutex
 	counts map[string]int
-	inner  string // the address at which the keeper serves components without TLS
+	inner  string // the address at which the leader serves workers without TLS
 }
 
 func newSite() *site {

@@ -19,7 +19,7 @@ func TestBurstOfLongSleepsHoldsFewRunsInMemory(t *testing.T) {
 	const runs, crowd = 1200, 1000
 	synctest.Test(t, func(t *testing.T) {
 		var begun, left atomic.Int64
-		newSite().startKeeper(t)
+		newSite().startLeader(t)
 		ctx := startWorker(t, "worker", func(app *pawl.App) {
 			pawl.RegisterWorkflow(app, sleeper, func(ctx context.Context, _ pawl.None) (pawl.None, error) {
 				begun.Add(1)

@@ -1,6 +1,6 @@
 //go:build systems
 
-// Package shares measures how the writes of an application divide among the keepers of its shards, on real servers:
+// Package shares measures how the writes of an application divide among the leaders of its shards, on real servers:
 //
 //	go test -tags systems ./internal/bench/internal/shares -run - -bench . -benchtime 20000x
 package shares
@@ -19,7 +19,7 @@ import (
 	_ "github.com/pawl-go/pawl/engine/kafka"
 	_ "github.com/pawl-go/pawl/engine/postgres"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/tape"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
@@ -27,7 +27,7 @@ import (
 
 // counted is a system that counts the bytes written to its log and its shelf.
 type counted struct {
-	keeper.System
+	leader.System
 	bytes *atomic.Int64
 }
 
@@ -86,26 +86,26 @@ func run(ctx context.Context, tenant string) (int, error) {
 	return pawl.ActOn(ctx, "charge", func(context.Context, string) (int, error) { return 1, nil }, tenant)
 }
 
-// written returns the bytes that each keeper writes for b.N orders of 1,000 tenants, with its last checkpoint.
+// written returns the bytes that each leader writes for b.N orders of 1,000 tenants, with its last checkpoint.
 func written(b *testing.B, at string, shards int) (each []int64) {
 	bytes := make([]atomic.Int64, shards)
-	locate := func(ctx context.Context, o engine.Options) (keeper.System, keeper.Config, error) {
+	locate := func(ctx context.Context, o engine.Options) (leader.System, leader.Config, error) {
 		u, err := engine.ParseURL(at)
 		if err != nil {
-			return nil, keeper.Config{}, err
+			return nil, leader.Config{}, err
 		}
-		sys, cfg, err := keeper.Resolve(ctx, u, o)
+		sys, cfg, err := leader.Resolve(ctx, u, o)
 		return counted{sys, &bytes[o.Shard.Index]}, cfg, err
 	}
 	open := func(o engine.Options) (engine.Engine, error) {
 		if shards > 1 {
-			return keeper.OpenShards(b.Context(), shards, o, locate)
+			return leader.OpenShards(b.Context(), shards, o, locate)
 		}
 		sys, cfg, err := locate(b.Context(), o)
 		if err != nil {
 			return nil, err
 		}
-		return keeper.Open(b.Context(), sys, cfg, o)
+		return leader.Open(b.Context(), sys, cfg, o)
 	}
 	app, err := pawl.Open(context.WithValue(b.Context(), openKey{}, open), "counted:", pawl.Config{App: appName(b, shards), Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {

@@ -54,7 +54,7 @@ func use(ctx context.Context, o order) error {
 	return act(ctx, o, "use", quick)
 }
 
-// act runs an action that reports to the ledger first, so that a try counts also if it is cut off.
+// act runs an action that reports to the ledger first, so that an attempt counts also if it is cut off.
 func act(ctx context.Context, o order, name string, takes time.Duration) error {
 	_, err := pawl.ActOn(ctx, name, func(ctx context.Context, id string) (none pawl.None, _ error) {
 		r, err := http.NewRequestWithContext(ctx, http.MethodPost, *ledger+"/"+id+"/"+name, nil)

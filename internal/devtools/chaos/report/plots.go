@@ -140,7 +140,7 @@ func (r *Report) ScalePlot() *Plot {
 		outage    Spread
 	}
 	g, bars := r.Group(chaos.One), []bar{{r.Beside.Name, r.Beside.Detection, r.Beside.Outage}}
-	for i, t := range []Times{g.Keeper, g.Others} {
+	for i, t := range []Times{g.Leader, g.Others} {
 		if t.Count > 0 {
 			bars = append(bars, bar{[]string{"Pawl, the node of the leader", "Pawl, another node"}[i], t.Detection.Median, t.Outage})
 		}

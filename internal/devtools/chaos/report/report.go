@@ -34,7 +34,7 @@ type Reference struct {
 type Group struct {
 	Kind   chaos.Kind `json:"kind"`
 	All    Times      `json:"all"`
-	Keeper Times      `json:"with_keeper"`
+	Leader Times      `json:"with_keeper"`
 	Others Times      `json:"without_keeper"`
 
 	failures []chaos.Failure
@@ -108,8 +108,8 @@ func Of(runs ...chaos.Result) *Report {
 	r.Failures = len(all)
 	for _, kind := range chaos.Kinds {
 		if fs := where(all, func(f chaos.Failure) bool { return f.Kind == kind }); len(fs) > 0 {
-			keeper, others := where(fs, func(f chaos.Failure) bool { return f.Keeper }), where(fs, func(f chaos.Failure) bool { return !f.Keeper })
-			r.Groups = append(r.Groups, Group{kind, times(fs), times(keeper), times(others), fs})
+			leader, others := where(fs, func(f chaos.Failure) bool { return f.Leader }), where(fs, func(f chaos.Failure) bool { return !f.Leader })
+			r.Groups = append(r.Groups, Group{kind, times(fs), times(leader), times(others), fs})
 		}
 	}
 	return r

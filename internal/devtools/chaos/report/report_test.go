@@ -14,7 +14,7 @@ import (
 func TestFormatsAgree(t *testing.T) {
 	runs := []chaos.Result{{Seed: 1, Name: "<b>"}, {Seed: 2, Name: "<b>"}}
 	for i := range 100 {
-		runs[i%2].Failures = append(runs[i%2].Failures, chaos.Failure{Kind: chaos.One, Nodes: "a", Keeper: i >= 90, Detection: 1000, Recovery: 10 * i})
+		runs[i%2].Failures = append(runs[i%2].Failures, chaos.Failure{Kind: chaos.One, Nodes: "a", Leader: i >= 90, Detection: 1000, Recovery: 10 * i})
 	}
 	dir := t.TempDir()
 	if err := Of(runs...).Write(dir); err != nil {
@@ -25,7 +25,7 @@ func TestFormatsAgree(t *testing.T) {
 	if err := json.Unmarshal(read("report.json"), &r); err != nil {
 		t.Fatal(err)
 	}
-	if g := r.Group(chaos.One); g.All.Outage != (Spread{1000, 1500, 1495, 1980, 1990}) || g.Keeper.Outage.Min != 1900 || g.Others.Count != 90 {
+	if g := r.Group(chaos.One); g.All.Outage != (Spread{1000, 1500, 1495, 1980, 1990}) || g.Leader.Outage.Min != 1900 || g.Others.Count != 90 {
 		t.Errorf("%+v", g)
 	}
 	for name, between := range map[string]string{"report.md": " | ", "report.html": "</td><td>"} {

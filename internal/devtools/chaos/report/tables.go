@@ -95,8 +95,8 @@ func (r *Report) Typical() string {
 		return ""
 	}
 	text := "The typical outage after the death of one node lasted " + Time(g.All.Outage.Median)
-	if g.Keeper.Count > 0 && g.Others.Count > 0 {
-		text += ", and " + Time(g.Keeper.Outage.Median) + " if it had the leader"
+	if g.Leader.Count > 0 && g.Others.Count > 0 {
+		text += ", and " + Time(g.Leader.Outage.Median) + " if it had the leader"
 	}
 	if r.Beside != nil {
 		text += "; in " + r.Beside.Name + " " + Time(r.Beside.Outage.Median)
@@ -116,8 +116,8 @@ func (g Group) Phases() Table {
 		t = append(t, []string{name, Time(s.Median), Time(s.Mean), Time(s.Min), Time(s.P99), Time(s.Max)})
 	}
 	row("Outage", g.All.Outage)
-	if g.Keeper.Count > 0 && g.Others.Count > 0 {
-		row(Number(g.Keeper.Count)+" with the leader", g.Keeper.Outage)
+	if g.Leader.Count > 0 && g.Others.Count > 0 {
+		row(Number(g.Leader.Count)+" with the leader", g.Leader.Outage)
 		row(Number(g.Others.Count)+" without", g.Others.Outage)
 	}
 	row("Detection", g.All.Detection)

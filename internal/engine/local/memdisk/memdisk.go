@@ -163,7 +163,7 @@ func (d *Disk) BoundRuns(bytes int64) {
 	d.roomForRuns = func() int64 { return bytes }
 }
 
-// DamageSweeps lets each nth piece of the sweep's work meet damage, in the engine that is opened next. The damage is gone at the next try.
+// DamageSweeps lets each nth piece of the sweep's work meet damage, in the engine that is opened next. The damage is gone at the next attempt.
 func (d *Disk) DamageSweeps(n uint64) {
 	d.mu.Lock()
 	defer d.mu.Unlock()

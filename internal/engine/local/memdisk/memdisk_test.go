@@ -149,7 +149,7 @@ var actor = engine.Actor{Type: "A", ID: "1"}
 
 func join(t *testing.T, eng engine.Engine) engine.Session {
 	t.Helper()
-	s, err := eng.Join(t.Context(), engine.Component{Name: "c"}, nil)
+	s, err := eng.Join(t.Context(), engine.Worker{Name: "c"}, nil)
 	if err != nil {
 		t.Fatal(err)
 	}

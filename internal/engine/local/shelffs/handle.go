@@ -56,7 +56,7 @@ func (h *handle) read(p []byte, off int64) (int, error) {
 	x.mu.Unlock()
 	b, err := h.fetch(off, min(off+int64(len(p)), saved), saved)
 	if err == nil && len(b) == 0 {
-		if h.reaches(saved) { // the next keeper would find the same
+		if h.reaches(saved) { // the next leader would find the same
 			return 0, &fs.PathError{Op: "read", Path: h.name, Err: shelf.ErrHole}
 		}
 		err = &fs.PathError{Op: "read", Path: h.name, Err: shelf.ErrFellBack}

@@ -103,9 +103,9 @@ type step struct {
 func (x *FS) change(c shelf.Change) { x.pending = append(x.pending, step{Change: c}) }
 
 // Show updates the readable copy of the state, in the chain of the writes. Calls must not overlap.
-func (x *FS) Show(c *shelf.Cells) error {
+func (x *FS) Show(c *shelf.Fields) error {
 	x.mu.Lock()
-	x.change(shelf.Change{Cells: c})
+	x.change(shelf.Change{Fields: c})
 	x.mu.Unlock()
 	return x.flush()
 }
@@ -166,7 +166,7 @@ func (x *FS) write(steps []step) error {
 }
 
 // fail breaks the file system, and returns err after Stop. The owner has ended the engine by then, so no
-// request fails because of a shelf that the next keeper can read.
+// request fails because of a shelf that the next leader can read.
 func (x *FS) fail(err error) error {
 	x.mu.Lock()
 	if x.err == nil {

@@ -130,7 +130,7 @@ func (h holed) Read(ctx context.Context, id string, off int64, n int) ([]byte, e
 	return h.Shelf.Read(ctx, id, off, n)
 }
 
-// Each keeper would meet the hole, so only the read fails.
+// Each leader would meet the hole, so only the read fails.
 func TestHoleBreaksOneRead(t *testing.T) {
 	x := must(Open(t.Context(), holed{memshelf.NewDisk().Open()}, 1, 0))
 	defer x.Stop()

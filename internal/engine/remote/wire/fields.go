@@ -62,7 +62,7 @@ func (m *Reply) fields(c *coder) {
 	number(c, 1, &m.N)
 	rare(c, 2, &m.Error)
 	number(c, 3, &m.At)
-	repeated(c, 5, &m.Cells, cell)
+	repeated(c, 5, &m.Fields, field)
 	c.bytes(6, &m.Value)
 	c.flag(7, &m.OK)
 	rareList(c, 8, &m.Reminders)
@@ -117,12 +117,12 @@ func actor(c *coder, m *engine.Actor) {
 }
 
 func key(c *coder, m *engine.Key) {
-	c.text(1, &m.Cell)
+	c.text(1, &m.Field)
 	c.text(2, &m.Entry)
 	c.flag(3, &m.InMap)
 }
 
-func cell(c *coder, m *engine.Cell) {
+func field(c *coder, m *engine.Field) {
 	nested(c, 1, &m.Key, key)
 	c.bytes(2, &m.Value)
 }
@@ -283,7 +283,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(86, &m.Moves)
 }
 
-func state(c *coder, m *engine.State) { repeated(c, 1, &m.Cells, cell) }
+func state(c *coder, m *engine.State) { repeated(c, 1, &m.Fields, field) }
 
 func response(c *coder, m *engine.Response) {
 	nested(c, 1, &m.ID, id)

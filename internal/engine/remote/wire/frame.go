@@ -1,7 +1,7 @@
-// Package wire is the protocol between a component and the server of its engine: frames,
+// Package wire is the protocol between a worker and the server of its engine: frames,
 // and the messages in them.
 //
-// A connection begins with a handshake (package handshake), in which the component
+// A connection begins with a handshake (package handshake), in which the worker
 // says a [Hello]. Then each side sends frames: a header of 21 bytes and a body, which
 // is one message: a [Call], [Reply], [Event] or [Listing] as numbered fields (fields.go), any other in CBOR.
 //
@@ -46,16 +46,16 @@ const (
 	KindRefusal Kind = 2 // server: Refusal; the connection ends
 	KindBeat    Kind = 3 // both: carries an ack, and says that its sender lives; with a body, see probe.go of package remote
 	KindFenced  Kind = 4 // server: Fenced; the session has ended
-	KindCall    Kind = 5 // component: Call
+	KindCall    Kind = 5 // worker: Call
 	KindReply   Kind = 6 // server: Reply
 	KindEvent   Kind = 7 // server: Event
-	KindTrace   Kind = 8 // component: Trace
+	KindTrace   Kind = 8 // worker: Trace
 	// Outcomes that nobody waits for: see engine.Poster.
-	KindPost     Kind = 9  // component: Call of OpFinish
-	KindPostUpon Kind = 10 // component: the same; it rests on others that are not answered
+	KindPost     Kind = 9  // worker: Call of OpFinish
+	KindPostUpon Kind = 10 // worker: the same; it rests on others that are not answered
 	KindAnswers  Kind = 11 // server: an engine.Answer in a byte for each of the oldest not answered
 
-	KindListing Kind = 12 // component: Listing; the first frames of a session at another server
+	KindListing Kind = 12 // worker: Listing; the first frames of a session at another server
 
 	// KindPart has a part of the body of the next numbered frame, which has the last part. It has no number. Only a server sends it.
 	KindPart Kind = 13

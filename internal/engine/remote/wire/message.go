@@ -8,19 +8,19 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/trace"
 )
 
-// Hello is a component's first message. With Resume it comes back as the
+// Hello is a worker's first message. With Resume it comes back as the
 // session Session, whose Secret it knows; with Probe it only asks whether it
 // would be taken; else it joins.
 type Hello struct {
-	App      string           `cbor:"1,keyasint"`
-	Probe    bool             `cbor:"2,keyasint,omitempty"`
-	Export   bool             `cbor:"20,keyasint,omitempty"` // with Probe: a copy of the engine follows the Welcome (internal/engine/backup)
-	Resume   bool             `cbor:"3,keyasint,omitempty"`
-	Session  uint64           `cbor:"4,keyasint,omitempty"`
-	Secret   []byte           `cbor:"5,keyasint,omitempty"`
-	Received uint64           `cbor:"6,keyasint,omitempty"` // the newest numbered frame taken
-	Member   engine.Component `cbor:"7,keyasint,omitzero"`
-	// Process is a number that the component's process has drawn. It is 0 if the session is not
+	App      string        `cbor:"1,keyasint"`
+	Probe    bool          `cbor:"2,keyasint,omitempty"`
+	Export   bool          `cbor:"20,keyasint,omitempty"` // with Probe: a copy of the engine follows the Welcome (internal/engine/backup)
+	Resume   bool          `cbor:"3,keyasint,omitempty"`
+	Session  uint64        `cbor:"4,keyasint,omitempty"`
+	Secret   []byte        `cbor:"5,keyasint,omitempty"`
+	Received uint64        `cbor:"6,keyasint,omitempty"` // the newest numbered frame taken
+	Member   engine.Worker `cbor:"7,keyasint,omitzero"`
+	// Process is a number that the worker's process has drawn. It is 0 if the session is not
 	// to outlive its server.
 	Process uint64 `cbor:"8,keyasint,omitempty"`
 
@@ -31,7 +31,7 @@ type Hello struct {
 	Recorded uint64          `cbor:"12,keyasint,omitempty"`
 	Joined   time.Time       `cbor:"13,keyasint,omitzero"`
 
-	// Known is the Origin of the first Welcome of the component's process. A server with other data refuses it.
+	// Known is the Origin of the first Welcome of the worker's process. A server with other data refuses it.
 	Known *engine.Origin `cbor:"21,keyasint,omitempty"`
 	// Survey, with Probe, asks one of several hosts for a Refusal with Last, whatever App is.
 	Survey bool `cbor:"22,keyasint,omitempty"`
@@ -39,7 +39,7 @@ type Hello struct {
 	// Shard and Shards name the log that the sender means, as engine.Shard does.
 	Shard  int `cbor:"23,keyasint,omitempty"`
 	Shards int `cbor:"24,keyasint,omitempty"`
-	// Line, with Probe, asks for a connection between the keepers of shards, which follows the Welcome.
+	// Line, with Probe, asks for a connection between the leaders of shards, which follows the Welcome.
 	Line bool `cbor:"25,keyasint,omitempty"`
 }
 
@@ -49,7 +49,7 @@ type Welcome struct {
 	Secret    []byte `cbor:"2,keyasint,omitempty"`
 	Received  uint64 `cbor:"3,keyasint,omitempty"`
 	Heartbeat int64  `cbor:"4,keyasint"`            // nanoseconds of silence after which a side is given up
-	Epoch     uint64 `cbor:"20,keyasint,omitempty"` // higher than that of every earlier keeper among several hosts
+	Epoch     uint64 `cbor:"20,keyasint,omitempty"` // higher than that of every earlier leader among several hosts
 	Traced    bool   `cbor:"5,keyasint,omitempty"`
 	Server    uint64 `cbor:"6,keyasint,omitempty"` // a number drawn at the server's start
 
@@ -74,7 +74,7 @@ type Refusal struct {
 
 // Fenced says why a session has ended. An empty body is a zero Fenced.
 type Fenced struct {
-	// Away: the server ends. Else it has declared the component failed.
+	// Away: the server ends. Else it has declared the worker failed.
 	Away bool `cbor:"1,keyasint,omitempty"`
 	// Call is the number of a call during which a panic has ended the engine, and Bug describes that end. Away is false then.
 	Call uint64 `cbor:"2,keyasint,omitempty"`
@@ -179,7 +179,7 @@ func (op Op) Records() bool {
 		op == OpSetLimit || op == OpPauseReminder || op == OpTryNow || op == OpRedo || op == OpBar || op == OpSettle || op == OpUseRelease
 }
 
-// Call is a request of a component to the server. N is the number of the event that it
+// Call is a request of a worker to the server. N is the number of the event that it
 // answers. The call itself has the number of its frame: the frames of a session are counted
 // over all its servers, without listings.
 type Call struct {
@@ -256,7 +256,7 @@ type Reply struct {
 	N         uint64
 	Error     *Error
 	At        engine.Position
-	Cells     []engine.Cell
+	Fields    []engine.Field `json:"Cells"`
 	Value     []byte
 	OK        bool
 	Reminders []engine.Reminder
@@ -303,7 +303,7 @@ const (
 	EventMove
 )
 
-// Event is a message of the engine to a component.
+// Event is a message of the engine to a worker.
 type Event struct {
 	Op       EventOp
 	N        uint64
@@ -321,7 +321,7 @@ type Event struct {
 	Waits    []engine.ID // of EventTryNow
 }
 
-// Trace holds events of a component's dispatcher for the server's trace.
+// Trace holds events of a worker's dispatcher for the server's trace.
 type Trace struct {
 	Events []trace.Event `cbor:"1,keyasint"`
 }

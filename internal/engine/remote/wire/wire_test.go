@@ -26,7 +26,7 @@ func fullCall() *wire.Call {
 	return &wire.Call{
 		N: 7, Op: wire.OpFinish, By: engine.Attempt{ID: r.ID, Step: 2, N: 3},
 		Effects: &engine.Effects{
-			Writes:    []engine.Write{{Key: engine.Key{Cell: "c", Entry: "e", InMap: true}, Value: []byte("v")}, {Op: engine.Clear, Key: engine.Key{Cell: "d"}}},
+			Writes:    []engine.Write{{Key: engine.Key{Field: "c", Entry: "e", InMap: true}, Value: []byte("v")}, {Op: engine.Clear, Key: engine.Key{Field: "d"}}},
 			Reminders: []engine.ReminderChange{{Reminder: engine.Reminder{Actor: root.Actor, Name: "n", Every: time.Minute}, Remove: true}},
 			Requests:  []*engine.Request{r},
 		},
@@ -89,7 +89,7 @@ func TestFrameLimits(t *testing.T) {
 	}
 }
 
-// session is what a component and its server say to each other, in short.
+// session is what a worker and its server say to each other, in short.
 func session(f *testing.F) []wire.Frame {
 	call := fullCall()
 	r := call.Effects.Requests[0]
@@ -103,7 +103,7 @@ func session(f *testing.F) []wire.Frame {
 		{wire.KindFenced, &wire.Fenced{Away: true}},
 		{wire.KindCall, call},
 		{wire.KindPost, &wire.Call{Op: wire.OpFinish, By: call.By, Outcome: &engine.Outcome{Value: []byte("1")}}},
-		{wire.KindReply, &wire.Reply{N: 7, At: 1 << 32, Cells: []engine.Cell{{}}, Infos: []engine.Info{{}}, Outcome: call.Outcome}},
+		{wire.KindReply, &wire.Reply{N: 7, At: 1 << 32, Fields: []engine.Field{{}}, Infos: []engine.Info{{}}, Outcome: call.Outcome}},
 		{wire.KindEvent, &wire.Event{Op: wire.EventDeliver, Delivery: &engine.Delivery{Request: r, Lost: 1}}},
 		{wire.KindEvent, &wire.Event{Op: wire.EventRespond, Response: &engine.Response{ID: r.ID, Outcome: &engine.Outcome{Failure: call.Failure}}}},
 		{wire.KindTrace, &wire.Trace{Events: []trace.Event{{}}}},
@@ -139,7 +139,7 @@ func FuzzRead(f *testing.F) {
 }
 
 func FuzzDecode(f *testing.F) {
-	hello, err := wire.Encode(&wire.Hello{App: "shop", Member: engine.Component{Name: "c", Types: []engine.Type{{Name: "A"}}}})
+	hello, err := wire.Encode(&wire.Hello{App: "shop", Member: engine.Worker{Name: "c", Types: []engine.Type{{Name: "A"}}}})
 	if err != nil {
 		f.Fatal(err)
 	}

@@ -132,8 +132,8 @@ func (s *Shelf) Write(_ context.Context, changes []shelf.Change) error {
 	return nil
 }
 
-// ShowsCells implements shelf.Shelf.
-func (s *Shelf) ShowsCells() bool { return false }
+// ShowsFields implements shelf.Shelf.
+func (s *Shelf) ShowsFields() bool { return false }
 
 // Close implements shelf.Shelf.
 func (s *Shelf) Close() error { return nil }

@@ -118,8 +118,8 @@ func (s *Shelf) write(ctx context.Context, changes []shelf.Change, limit string)
 	return nil
 }
 
-// ShowsCells implements shelf.Shelf.
-func (s *Shelf) ShowsCells() bool { return false }
+// ShowsFields implements shelf.Shelf.
+func (s *Shelf) ShowsFields() bool { return false }
 
 // Close implements shelf.Shelf.
 func (s *Shelf) Close() error { return s.db.Close() }

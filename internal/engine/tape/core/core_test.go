@@ -46,8 +46,8 @@ type process struct {
 	nFlight, nAck int
 }
 
-// Every interleaving of three processes on a short log: every frame that a keeper relies on counts for every
-// reader, for ever. Frames are appended twice, acknowledgements come late, and deposed keepers write on.
+// Every interleaving of three processes on a short log: every frame that a leader relies on counts for every
+// reader, for ever. Frames are appended twice, acknowledgements come late, and deposed leaders write on.
 func TestEveryInterleaving(t *testing.T) {
 	if testing.Short() {
 		t.Skip("an exhaustive search")
@@ -107,7 +107,7 @@ func (w world) steps(f fault) (next []step) {
 // claim: a process that has read a part of the log claims.
 func (w world) claim(i int, f fault) (next []step) {
 	p := &w.writers[i]
-	if p.Keeper() || p.nFlight+p.nAck > 0 || w.claims == maxClaims || w.length == maxFrames {
+	if p.Leader() || p.nFlight+p.nAck > 0 || w.claims == maxClaims || w.length == maxFrames {
 		return nil
 	}
 	w.claims++
@@ -125,10 +125,10 @@ func (w world) claim(i int, f fault) (next []step) {
 	return next
 }
 
-// write: a keeper sends a frame.
+// write: a leader sends a frame.
 func (w world) write(i int) []step {
 	p := &w.writers[i]
-	if !p.Keeper() || p.nFlight+p.nAck == inFlight || w.length+p.nFlight >= maxFrames {
+	if !p.Leader() || p.nFlight+p.nAck == inFlight || w.length+p.nFlight >= maxFrames {
 		return nil
 	}
 	p.send(p.Frame(Entries))
@@ -193,7 +193,7 @@ func (w world) acknowledge(i int, f fault) []step {
 			return []step{{broken: err.Error()}}
 		}
 	}
-	if h.Kind != Claim && p.Keeper() && p.Counted() >= h.Number && !w.counts(frame{h, i}, f) {
+	if h.Kind != Claim && p.Leader() && p.Counted() >= h.Number && !w.counts(frame{h, i}, f) {
 		return []step{{broken: "a keeper relies on a frame that does not count"}}
 	}
 	return []step{{world: w}}

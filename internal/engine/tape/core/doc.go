@@ -7,7 +7,7 @@
 //   - A frame that is there a second time is skipped. All others are void.
 //   - A frame whose number is too high shows that frames were lost. The view says so until the next claim.
 //
-// The process whose tenure stands is the keeper. It relies on a frame of its own only once it knows every
+// The process whose tenure stands is the leader. It relies on a frame of its own only once it knows every
 // frame before it: see [Writer.Stored].
 //
 // The package is pure: it neither reads nor writes, and knows no time. Package tape carries it out.

@@ -5,7 +5,7 @@ import (
 	"fmt"
 )
 
-// Tenure names the time in which one process is the keeper: a number that rises, and random bits, so that
+// Tenure names the time in which one process is the leader: a number that rises, and random bits, so that
 // two processes that claim at once have different ones. 0 stands before the first claim.
 type Tenure uint64
 
@@ -26,7 +26,7 @@ type Kind uint8
 const (
 	Claim   Kind = iota + 1 // begins a tenure
 	Entries                 // holds entries of the log
-	Sign                    // shows that the keeper is alive
+	Sign                    // shows that the leader is alive
 	Resign                  // ends the tenure that it belongs to
 )
 
@@ -53,7 +53,7 @@ const (
 type View struct {
 	Tenure   Tenure // that stands
 	Next     uint64 // number of its next frame
-	Resigned bool   // its keeper has left
+	Resigned bool   // its leader has left
 	Lost     uint64 // number of its frames that are missing before a later one: the system below has lost them
 }
 

@@ -17,8 +17,8 @@ func (w *Writer) Place() int64 { return w.place }
 // Mine is the tenure that this process has claimed last, 0 if it has claimed none.
 func (w *Writer) Mine() Tenure { return w.mine }
 
-// Keeper reports whether the tenure of this process stands, by all that it knows.
-func (w *Writer) Keeper() bool { return w.mine != 0 && w.Tenure == w.mine && !w.Resigned }
+// Leader reports whether the tenure of this process stands, by all that it knows.
+func (w *Writer) Leader() bool { return w.mine != 0 && w.Tenure == w.mine && !w.Resigned }
 
 // Counted is the number of the newest frame of this process that counts; 0 if its tenure does not stand.
 func (w *Writer) Counted() uint64 {
@@ -35,7 +35,7 @@ func (w *Writer) Claim(random uint64) Head {
 	return Head{Kind: Claim, Tenure: w.mine, Behind: w.Tenure}
 }
 
-// Frame returns the head of the next frame of the keeper, which is to be appended behind those before it.
+// Frame returns the head of the next frame of the leader, which is to be appended behind those before it.
 func (w *Writer) Frame(k Kind) Head {
 	w.sent++
 	return Head{Kind: k, Tenure: w.mine, Number: w.sent}

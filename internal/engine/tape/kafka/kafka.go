@@ -53,7 +53,7 @@ func (c Config) Connect() (*kgo.Client, error) {
 		kgo.ProducerLinger(0),                                 // package tape puts entries together
 		kgo.ProducerBatchCompression(kgo.SnappyCompression()), // which passes quickly over the results that are compressed already
 		kgo.StopProducerOnDataLossDetected(),
-		// The keeper must find a new leader before the candidates have waited a second for it.
+		// The leader must find a new leader before the candidates have waited a second for it.
 		kgo.MetadataMinAge(100 * time.Millisecond),
 		kgo.RetryBackoffFn(func(int) time.Duration { return 100 * time.Millisecond }),
 	}, c.Client...)...)

@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
-// settings are those of a topic that keeps its records until the keeper deletes them.
+// settings are those of a topic that keeps its records until the leader deletes them.
 var settings = map[string]string{
 	"cleanup.policy":                 "delete",
 	"retention.ms":                   "-1",

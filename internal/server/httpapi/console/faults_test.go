@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/report"
 )
 
-// The tests of package keeper cause the faults themselves.
+// The tests of package leader cause the faults themselves.
 func TestAFaultOfTheEngineIsShown(t *testing.T) {
 	s := &shop{T: t}
 	app, err := pawl.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", pawl.Config{App: "roastery", Logger: slog.New(slog.DiscardHandler)})

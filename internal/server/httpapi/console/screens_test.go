@@ -240,19 +240,19 @@ func TestShards(t *testing.T) {
 	p.Wait(`[...document.querySelectorAll("td")].filter(cell => cell.textContent.trim() === "leader").length === 3`)
 }
 
-// The console of a host that is not the keeper shows the hosts, and the keeper's reports.
+// The console of a host that is not the leader shows the hosts, and the leader's reports.
 func TestHosts(t *testing.T) {
 	s := &shop{T: t}
 	servers, err := rig.Fleet(t, "hosts").Serve(command(t), "roastery", t.TempDir())
 	s.must(err)
 	t.Cleanup(func() { servers.Close() })
-	keeper, err := servers.Keeper(t.Context())
+	leader, err := servers.Leader(t.Context())
 	s.must(err)
-	s.url = servers.HTTP((keeper + 1) % 3)
+	s.url = servers.HTTP((leader + 1) % 3)
 	p := s.open("components")
 	p.Shows(".say", "2 hosts can take over from the leader.")
 	p.Shows("td", "none")
-	servers.Kill((keeper + 2) % 3)
+	servers.Kill((leader + 2) % 3)
 	p.Shows(".say", "1 host is down.")
 	picture(p, "hosts")
 	p.Eval(`setInterval(async () => window.metrics = await (await fetch("/metrics")).text(), 200)`, nil)

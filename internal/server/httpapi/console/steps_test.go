@@ -14,10 +14,10 @@ import (
 
 // parcel returns a workflow whose carrier fails once.
 func parcel() func(context.Context, string) (string, error) {
-	var tries atomic.Int32
+	var attempts atomic.Int32
 	charge := func(_ context.Context, _ map[string]int) (string, error) { return "ch_4821", nil }
 	ship := func(ctx context.Context, _ string) (string, error) {
-		if tries.Add(1) == 1 {
+		if attempts.Add(1) == 1 {
 			_ = pawl.SaveProgress(ctx, map[string]int{"boxes": 2})
 			return "", pawl.RetryAfter(errors.New("the carrier answers 503"), time.Hour)
 		}
@@ -44,7 +44,7 @@ func TestProgressIsCleared(t *testing.T) {
 			p.Shows("dialog .plan", "The action render loses its saved progress.")
 		}
 		p.Click("dialog button", confirms)
-		if button == "Redo" { // a redo keeps the wait for the next try
+		if button == "Redo" { // a redo keeps the wait for the next attempt
 			p.Shows(".notice", "Redid 1 run.")
 			s.do("POST", "invocations/render%2Fintro/retry", "")
 		}

@@ -112,7 +112,7 @@ func describeBody(act *audit.Act, in any) (dryRun bool) {
 	switch in := in.(type) {
 	case nil:
 		return false
-	case *map[string]json.RawMessage: // cells, or the entries of a map
+	case *map[string]json.RawMessage: // durable fields, or the entries of a map
 		name := "key"
 		if act.Details[name] != "" {
 			name = "entry"
@@ -137,18 +137,18 @@ func describeBody(act *audit.Act, in any) (dryRun bool) {
 			act.Objects = []audit.Object{{Type: in.Type}}
 		}
 	}
-	var members map[string]json.RawMessage
+	var fields map[string]json.RawMessage
 	b, _ := json.Marshal(in) // it was decoded, and is a struct
-	_ = json.Unmarshal(b, &members)
+	_ = json.Unmarshal(b, &fields)
 	for _, name := range keptOfBody {
-		setDetail(act, name, detailOf(members[name]))
+		setDetail(act, name, detailOf(fields[name]))
 	}
 	for _, name := range []string{"value", "error", "csv"} { // the form of an answer or a finding
-		if members[name] != nil {
+		if fields[name] != nil {
 			act.Details["with"] = name
 		}
 	}
-	return string(members["dry_run"]) == "true"
+	return string(fields["dry_run"]) == "true"
 }
 
 // detailOf returns a JSON string without its quotes, a list of them with commas between, and any other value as it is.

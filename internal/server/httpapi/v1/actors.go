@@ -114,23 +114,23 @@ func pausedActors(ctx context.Context, op engine.Operator) (map[engine.Actor]boo
 // shownOfMap is how many entries of a map the listing of a state shows.
 const shownOfMap = 20
 
-// state serves GET /v1/actors/{type}/{id}/state: the flat cells, and the
+// state serves GET /v1/actors/{type}/{id}/state: the flat durable fields, and the
 // beginning of each map.
 func (h *Handler) state(w http.ResponseWriter, r *http.Request) error {
 	a, s := actorOf(r), h.rt.Session()
-	cells, err := s.Load(r.Context(), a)
+	fields, err := s.Load(r.Context(), a)
 	if err != nil {
 		return err
 	}
-	out := Page[Cell]{Items: []Cell{}}
+	out := Page[Field]{Items: []Field{}}
 	logs := map[string]bool{}
-	for _, c := range cells {
-		item := Cell{Key: c.Cell, Value: jsonOrNull(view.JSON(c.Value))}
+	for _, c := range fields {
+		item := Field{Key: c.Field, Value: jsonOrNull(view.JSON(c.Value))}
 		if bounds := boundsOf(c.Value); bounds != nil {
-			if item, err = h.logCell(r, c.Cell, bounds); err != nil {
+			if item, err = h.logField(r, c.Field, bounds); err != nil {
 				return err
 			}
-			logs[c.Cell] = true
+			logs[c.Field] = true
 		}
 		out.Items = append(out.Items, item)
 	}
@@ -151,11 +151,11 @@ func (h *Handler) state(w http.ResponseWriter, r *http.Request) error {
 	return respond(w, http.StatusOK, out)
 }
 
-// cell serves GET /v1/actors/{type}/{id}/state/{key}: the value of a flat cell
+// field serves GET /v1/actors/{type}/{id}/state/{key}: the value of a flat durable field
 // as it is, or else the entries of the map of that name (?from=&limit=).
-func (h *Handler) cell(w http.ResponseWriter, r *http.Request) error {
+func (h *Handler) field(w http.ResponseWriter, r *http.Request) error {
 	a, key := actorOf(r), r.PathValue("key")
-	v, ok, err := h.rt.Session().Lookup(r.Context(), a, engine.Key{Cell: key})
+	v, ok, err := h.rt.Session().Lookup(r.Context(), a, engine.Key{Field: key})
 	if err != nil {
 		return err
 	}
@@ -184,14 +184,14 @@ func (h *Handler) cell(w http.ResponseWriter, r *http.Request) error {
 	return respond(w, http.StatusOK, c)
 }
 
-func (h *Handler) scan(r *http.Request, a engine.Actor, name, from string, n int) (Cell, error) {
-	out := Cell{Key: name, Map: true}
+func (h *Handler) scan(r *http.Request, a engine.Actor, name, from string, n int) (Field, error) {
+	out := Field{Key: name, Map: true}
 	entries, err := h.rt.Session().Scan(r.Context(), a, name, from, n+1)
 	if err != nil {
 		return out, err
 	}
 	for _, e := range entries[:min(n, len(entries))] {
-		out.Entries = append(out.Entries, Cell{Key: e.Entry, Value: jsonOrNull(view.JSON(e.Value))})
+		out.Entries = append(out.Entries, Field{Key: e.Entry, Value: jsonOrNull(view.JSON(e.Value))})
 	}
 	out.More = len(entries) > n
 	return out, nil
@@ -200,7 +200,7 @@ func (h *Handler) scan(r *http.Request, a engine.Actor, name, from string, n int
 // entry serves GET /v1/actors/{type}/{id}/state/{key}/{entry}.
 func (h *Handler) entry(w http.ResponseWriter, r *http.Request) error {
 	a, key, entry := actorOf(r), r.PathValue("key"), r.PathValue("entry")
-	v, ok, err := h.rt.Session().Lookup(r.Context(), a, engine.Key{Cell: key, Entry: entry, InMap: true})
+	v, ok, err := h.rt.Session().Lookup(r.Context(), a, engine.Key{Field: key, Entry: entry, InMap: true})
 	if err != nil {
 		return err
 	}

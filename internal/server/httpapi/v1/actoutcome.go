@@ -87,7 +87,7 @@ func objectsOfAnswer(act *audit.Act, answer any) (changed []audit.Object, refuse
 	return changed, refused, object
 }
 
-// objectsOfSettlements is objectsOfAnswer for the settlement of many actions. An answer with a file lists the actions whose tries were stopped.
+// objectsOfSettlements is objectsOfAnswer for the settlement of many actions. An answer with a file lists the actions whose attempts were stopped.
 func objectsOfSettlements(answer *SettledMany) (changed []audit.Object, refused map[string]*Problem) {
 	refused = map[string]*Problem{}
 	for i := range answer.Items {

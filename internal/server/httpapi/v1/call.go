@@ -186,9 +186,9 @@ func (h *Handler) doTell(w http.ResponseWriter, r *http.Request, c dispatch.Call
 	return h.accepted(w, r, id)
 }
 
-// methodOf finds a method among those of the living components. It is nil if no component
-// hosts the type now, or a component does not list its methods: the request then waits for
-// a component that has the method.
+// methodOf finds a method among those of the living workers. It is nil if no worker
+// hosts the type now, or a worker does not list its methods: the request then waits for
+// a worker that has the method.
 func (h *Handler) methodOf(typ, method string) (*engine.Method, error) {
 	var names []string
 	for _, t := range h.rt.Session().Members().Hosting(typ) {

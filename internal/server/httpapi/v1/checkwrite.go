@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// QuestionWrites asks a component whether its types can decode the values that an operator
+// QuestionWrites asks a worker whether its types can decode the values that an operator
 // is about to write.
 const QuestionWrites = "writes"
 
@@ -22,7 +22,7 @@ type writesToCheck struct {
 
 // AnswerWrites answers QuestionWrites: with the first error that check returns for a value.
 func AnswerWrites(check func(typ string, w *engine.Write) error) dispatch.Answer {
-	return func(_ context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
+	return func(_ context.Context, _ *dispatch.Worker, body []byte) ([]byte, error) {
 		var in writesToCheck
 		err := json.Unmarshal(body, &in)
 		for i := range in.Writes {
@@ -37,7 +37,7 @@ func AnswerWrites(check func(typ string, w *engine.Write) error) dispatch.Answer
 	}
 }
 
-// checkWrites asks a component that hosts the type whether its cells can decode the writes.
+// checkWrites asks a worker that hosts the type whether its durable fields can decode the writes.
 // If none can tell, everything is accepted.
 func (h *Handler) checkWrites(ctx context.Context, typ string, writes []engine.Write) error {
 	if !slices.ContainsFunc(writes, func(w engine.Write) bool { return w.Op == engine.Put }) {
@@ -52,7 +52,7 @@ func (h *Handler) checkWrites(ctx context.Context, typ string, writes []engine.W
 		if !slices.ContainsFunc(m.Types, func(t engine.Type) bool { return t.Name == typ }) {
 			continue
 		}
-		_, err := s.Ask(ctx, &engine.Question{Component: m.Name, Name: QuestionWrites, Body: body})
+		_, err := s.Ask(ctx, &engine.Question{Worker: m.Name, Name: QuestionWrites, Body: body})
 		if !errors.Is(err, engine.ErrNoMethod) && !errors.Is(err, engine.ErrNotFound) { // it cannot tell, or has left
 			return err
 		}

@@ -30,7 +30,7 @@
 //
 // Nothing is answered before the records that it reflects are committed.
 //
-// A write of state drops the cells cached in a live instance. If-Match compares with the
+// A write of state drops the durable fields cached in a live instance. If-Match compares with the
 // recorded value; a method that runs meanwhile may still come between.
 //
 // [Handler] is the face over a [Runtime]; [Serve] serves it, but not to strangers' web

@@ -87,7 +87,7 @@ func (h *Handler) listDoubts(ctx context.Context, in *SettleMany) (*SettledMany,
 		return nil, err
 	}
 	if !in.DryRun {
-		h.stopTries(ctx, list)
+		h.stopAttempts(ctx, list)
 	}
 	out := doubtsOf(list, "")
 	questions := make([]findings.Question, len(out.Items))
@@ -100,8 +100,8 @@ func (h *Handler) listDoubts(ctx context.Context, in *SettleMany) (*SettledMany,
 	return out, nil
 }
 
-// stopTries parks some invocations, and renews their descriptions. Those show an invocation that has not stopped, so errors need no report.
-func (h *Handler) stopTries(ctx context.Context, list []*engine.Info) {
+// stopAttempts parks some invocations, and renews their descriptions. Those show an invocation that has not stopped, so errors need no report.
+func (h *Handler) stopAttempts(ctx context.Context, list []*engine.Info) {
 	h.eachInOrder(list, func(op engine.Operator, in *engine.Info) {
 		_ = op.Settle(ctx, in.Request.ID, engine.Settlement{})
 	})

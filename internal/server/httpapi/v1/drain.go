@@ -11,10 +11,10 @@ import (
 
 // Drain is the body of POST /v1/components/{name}/drain.
 type Drain struct {
-	Grace string `json:"grace,omitempty"` // how long running attempts may continue; empty: the component's own
+	Grace string `json:"grace,omitempty"` // how long running attempts may continue; empty: the worker's own
 }
 
-// drain serves POST /v1/components/{name}/drain: the component begins nothing any more,
+// drain serves POST /v1/components/{name}/drain: the worker begins nothing any more,
 // finishes its running attempts, gives the rest back, and ends. 202 means that it has
 // received the request.
 func (h *Handler) drain(w http.ResponseWriter, r *http.Request) error {
@@ -30,7 +30,7 @@ func (h *Handler) drain(w http.ResponseWriter, r *http.Request) error {
 		}
 	}
 	name, s := r.PathValue("name"), h.rt.Session()
-	_, err := s.Ask(r.Context(), &engine.Question{Component: name, Name: QuestionDrain, Body: []byte(grace.String())})
+	_, err := s.Ask(r.Context(), &engine.Question{Worker: name, Name: QuestionDrain, Body: []byte(grace.String())})
 	switch engine.CodeOf(err) {
 	case engine.ErrNotFound:
 		var names []string
@@ -52,12 +52,12 @@ func (h *Handler) drain(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// QuestionDrain has a component drain itself; the body is the grace, 0s for its own.
+// QuestionDrain has a worker drain itself; the body is the grace, 0s for its own.
 const QuestionDrain = "drain"
 
 // AnswerDrain answers QuestionDrain by calling drain, which returns at once.
 func AnswerDrain(drain func(grace time.Duration)) dispatch.Answer {
-	return func(_ context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
+	return func(_ context.Context, _ *dispatch.Worker, body []byte) ([]byte, error) {
 		grace, err := time.ParseDuration(string(body))
 		if err != nil {
 			return nil, &engine.Error{Code: engine.ErrBadPayload, Err: err}

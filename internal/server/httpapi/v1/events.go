@@ -68,11 +68,11 @@ type Event struct {
 	Operator bool        `json:"operator,omitempty"` // an operator's doing
 	Kept     bool        `json:"kept,omitempty"`     // a failed tell, kept for an operator
 
-	Component string   `json:"component,omitempty"`
-	Session   uint64   `json:"session,omitempty"`
-	Types     []string `json:"types,omitempty"`
-	Version   string   `json:"version,omitempty"`
-	Epoch     uint64   `json:"epoch,omitempty"`
+	Worker  string   `json:"component,omitempty"`
+	Session uint64   `json:"session,omitempty"`
+	Types   []string `json:"types,omitempty"`
+	Version string   `json:"version,omitempty"`
+	Epoch   uint64   `json:"epoch,omitempty"`
 
 	Name   string     `json:"name,omitempty"` // of a reminder
 	Due    time.Time  `json:"due,omitzero"`
@@ -172,7 +172,7 @@ func passed(after string, err error) error {
 	return p
 }
 
-// run tells events until the client, the tail or the component ends.
+// run tells events until the client, the tail or the worker ends.
 func (s *stream) run(ctx context.Context, h *Handler) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	watched := make(chan struct{})
@@ -327,7 +327,7 @@ func eventOf(e *engine.Event, shard int, place eventPlace) *Event {
 		Position: place.String(), Event: e.Kind, Time: e.Time,
 		Type: e.Actor.Type, Actor: e.Actor.ID, Method: e.Method, Step: e.Step,
 		ToType: e.To.Type, ToActor: e.To.ID, ToMethod: e.ToMethod, Operator: e.Operator, Kept: e.Kept,
-		Component: e.Component, Session: e.Session, Version: e.Version, Epoch: e.Epoch,
+		Worker: e.Worker, Session: e.Session, Version: e.Version, Epoch: e.Epoch,
 		Name: e.Name, Due: e.Due, Writes: e.Writes, Keys: keysOf(e), Person: e.Person,
 	}
 	if len(place) > 1 {

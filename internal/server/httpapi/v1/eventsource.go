@@ -61,7 +61,7 @@ func endOf(logs []eventLog) eventPlace {
 	return place
 }
 
-// isRepeated reports whether the first shard has the same event: a component joins and leaves each shard.
+// isRepeated reports whether the first shard has the same event: a worker joins and leaves each shard.
 func isRepeated(e *engine.Event, shard int) bool {
 	return shard > 0 && (e.Kind == engine.EventJoin || e.Kind == engine.EventLeave || e.Kind == engine.EventLost)
 }

@@ -27,8 +27,8 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
-// Runtime is the part of a component that the Handler uses. [Of] makes one from a
-// dispatch.Component.
+// Runtime is the part of a worker that the Handler uses. [Of] makes one from a
+// dispatch.Worker.
 type Runtime interface {
 	Session() engine.Session
 	// Go sends a call from outside and returns when its request is committed.

@@ -24,7 +24,7 @@ type EventKey struct {
 
 func keysOf(e *engine.Event) (keys []EventKey) {
 	for _, c := range e.Changes {
-		k := EventKey{Key: c.Cell, Removed: c.Op != engine.Put, Value: view.JSON(c.Value), Old: view.JSON(c.Old)}
+		k := EventKey{Key: c.Field, Removed: c.Op != engine.Put, Value: view.JSON(c.Value), Old: view.JSON(c.Old)}
 		if c.InMap {
 			k.Entry = &c.Entry
 		}

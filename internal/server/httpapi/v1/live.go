@@ -138,7 +138,7 @@ func serveLive(w http.ResponseWriter, r *http.Request, events live.Events, next 
 	}
 }
 
-// boundsOf returns nil unless the value of a flat cell is that of a log.
+// boundsOf returns nil unless the value of a flat durable field is that of a log.
 func boundsOf(value []byte) *LogBounds {
 	h, err := live.ParseHead(value)
 	if err != nil {
@@ -159,8 +159,8 @@ func (b *LogBounds) from(key string) string {
 	return live.Key(max(position, b.First))
 }
 
-// logCell returns a log with its last entries.
-func (h *Handler) logCell(r *http.Request, name string, bounds *LogBounds) (Cell, error) {
+// logField returns a log with its last entries.
+func (h *Handler) logField(r *http.Request, name string, bounds *LogBounds) (Field, error) {
 	from := max(bounds.First, bounds.Next-shownOfMap)
 	c, err := h.scan(r, actorOf(r), name, live.Key(from), int(bounds.Next-from))
 	c.Log, c.More = bounds, from > bounds.First

@@ -42,7 +42,7 @@ type Resume struct {
 
 // Retry is the body of POST /v1/invocations/{inv}/retry.
 type Retry struct {
-	// ClearProgress names the actions whose next tries begin without their saved progress: see engine.WithClearProgress.
+	// ClearProgress names the actions whose next attempts begin without their saved progress: see engine.WithClearProgress.
 	ClearProgress []string `json:"clear_progress,omitempty"`
 }
 

@@ -10,15 +10,15 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// QuestionSchemas asks a component for the schemas of its methods. Question and answer are a Type.
+// QuestionSchemas asks a worker for the schemas of its methods. Question and answer are a Type.
 const QuestionSchemas = "schemas"
 
-// schemasWait bounds the wait for a component that hangs.
+// schemasWait bounds the wait for a worker that hangs.
 const schemasWait = 5 * time.Second
 
 // AnswerSchemas answers QuestionSchemas with [Config.Schema].
 func AnswerSchemas(schema func(typ, method string) (in, out map[string]any)) dispatch.Answer {
-	return func(_ context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
+	return func(_ context.Context, _ *dispatch.Worker, body []byte) ([]byte, error) {
 		var t Type
 		if err := json.Unmarshal(body, &t); err != nil {
 			return nil, err
@@ -53,7 +53,7 @@ func (h *Handler) getType(w http.ResponseWriter, r *http.Request) error {
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), schemasWait)
 	defer cancel()
-	if answer, err := s.Ask(ctx, &engine.Question{Component: newest.Name, Name: QuestionSchemas, Body: b}); err == nil {
+	if answer, err := s.Ask(ctx, &engine.Question{Worker: newest.Name, Name: QuestionSchemas, Body: b}); err == nil {
 		b = answer // else the methods are without schemas
 	}
 	return payload(w, b)

@@ -70,7 +70,7 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 		gauge{"pawl_waiting_calls", "Calls that wait for their turn or for an answer.", float64(t.Waiting)},
 		gauge{"pawl_longest_wait_seconds", "Age of the oldest waiting call.", t.Longest.Seconds()},
 		gauge{"pawl_retrying", "Invocations that are retrying after a failed attempt of the method or of an action.", float64(t.Retrying)},
-		gauge{"pawl_retrying_tries", "The most consecutive failed attempts of any retrying invocation. Polling and saved progress reset the count.", float64(t.Tries)},
+		gauge{"pawl_retrying_tries", "The most consecutive failed attempts of any retrying invocation. Polling and saved progress reset the count.", float64(t.Attempts)},
 		gauge{"pawl_retrying_in_trouble", "Invocations whose action failed ten times in a row, without progress or a requested wait.", float64(t.InTrouble)},
 		gauge{"pawl_runs_sleeping", "Runs of workflows that only wait for a time.", float64(t.Runs.Sleeping)},
 		gauge{"pawl_runs_waiting", "Runs of workflows that wait for an event or a child workflow.", float64(t.Runs.Waiting)},
@@ -81,9 +81,9 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 		gauge{"pawl_engine_faults", "Conditions of the engine or its storage that need an operator, although calls may still be served.", float64(t.Faults)},
 		gauge{"pawl_unhosted_calls", "Calls that wait because no worker has a type or method.", float64(t.Unhosted)},
 	)
-	var hosts []Keeper
+	var hosts []Leader
 	if t.Replicated {
-		hosts, _ = keepers(ctx, s)
+		hosts, _ = leaders(ctx, s)
 	}
 	shards, err := describeShards(ctx, s)
 	if err != nil {
@@ -107,7 +107,7 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 	}
 	x.family("pawl_failed_tries_total", "counter", "Failed attempts of methods and actions that are retried.")
 	for i := range t.Methods {
-		fmt.Fprintf(&x, "pawl_failed_tries_total{%s} %d\n", methodLabels(&t.Methods[i]), t.Methods[i].FailedTries)
+		fmt.Fprintf(&x, "pawl_failed_tries_total{%s} %d\n", methodLabels(&t.Methods[i]), t.Methods[i].FailedAttempts)
 	}
 	x.histograms("line", "from the request of a step to the beginning of its last attempt", t.Methods, func(m *report.MethodStats) *report.Times { return &m.Line })
 	x.histograms("work", "of the last attempt of a step, without its waits for callees", t.Methods, func(m *report.MethodStats) *report.Times { return &m.Work })
@@ -116,12 +116,12 @@ func Metrics(ctx context.Context, s engine.Session) (string, error) {
 }
 
 // replicationGauges has the figures of the worst shard, so that an alert needs no label.
-func replicationGauges(hosts []Keeper, shards int) []gauge {
+func replicationGauges(hosts []Leader, shards int) []gauge {
 	candidates, down, lag := len(hosts), 0, uint64(0)
 	for shard := range max(shards, 1) {
-		roles := map[engine.KeeperRole]int{}
+		roles := map[engine.LeaderRole]int{}
 		for _, k := range OfShard(hosts, shard) {
-			if roles[engine.KeeperRole(k.Role)]++; k.Lag != nil {
+			if roles[engine.LeaderRole(k.Role)]++; k.Lag != nil {
 				lag = max(lag, *k.Lag)
 			}
 		}

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/server/httpapi/console"
 )
 
-// Relay is /v1 of a process that is not always a component. Without a Handler it is live, and
+// Relay is /v1 of a process that is not always a worker. Without a Handler it is live, and
 // answers everything else as unavailable. The zero value has none. It is safe for concurrent use.
 type Relay struct{ handler atomic.Pointer[Handler] }
 

@@ -9,17 +9,17 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// QuestionRelease asks a component for the release of Pawl in its process.
+// QuestionRelease asks a worker for the release of Pawl in its process.
 const QuestionRelease = "release"
 
 // AnswerRelease answers QuestionRelease.
-func AnswerRelease(context.Context, *dispatch.Component, []byte) ([]byte, error) {
+func AnswerRelease(context.Context, *dispatch.Worker, []byte) ([]byte, error) {
 	return []byte(release.Version()), nil
 }
 
-// releaseOf returns the release of a component, or "" if the component does not answer.
-func releaseOf(ctx context.Context, s engine.Session, component string) string {
-	b, _ := s.Ask(ctx, &engine.Question{Component: component, Name: QuestionRelease}) // an error comes without a release
+// releaseOf returns the release of a worker, or "" if the worker does not answer.
+func releaseOf(ctx context.Context, s engine.Session, worker string) string {
+	b, _ := s.Ask(ctx, &engine.Question{Worker: worker, Name: QuestionRelease}) // an error comes without a release
 	return string(b)
 }
 

@@ -20,7 +20,7 @@ type sight uint8
 const (
 	closed     sight = iota // for operators only
 	figures                 // without payloads
-	document                // JSON, with payloads only in the members that payloadMembers names
+	document                // JSON, with payloads only in the fields that payloadFields names
 	rawPayload              // a payload itself, or anything else that a monitor does not see
 )
 
@@ -46,8 +46,8 @@ var sights = map[string]sight{
 	"/v1/actors/{type}/{id}/state/{key}":  rawPayload, "/v1/actors/{type}/{id}/state/{key}/{entry}": rawPayload,
 }
 
-// payloadMembers are the members of documents that a monitor does not see.
-var payloadMembers = []string{"input", "value", "old", "entry", "entries", "data", "stack", "subject", "excerpt", "labels"}
+// payloadFields are the fields of documents that a monitor does not see.
+var payloadFields = []string{"input", "value", "old", "entry", "entries", "data", "stack", "subject", "excerpt", "labels"}
 
 // admit returns the handler of a route that checks the sender's role first.
 func (h *Handler) admit(d *described) serve {
@@ -91,7 +91,7 @@ var cursorSeal = sync.OnceValue(func() cipher.AEAD {
 	return seal
 })
 
-// withoutPayloads removes the payloadMembers from a document, at any depth.
+// withoutPayloads removes the payloadFields from a document, at any depth.
 func withoutPayloads(doc []byte) ([]byte, error) {
 	var v any
 	d := json.NewDecoder(bytes.NewReader(doc))
@@ -110,7 +110,7 @@ func dropPayloads(v any) {
 			dropPayloads(x)
 		}
 	case object:
-		for _, name := range payloadMembers {
+		for _, name := range payloadFields {
 			delete(v, name)
 		}
 		if _, isStep := v["name"]; isStep { // the progress of an invocation has only counts

@@ -11,23 +11,23 @@ import (
 	"github.com/pawl-go/pawl/internal/report"
 )
 
-// Tally is a value of an indexed cell, with the number of actors that have it.
+// Tally is a value of an indexed durable field, with the number of actors that have it.
 type Tally struct {
 	Value json.RawMessage `json:"value"`
 	Count int             `json:"count"`
 }
 
-// searchOf reads CELL, CELL:VALUE or CELL:FROM..BELOW, with ":" or "=". A value is JSON, or else a string.
+// searchOf reads FIELD, FIELD:VALUE or FIELD:FROM..BELOW, with ":" or "=". A value is JSON, or else a string.
 func searchOf(where string) engine.Search {
 	i := strings.IndexAny(where, ":=")
 	if i < 0 {
 		return engine.Search{Index: where}
 	}
-	cell, text := where[:i], where[i+1:]
+	field, text := where[:i], where[i+1:]
 	if from, below, ok := strings.Cut(text, ".."); ok && !json.Valid([]byte(text)) {
-		return engine.Search{Index: cell, From: scalar(from), Below: scalar(below)}
+		return engine.Search{Index: field, From: scalar(from), Below: scalar(below)}
 	}
-	return engine.Search{Index: cell, Value: scalar(cmp.Or(text, `""`))}
+	return engine.Search{Index: field, Value: scalar(cmp.Or(text, `""`))}
 }
 
 func scalar(text string) []byte {
@@ -110,7 +110,7 @@ func (h *Handler) countActors(w http.ResponseWriter, r *http.Request) error {
 	return respond(w, http.StatusOK, out)
 }
 
-// addIndexed sets the indexed cells of actors of one type, if the request asks for them.
+// addIndexed sets the indexed durable fields of actors of one type, if the request asks for them.
 func (h *Handler) addIndexed(r *http.Request, actors []Actor) error {
 	if wanted, err := flag(r.URL.Query().Get, "indexed"); !wanted || len(actors) == 0 {
 		return err
@@ -119,9 +119,9 @@ func (h *Handler) addIndexed(r *http.Request, actors []Actor) error {
 	for i := range actors {
 		q.Actors = append(q.Actors, []byte(actors[i].ID))
 	}
-	cells, err := engine.Inquire[[][]report.Indexed](r.Context(), h.rt.Session().Operator(), q)
-	for i := range min(len(cells), len(actors)) {
-		actors[i].Indexed = cells[i]
+	fields, err := engine.Inquire[[][]report.Indexed](r.Context(), h.rt.Session().Operator(), q)
+	for i := range min(len(fields), len(actors)) {
+		actors[i].Indexed = fields[i]
 	}
 	return err
 }

@@ -118,8 +118,8 @@ const (
 func serveWhileKnown(h http.Handler, w http.ResponseWriter, r *http.Request, v visitor, every time.Duration, identify func(*http.Request) access.Person) {
 	ctx, end := context.WithCancelCause(engine.WithPerson(context.WithValue(r.Context(), visitorKey{}, v), v.Name))
 	defer end(nil)
-	// An application with its own token is a component. Its connection stays while the token is replaced.
-	if component := v.Name == "" && r.Header.Get("Upgrade") == LinesProtocol; v.Role != "" && !component {
+	// An application with its own token is a worker. Its connection stays while the token is replaced.
+	if worker := v.Name == "" && r.Header.Get("Upgrade") == LinesProtocol; v.Role != "" && !worker {
 		watch := time.AfterFunc(every, func() {
 			for ctx.Err() == nil && identify(r) == v.Person {
 				select {

@@ -12,14 +12,14 @@ import (
 )
 
 // SettleMany is the body of POST /v1/invocations:settle. It has a file of findings, or a filter with one finding for all. A filter
-// without a finding stops the tries of its invocations, and lists their actions in doubt.
+// without a finding stops the attempts of its invocations, and lists their actions in doubt.
 type SettleMany struct {
 	CSV    []byte            `json:"csv,omitzero"`
 	Filter map[string]string `json:"filter,omitempty"` // without a status it selects parked invocations
 	Step   string            `json:"step,omitempty"`   // * stands for any text
 	Answer
 	NewKey bool `json:"new_key,omitempty"`
-	// Asked is a time before the provider was asked. A finding without the mark seen only settles an action that has had no try since.
+	// Asked is a time before the provider was asked. A finding without the mark seen only settles an action that has had no attempt since.
 	Asked time.Time `json:"asked,omitzero"`
 	// Keys, if set, limits the settlements to those that a dry run has shown.
 	Keys   []string `json:"keys,omitempty"`
@@ -38,7 +38,7 @@ const TooLargeCSV = "nothing is settled, since the file has more than 3 MB: divi
 // SettledMany is the answer to SettleMany.
 type SettledMany struct {
 	Items []SettledKey `json:"items"`
-	// Trying counts the invocations of the filter whose actions in doubt are not listed, since their tries have not stopped.
+	// Trying counts the invocations of the filter whose actions in doubt are not listed, since their attempts have not stopped.
 	Trying int `json:"trying,omitempty"`
 	// A request without a finding gets the file to fill in, and the time for SettleMany.Asked.
 	CSV   string    `json:"csv,omitempty"`
@@ -73,7 +73,7 @@ const (
 
 func (in *SettleMany) hasFinding() bool { return in.Value != nil || in.Error != nil || in.NewKey }
 
-// clockSlack is the time by which the clock of an operator or of a keeper may be ahead.
+// clockSlack is the time by which the clock of an operator or of a leader may be ahead.
 const clockSlack = 5 * time.Second
 
 func (in *SettleMany) check() error {
@@ -159,7 +159,7 @@ func (h *Handler) settlePlanned(ctx context.Context, items []SettledKey) {
 	})
 }
 
-// lastCallsApart chooses one call of each run to resume that run. An earlier resume would give the other calls further tries.
+// lastCallsApart chooses one call of each run to resume that run. An earlier resume would give the other calls further attempts.
 func lastCallsApart(list []*engine.Info) (others, resuming []*engine.Info) {
 	last := map[engine.ID]*engine.Info{}
 	for _, in := range list {

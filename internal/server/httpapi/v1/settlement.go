@@ -72,7 +72,7 @@ func (h *Handler) settleStep(w http.ResponseWriter, r *http.Request) error {
 	})
 }
 
-// parkWait bounds the wait for a try that is still running, or for a worker. After that the answer has the status 202.
+// parkWait bounds the wait for an attempt that is still running, or for a worker. After that the answer has the status 202.
 const parkWait = 5 * time.Second
 
 // awaitInvocation describes an invocation once it is as wanted, or at the deadline.

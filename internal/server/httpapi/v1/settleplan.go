@@ -11,7 +11,7 @@ import (
 )
 
 // The plan of a SettleMany gives each key its state. A planned key has the mark engine.Doubt.Seen, so the engine refuses its settlement
-// after a try that follows the plan.
+// after an attempt that follows the plan.
 
 const triedSince = "the action may have been attempted again since you asked the provider: list its key again, and ask again"
 

@@ -79,14 +79,14 @@ func dominantGroup(ctx context.Context, s engine.Session, shards []Shard) (shard
 }
 
 // shards writes the gauges that only an application with several shards has.
-func (x *exposition) shards(shards []Shard, hosts []Keeper) {
+func (x *exposition) shards(shards []Shard, hosts []Leader) {
 	if shards == nil {
 		return
 	}
 	x.family("pawl_shard_keeper", "gauge", "1 for the leader of a shard.")
 	for _, k := range hosts {
-		if engine.KeeperRole(k.Role) == engine.RoleKeeper {
-			fmt.Fprintf(x, "pawl_shard_keeper{shard=\"%d\",component=\"%s\"} 1\n", k.Shard, escapeLabel(cmp.Or(k.Component, k.Address)))
+		if engine.LeaderRole(k.Role) == engine.RoleLeader {
+			fmt.Fprintf(x, "pawl_shard_keeper{shard=\"%d\",component=\"%s\"} 1\n", k.Shard, escapeLabel(cmp.Or(k.Worker, k.Address)))
 		}
 	}
 	x.family("pawl_shard_up", "gauge", "0 while a shard does not answer.")

@@ -20,7 +20,7 @@ var sharings struct {
 	open map[string]*sharing
 }
 
-// sharing is one socket for all components of this process that use the same
+// sharing is one socket for all workers of this process that use the same
 // data: the oldest living one answers.
 type sharing struct {
 	server *web.Server
@@ -36,7 +36,7 @@ func (s *sharing) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	h.ServeHTTP(w, r)
 }
 
-// ServeShared serves a Handler at the socket in the data directory dir. Several components
+// ServeShared serves a Handler at the socket in the data directory dir. Several workers
 // of one process may do so for one directory. Call the returned function once to stop
 // serving.
 func ServeShared(ctx context.Context, dir string, h *Handler) (func() error, error) {

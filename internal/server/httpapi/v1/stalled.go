@@ -24,7 +24,7 @@ func (r *described) answersAtOnce() bool {
 }
 
 // unlessStalled returns a handler that ends a read when the engine has stopped answering. A read
-// returns only committed data, so it would block while the disk hangs or the engine has no keeper.
+// returns only committed data, so it would block while the disk hangs or the engine has no leader.
 func (h *Handler) unlessStalled(do serve) serve {
 	return func(w http.ResponseWriter, r *http.Request) error {
 		ctx, end := context.WithCancelCause(r.Context())

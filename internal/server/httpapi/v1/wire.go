@@ -66,24 +66,24 @@ type Actor struct {
 	ID     string          `json:"id"`
 	Path   string          `json:"path"`
 	Paused bool            `json:"paused,omitempty"`
-	Value  json.RawMessage `json:"value,omitempty"` // of the cell by which it was found
+	Value  json.RawMessage `json:"value,omitempty"` // of the durable field by which it was found
 
 	Indexed []report.Indexed `json:"indexed,omitempty"` // in a list with indexed=true
 }
 
-// Cell is a piece of an actor's state. Of a map, Entries counts the entries in the answer,
+// Field is a piece of an actor's state. Of a map, Entries counts the entries in the answer,
 // and More says that there are others.
-type Cell struct {
+type Field struct {
 	Key     string          `json:"key"`
 	Value   json.RawMessage `json:"value,omitempty"`
-	Entries []Cell          `json:"entries,omitempty"`
+	Entries []Field         `json:"entries,omitempty"`
 	Map     bool            `json:"map,omitempty"`
 	More    bool            `json:"more,omitempty"`
 	Log     *LogBounds      `json:"log,omitempty"` // the map is a log; a listing has its last entries
 }
 
-// Component is a member of the application.
-type Component struct {
+// Worker is a member of the application.
+type Worker struct {
 	Name    string    `json:"name"`
 	Version string    `json:"version,omitempty"` // of its build
 	Release string    `json:"release,omitempty"` // of Pawl, if its process can keep an engine on many hosts
@@ -91,18 +91,18 @@ type Component struct {
 	Joined  time.Time `json:"joined,omitzero"`
 	Live    int       `json:"live"` // actors placed there now
 	Types   []string  `json:"types"`
-	Relayed bool      `json:"relayed,omitempty"` // it reaches a keeper through the database, and not directly
+	Relayed bool      `json:"relayed,omitempty"` // it reaches a leader through the database, and not directly
 }
 
-// Components is the answer of GET /v1/components.
-type Components struct {
-	App     string      `json:"app,omitempty"`
-	Version string      `json:"version,omitempty"` // of Pawl, in the process that answers
-	Owner   string      `json:"owner,omitempty"`   // of the application's rows in pawl_transactions
-	Items   []Component `json:"items"`
-	Keepers []Keeper    `json:"keepers,omitempty"` // of an engine that another process can take over
-	Engine  Stats       `json:"engine"`            // with several shards, the sums
-	Shards  []Shard     `json:"shards,omitempty"`  // only with several, by number
+// Workers is the answer of GET /v1/components.
+type Workers struct {
+	App     string   `json:"app,omitempty"`
+	Version string   `json:"version,omitempty"` // of Pawl, in the process that answers
+	Owner   string   `json:"owner,omitempty"`   // of the application's rows in pawl_transactions
+	Items   []Worker `json:"items"`
+	Leaders []Leader `json:"keepers,omitempty"` // of an engine that another process can take over
+	Engine  Stats    `json:"engine"`            // with several shards, the sums
+	Shards  []Shard  `json:"shards,omitempty"`  // only with several, by number
 }
 
 // EngineFinding is a condition of the engine that needs an operator, such as an unfinished upgrade.
@@ -133,8 +133,8 @@ type Stats struct {
 // Type is an actor type that is hosted, stored or waited for.
 type Type struct {
 	Name     string   `json:"name"`
-	Hosts    []string `json:"hosts"`              // components; empty: nobody hosts it
-	Versions []string `json:"versions,omitempty"` // of these components, each once
+	Hosts    []string `json:"hosts"`              // workers; empty: nobody hosts it
+	Versions []string `json:"versions,omitempty"` // of these workers, each once
 	Methods  []Method `json:"methods,omitempty"`
 }
 

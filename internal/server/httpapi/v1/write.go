@@ -19,15 +19,15 @@ func etag(v []byte) string {
 	return `"` + hex.EncodeToString(sum[:16]) + `"`
 }
 
-// keyOfState is the cell, or the entry of a map, that the path names.
+// keyOfState is the durable field, or the entry of a map, that the path names.
 func keyOfState(r *http.Request) engine.Key {
-	k := engine.Key{Cell: r.PathValue("key"), Entry: r.PathValue("entry")}
+	k := engine.Key{Field: r.PathValue("key"), Entry: r.PathValue("entry")}
 	k.InMap = r.Pattern == "entry"
 	return k
 }
 
-// putCell serves PUT .../state/{key} and .../state/{key}/{entry}.
-func (h *Handler) putCell(w http.ResponseWriter, r *http.Request) error {
+// putField serves PUT .../state/{key} and .../state/{key}/{entry}.
+func (h *Handler) putField(w http.ResponseWriter, r *http.Request) error {
 	v, err := h.valueOf(r)
 	if err != nil {
 		return err
@@ -37,17 +37,17 @@ func (h *Handler) putCell(w http.ResponseWriter, r *http.Request) error {
 	return h.writeState(w, r, &k, engine.Write{Op: engine.Put, Key: k, Value: v})
 }
 
-// dropCell serves DELETE .../state/{key} and .../state/{key}/{entry}.
-func (h *Handler) dropCell(w http.ResponseWriter, r *http.Request) error {
+// dropField serves DELETE .../state/{key} and .../state/{key}/{entry}.
+func (h *Handler) dropField(w http.ResponseWriter, r *http.Request) error {
 	k := keyOfState(r)
 	writes := []engine.Write{{Op: engine.Delete, Key: k}}
 	if !k.InMap {
-		writes = append(writes, engine.Write{Op: engine.Clear, Key: engine.Key{Cell: k.Cell}})
+		writes = append(writes, engine.Write{Op: engine.Clear, Key: engine.Key{Field: k.Field}})
 	}
 	return h.writeState(w, r, &k, writes...)
 }
 
-// patchState serves PATCH .../state and .../state/{key}: many cells, or many
+// patchState serves PATCH .../state and .../state/{key}: many durable fields, or many
 // entries of a map, in one record. Null removes (RFC 7396, at the top).
 func (h *Handler) patchState(w http.ResponseWriter, r *http.Request) error {
 	var in map[string]json.RawMessage
@@ -59,9 +59,9 @@ func (h *Handler) patchState(w http.ResponseWriter, r *http.Request) error {
 	}
 	var writes []engine.Write
 	for _, name := range slices.Sorted(maps.Keys(in)) {
-		k := engine.Key{Cell: name}
+		k := engine.Key{Field: name}
 		if r.Pattern == "key" {
-			k = engine.Key{Cell: r.PathValue("key"), Entry: name, InMap: true}
+			k = engine.Key{Field: r.PathValue("key"), Entry: name, InMap: true}
 		}
 		wr := engine.Write{Op: engine.Put, Key: k, Value: in[name]}
 		if string(in[name]) == "null" {
@@ -73,7 +73,7 @@ func (h *Handler) patchState(w http.ResponseWriter, r *http.Request) error {
 }
 
 // deactivate serves POST .../deactivate. Any change of the state from outside drops the
-// instance; this one deletes a cell without a name, which no actor has.
+// instance; this one deletes a durable field without a name, which no actor has.
 func (h *Handler) deactivate(w http.ResponseWriter, r *http.Request) error {
 	return h.writeState(w, r, nil, engine.Write{Op: engine.Delete})
 }

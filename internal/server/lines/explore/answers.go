@@ -9,20 +9,20 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// A lost answer turns the value of a try into a time-out, on its way to the engine. A refusal answers the
-// next try in place of the action's code. The application needs no code for either: it follows the
-// engine's answer to its acted, which allows another try or has an error.
+// A lost answer turns the value of an attempt into a time-out, on its way to the engine. A refusal answers the
+// next attempt in place of the action's code. The application needs no code for either: it follows the
+// engine's answer to its acted, which allows another attempt or has an error.
 
-// refused is the error of a try that explore refuses.
+// refused is the error of an attempt that explore refuses.
 var refused = lines.Problem{Code: dispatch.ExploredRefusal, Message: "explore rejects the attempt after a lost answer"}
 
 // answers is the state of the lost answers of a run.
 type answers struct {
 	points     []int             // at which an answer can be lost
 	refusable  []int             // those of them that a refusal can follow
-	keys       map[action]string // the idempotency keys of the present tries, for an acted without a key
-	doomed     map[string]bool   // the keys whose next try is refused
-	atMostOnce map[string]bool   // the keys that have no next try
+	keys       map[action]string // the idempotency keys of the present attempts, for an acted without a key
+	doomed     map[string]bool   // the keys whose next attempt is refused
+	atMostOnce map[string]bool   // the keys that have no next attempt
 	refused    map[int64]bool    // the requests whose answers become refusals
 }
 
@@ -60,9 +60,9 @@ func (w *world) loseAtPoint(m *lines.Message) *lines.Message {
 	return &lost
 }
 
-// refuseTry returns the message that the application gets for a message of the engine. If that allows
-// a try which is to be refused, refuseTry reports the refusal to the engine, and returns nil.
-func (w *world) refuseTry(m *lines.Message) *lines.Message {
+// refuseAttempt returns the message that the application gets for a message of the engine. If that allows
+// an attempt which is to be refused, refuseAttempt reports the refusal to the engine, and returns nil.
+func (w *world) refuseAttempt(m *lines.Message) *lines.Message {
 	a, request := &w.answers, w.story.asked[m.N]
 	m.Quiet = false // the application must wait for the answer to each acted, which may be lost
 	switch {

@@ -26,8 +26,8 @@ import (
 // life is the engine and the link of one process. It is the link's connection.
 type life struct {
 	eng    engine.Engine
-	client *dispatch.Component // nil before the hello
-	hellos int                 // those that have made a component
+	client *dispatch.Worker // nil before the hello
+	hellos int              // those that have made a worker
 	in     chan *lines.Message
 	wake   chan struct{} // out has a message
 	ctx    context.Context
@@ -49,12 +49,12 @@ func newLife(disk *memdisk.Disk, rests bool, onReplay func(engine.ID), log *slog
 	}
 	l := &life{eng: eng, in: make(chan *lines.Message), wake: make(chan struct{}, 1)}
 	l.ctx, l.end = context.WithCancel(context.Background())
-	cfg := lines.Config{Engine: eng, Logger: log, Stepwise: true, New: func(h lines.Hosting) (_ *dispatch.Component, err error) {
+	cfg := lines.Config{Engine: eng, Logger: log, Stepwise: true, New: func(h lines.Hosting) (_ *dispatch.Worker, err error) {
 		c := dispatch.Config{
 			Name: "test", Answers: h.Answers, Types: append(h.Types, topics.Types(0)...), Logger: log, Sleepers: sleepers, Linger: dispatch.LingerInTests,
 			Jitter: func(time.Duration) time.Duration { return 0 }, OnTestReplay: onReplay, ShowsValues: true,
 		}
-		if l.hellos++; l.hellos > 1 { // a component with the same name would wait for the end of the earlier one
+		if l.hellos++; l.hellos > 1 { // a worker with the same name would wait for the end of the earlier one
 			c.Name = fmt.Sprint("test-", l.hellos)
 		}
 		if err = c.SetGroups(os.Getenv(dispatch.ShardsVariable)); err == nil {

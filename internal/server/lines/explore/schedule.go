@@ -7,8 +7,8 @@ type fault int
 
 const (
 	death   fault = iota // of the process
-	loss                 // of the answer to a try of an action
-	refusal              // a loss, after which the next try is refused
+	loss                 // of the answer to an attempt of an action
+	refusal              // a loss, after which the next attempt is refused
 	cancel               // of an invocation that the scenario has started
 	drop                 // of each actor after each method; it has the point 0
 )

@@ -142,8 +142,8 @@ func (s *story) twice(m *lines.Message, deed, use, remedy string) {
 		return
 	}
 	key := fmt.Sprint(r.Inv, r.Step, deed, use)
-	s.made[key] = cmp.Or(s.made[key], r.Try)
-	if hint := fmt.Sprintf("%s: %s %s again in its next attempt. %s", m.Where, name(&r.Target), deed, remedy); s.made[key] != r.Try && !slices.Contains(s.hints, hint) {
+	s.made[key] = cmp.Or(s.made[key], r.Attempt)
+	if hint := fmt.Sprintf("%s: %s %s again in its next attempt. %s", m.Where, name(&r.Target), deed, remedy); s.made[key] != r.Attempt && !slices.Contains(s.hints, hint) {
 		s.hints = append(s.hints, hint)
 	}
 }

@@ -23,7 +23,7 @@ type attempt struct {
 	names     map[string]string // of its sleeps and questions by id, and of its delegates by number, as a wait lists them
 	sleeps    map[string]bool   // the ids of its sleeps
 	delegates int
-	keys      map[string]string // the idempotency keys of its present tries, by the name of the action
+	keys      map[string]string // the idempotency keys of its present attempts, by the name of the action
 	resting   bool              // it has been told to go to disk
 	isReplay  bool              // see replays.go
 }

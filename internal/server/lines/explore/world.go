@@ -227,7 +227,7 @@ func (w *world) deliver() error {
 	if m.Op == "bye" && m.Error != nil {
 		return fmt.Errorf("the engine refuses the application: %s", m.Error.Message)
 	}
-	if m = w.refuseTry(m); m == nil {
+	if m = w.refuseAttempt(m); m == nil {
 		return nil
 	}
 	delete(w.alarms, m.N)

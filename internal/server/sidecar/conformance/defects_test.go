@@ -54,7 +54,7 @@ func TestCompletedIsNotRunAgain(t *testing.T) {
 const mostPause = 30 * time.Second
 
 // TestJoinsAndLeavesPauseNobody: calls of an existing actor and of new ones are
-// answered while components join and leave. A new actor may be placed on a component
+// answered while workers join and leave. A new actor may be placed on a worker
 // whose application is still starting, and waits for it; an existing actor does not.
 func TestJoinsAndLeavesPauseNobody(t *testing.T) {
 	t.Parallel()

@@ -42,7 +42,9 @@ func newTown(t *testing.T) *town {
 	return n
 }
 
-func jsDir(t *testing.T) string { return filepath.Join(rig.Root(t), "internal/server/sidecar/conformance/js") }
+func jsDir(t *testing.T) string {
+	return filepath.Join(rig.Root(t), "internal/server/sidecar/conformance/js")
+}
 
 // serve starts the server.
 func (n *town) serve() {
@@ -233,7 +235,7 @@ func TestPausedHostIsFenced(t *testing.T) {
 }
 
 // TestServerIsStopped: a suspended server delays all requests, and loses no request and
-// no component.
+// no worker.
 func TestServerIsStopped(t *testing.T) {
 	t.Parallel()
 	n := newTown(t)

@@ -14,7 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
-// serveOn starts the servers of an engine until the test ends, and waits for their keeper.
+// serveOn starts the servers of an engine until the test ends, and waits for their leader.
 func serveOn(t *testing.T, e *servers.Fleet) *servers.Servers {
 	t.Helper()
 	s, err := e.Serve(rig.Pawl(t), "conformance", t.TempDir())
@@ -22,14 +22,14 @@ func serveOn(t *testing.T, e *servers.Fleet) *servers.Servers {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = s.Close() }) // it only writes a log
-	if _, err := s.Keeper(t.Context()); err != nil {
+	if _, err := s.Leader(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return s
 }
 
 // TestSDKsOnManyHosts runs every case of both clients on each engine for many hosts, and checks
-// the trace. Where a component can keep the engine, the cases also run without pawl serve.
+// the trace. Where a worker can keep the engine, the cases also run without pawl serve.
 func TestSDKsOnManyHosts(t *testing.T) {
 	t.Parallel()
 	for _, name := range servers.FleetNames() {
@@ -40,11 +40,11 @@ func TestSDKsOnManyHosts(t *testing.T) {
 			t.Run("JavaScript", func(t *testing.T) {
 				rig.NPM(t, jsDir(t))
 				app := (&town{t: t, w: rig.NewWitness(t), url: servers.URL}).cases()
-				keeper, err := servers.Keeper(t.Context())
+				leader, err := servers.Leader(t.Context())
 				if err != nil {
 					t.Fatal(err)
 				}
-				servers.Kill(keeper)
+				servers.Kill(leader)
 				if got := post(t, app, "/actor/Echo/later/call/value", `[7]`); got != (answer{200, `{"value":7}`}) {
 					t.Errorf("after the death of the keeper: %+v", got)
 				}

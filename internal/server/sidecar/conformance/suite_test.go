@@ -20,7 +20,7 @@ import (
 // actorTypes are the types in js/actors.js.
 const actorTypes = "Echo,Lively,Refusing,Counter,Peer,Slow,Tail,Clock,Listener,Store"
 
-// alone starts one component that hosts the actors and runs the cases, on its own
+// alone starts one worker that hosts the actors and runs the cases, on its own
 // engine.
 func alone(t *testing.T, w *rig.Witness, flags ...string) (*rig.Process, rig.App) {
 	t.Helper()

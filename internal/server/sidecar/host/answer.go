@@ -59,7 +59,7 @@ func messageOf(stack string) string {
 
 // result decodes the answer to an invocation into its result and the changes of the actor's
 // state.
-func (a *answer) result(try *dispatch.Attempt) (dispatch.Result, *Changes) {
+func (a *answer) result(attempt *dispatch.Attempt) (dispatch.Result, *Changes) {
 	switch {
 	case a.status == http.StatusNoContent:
 		return dispatch.Result{}, nil
@@ -70,18 +70,18 @@ func (a *answer) result(try *dispatch.Attempt) (dispatch.Result, *Changes) {
 	case len(bytes.TrimSpace(a.body)) == 0:
 		return dispatch.Result{}, nil
 	case !utf8.Valid(a.body):
-		return dispatch.Result{Failure: engine.Fail(engine.ErrBadPayload, "the application answered "+try.Method()+" with text that is not UTF-8")}, nil
+		return dispatch.Result{Failure: engine.Fail(engine.ErrBadPayload, "the application answered "+attempt.Method()+" with text that is not UTF-8")}, nil
 	}
 	var b body
 	if err := json.Unmarshal(a.body, &b); err != nil {
 		return dispatch.Result{Failure: engine.Fail(engine.ErrBadPayload,
-			fmt.Sprintf("the application answered %s with a body that is not {value} or {error,message,stack}: %v", try.Method(), err))}, nil
+			fmt.Sprintf("the application answered %s with a body that is not {value} or {error,message,stack}: %v", attempt.Method(), err))}, nil
 	}
 	switch {
 	case b.Error:
 		return dispatch.Result{Failure: a.thrown()}, nil
 	case b.TailCall:
-		return tailOf(try, b.Value), b.State
+		return tailOf(attempt, b.Value), b.State
 	}
 	return dispatch.Result{Value: b.Value}, b.State
 }
@@ -97,7 +97,7 @@ type tail struct {
 	ReleaseLock string          `json:"releaseLock"`
 }
 
-func tailOf(try *dispatch.Attempt, value []byte) dispatch.Result {
+func tailOf(attempt *dispatch.Attempt, value []byte) dispatch.Result {
 	bad := func(why string) dispatch.Result {
 		return dispatch.Result{Failure: engine.Fail(engine.ErrBadPayload, "the application answered with a tail call "+why)}
 	}
@@ -115,7 +115,7 @@ func tailOf(try *dispatch.Attempt, value []byte) dispatch.Result {
 			r.Verb = http.MethodPost
 		}
 		r.Header = http.Header{"Content-Type": {"application/json"}}
-		call := r.Call(t.ServiceName, try.Component().Session().NewID().String())
+		call := r.Call(t.ServiceName, attempt.Worker().Session().NewID().String())
 		return dispatch.Result{Tail: &dispatch.Tail{To: call.To, Method: call.Method, Payload: call.Payload}}
 	}
 	method := strings.TrimPrefix(t.Path, "/")
@@ -128,8 +128,8 @@ func tailOf(try *dispatch.Attempt, value []byte) dispatch.Result {
 	}}
 }
 
-// Knows reports whether a living component hosts the type as one of ours.
-func Knows(c *dispatch.Component, typ string) bool {
+// Knows reports whether a living worker hosts the type as one of ours.
+func Knows(c *dispatch.Worker, typ string) bool {
 	hosts := c.Session().Members().Hosting(typ)
 	return slices.ContainsFunc(hosts, func(t *engine.Type) bool { return t.Identity == Identity })
 }

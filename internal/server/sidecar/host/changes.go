@@ -22,11 +22,11 @@ func (c *Changes) Writes() (writes []engine.Write) {
 	if c == nil {
 		return nil
 	}
-	entry := func(m, k string) engine.Key { return engine.Key{Cell: m, Entry: k, InMap: true} }
+	entry := func(m, k string) engine.Key { return engine.Key{Field: m, Entry: k, InMap: true} }
 	put := func(k engine.Key, v []byte) { writes = append(writes, engine.Write{Op: engine.Put, Key: k, Value: v}) }
 	remove := func(k engine.Key) { writes = append(writes, engine.Write{Op: engine.Delete, Key: k}) }
 	for _, k := range c.Removals {
-		remove(engine.Key{Cell: k})
+		remove(engine.Key{Field: k})
 	}
 	for m, keys := range c.SubmapRemovals {
 		for _, k := range keys {
@@ -34,7 +34,7 @@ func (c *Changes) Writes() (writes []engine.Write) {
 		}
 	}
 	for k, v := range c.Updates {
-		put(engine.Key{Cell: k}, v)
+		put(engine.Key{Field: k}, v)
 	}
 	for m, entries := range c.SubmapUpdates {
 		for k, v := range entries {

@@ -1,5 +1,5 @@
 // Package host runs actors whose code is in another process: it is the host of
-// a runtime component (internal/worker/dispatch), and its methods are HTTP requests to the paired
+// a worker (internal/worker/dispatch), and its methods are HTTP requests to the paired
 // application, as KAR's runtime makes them.
 //
 //	GET    /kar/impl/v1/actor/{type}/{id}?session=            activate

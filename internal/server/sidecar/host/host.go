@@ -154,17 +154,17 @@ var errTooLarge = errors.New("the answer is larger than its limit")
 // ask makes a request of an attempt. It is not cut off when the attempt does not
 // count any more: its code continues in the application, and until that has
 // returned nothing else may run on the actor here.
-func (h *Host) ask(try *dispatch.Attempt, verb, path string, header http.Header, body []byte) (*answer, error) {
-	ctx, cancel := context.WithCancel(context.WithoutCancel(try))
+func (h *Host) ask(attempt *dispatch.Attempt, verb, path string, header http.Header, body []byte) (*answer, error) {
+	ctx, cancel := context.WithCancel(context.WithoutCancel(attempt))
 	defer cancel()
-	defer context.AfterFunc(try, func() {
+	defer context.AfterFunc(attempt, func() {
 		select {
-		case <-try.Component().Fenced():
+		case <-attempt.Worker().Fenced():
 			cancel()
 		case <-ctx.Done():
 		}
 	})()
-	return h.do(try, ctx, verb, path, header, body)
+	return h.do(attempt, ctx, verb, path, header, body)
 }
 
 // do makes a request to the application, and again while nobody listens and
@@ -216,22 +216,22 @@ func (h *Host) once(ctx context.Context, verb, path string, header http.Header, 
 const deathNotice = time.Second
 
 // Died says that the application's process has ended. It is called once, and
-// the component must be ended next.
+// the worker must be ended next.
 func (h *Host) Died() {
 	close(h.died)
 	h.end()
 }
 
 // broken is the result of a request that got no whole answer. If the process
-// has died nothing is recorded: it returns when the component has ended.
-func (h *Host) broken(try *dispatch.Attempt, err error) *engine.Failure {
+// has died nothing is recorded: it returns when the worker has ended.
+func (h *Host) broken(attempt *dispatch.Attempt, err error) *engine.Failure {
 	if errors.Is(err, errTooLarge) {
 		return engine.Fail(engine.ErrTooLarge, err.Error())
 	}
 	select {
-	case <-try.Done():
+	case <-attempt.Done():
 	case <-h.died:
-		<-try.Done()
+		<-attempt.Done()
 	case <-time.After(deathNotice):
 	}
 	if system.Refused(err) { // nothing has run

@@ -13,7 +13,7 @@ import (
 // stateless implements an instance that keeps none of the actor's state.
 type stateless struct{}
 
-func (stateless) Load([]engine.Cell) error                          { return nil }
+func (stateless) Load([]engine.Field) error                         { return nil }
 func (stateless) Writes(dst []engine.Write) ([]engine.Write, error) { return dst, nil }
 func (stateless) Recorded()                                         {}
 func (stateless) Discard()                                          {}
@@ -52,17 +52,17 @@ var (
 )
 
 // Activate has the application make the actor, if it has not.
-func (i *instance) Activate(try *dispatch.Attempt) error {
-	if try.Method() == MethodDeactivate {
+func (i *instance) Activate(attempt *dispatch.Attempt) error {
+	if attempt.Method() == MethodDeactivate {
 		return nil
 	}
-	s := i.host.open(try)
+	s := i.host.open(attempt)
 	defer s.close()
 	i.host.gone(i.actor) // not the one that is about to go
-	a, err := i.host.ask(try, http.MethodGet, actorPath(i.actor, "", s.name), nil, nil)
+	a, err := i.host.ask(attempt, http.MethodGet, actorPath(i.actor, "", s.name), nil, nil)
 	switch {
 	case err != nil:
-		return &dispatch.FailureError{Failure: i.host.broken(try, err)}
+		return &dispatch.FailureError{Failure: i.host.broken(attempt, err)}
 	case a.status >= 400:
 		return &dispatch.FailureError{Failure: a.refusal()}
 	}
@@ -74,20 +74,20 @@ func (i *instance) Activate(try *dispatch.Attempt) error {
 }
 
 // Invoke runs a method.
-func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []byte) dispatch.Result {
-	method := cmp.Or(m.Name, try.Method()) // as --methods spells it
+func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) dispatch.Result {
+	method := cmp.Or(m.Name, attempt.Method()) // as --methods spells it
 	if method == MethodDeactivate {
-		i.host.Forget(try, i.actor)
+		i.host.Forget(attempt, i.actor)
 		i.made = false
 		return dispatch.Result{}
 	}
 	if !i.made {
-		if err := i.Activate(try); err != nil {
+		if err := i.Activate(attempt); err != nil {
 			f, _ := errors.AsType[*dispatch.FailureError](err) // it gives no other
 			return dispatch.Result{Failure: f.Failure}
 		}
 	}
-	r, changes := i.ask(try, method, payload)
+	r, changes := i.ask(attempt, method, payload)
 	if r.Failure == nil {
 		i.changed = changes.Writes()
 	}
@@ -96,14 +96,14 @@ func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, payload []b
 
 // ask has the application run a method. The turn is the attempt's again when it
 // returns.
-func (i *instance) ask(try *dispatch.Attempt, method string, payload []byte) (dispatch.Result, *Changes) {
-	s := i.host.open(try)
+func (i *instance) ask(attempt *dispatch.Attempt, method string, payload []byte) (dispatch.Result, *Changes) {
+	s := i.host.open(attempt)
 	defer s.close()
 	header := http.Header{"Content-Type": {"application/kar+json"}}
-	a, err := i.host.ask(try, http.MethodPost, actorPath(i.actor, method, s.name), header, args.AsList(payload))
+	a, err := i.host.ask(attempt, http.MethodPost, actorPath(i.actor, method, s.name), header, args.AsList(payload))
 	if err != nil {
-		return dispatch.Result{Failure: i.host.broken(try, err)}, nil
+		return dispatch.Result{Failure: i.host.broken(attempt, err)}, nil
 	}
 	i.host.metrics.answered(i.actor.Type, "/"+method, a.status, a.took)
-	return a.result(try)
+	return a.result(attempt)
 }

@@ -62,17 +62,17 @@ func (*service) Activate(*dispatch.Attempt) error { return nil }
 func (*service) Deactivate() {}
 
 // Invoke makes the request. Whatever is answered is the outcome.
-func (s *service) Invoke(try *dispatch.Attempt, _ *dispatch.Method, payload []byte) dispatch.Result {
+func (s *service) Invoke(attempt *dispatch.Attempt, _ *dispatch.Method, payload []byte) dispatch.Result {
 	var r Request
 	if err := json.Unmarshal(payload, &r); err != nil || r.Verb == "" || len(r.Path) == 0 || r.Path[0] != '/' {
 		return dispatch.Result{Failure: engine.Fail(engine.ErrBadPayload, "a request to a service needs verb and path")}
 	}
-	a, err := s.host.ask(try, r.Verb, r.Path, r.Header, r.Body)
+	a, err := s.host.ask(attempt, r.Verb, r.Path, r.Header, r.Body)
 	if err != nil {
-		return dispatch.Result{Failure: s.host.broken(try, err)}
+		return dispatch.Result{Failure: s.host.broken(attempt, err)}
 	}
 	path, _, _ := strings.Cut(r.Path, "?")
-	s.host.metrics.answered(try.Self().Type[len(ServicePrefix):], path, a.status, a.took)
+	s.host.metrics.answered(attempt.Self().Type[len(ServicePrefix):], path, a.status, a.took)
 	if r.AsValue && a.status == http.StatusOK {
 		return dispatch.Result{Value: a.value()}
 	}

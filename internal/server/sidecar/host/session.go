@@ -18,9 +18,9 @@ var ErrNoSession = errors.New("no such session")
 // Session is a running attempt, by the name under which the application knows
 // it: flow:request, where request names invocation, step and attempt.
 type Session struct {
-	host *Host
-	name string
-	try  *dispatch.Attempt
+	host    *Host
+	name    string
+	attempt *dispatch.Attempt
 
 	mu struct {
 		sync.Mutex
@@ -43,20 +43,20 @@ type nested struct {
 }
 
 // open makes the session of an attempt.
-func (h *Host) open(try *dispatch.Attempt) *Session {
-	root := try.Request().Root().ID
-	s := &Session{host: h, try: try, name: fmt.Sprintf("%v:%v.%d.%d", root, try.ID(), try.Step(), try.Number())}
+func (h *Host) open(attempt *dispatch.Attempt) *Session {
+	root := attempt.Request().Root().ID
+	s := &Session{host: h, attempt: attempt, name: fmt.Sprintf("%v:%v.%d.%d", root, attempt.ID(), attempt.Step(), attempt.Number())}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.mu.sessions[s.name] = s
-	h.mu.running[try.Self()] = append(h.mu.running[try.Self()], s)
+	h.mu.running[attempt.Self()] = append(h.mu.running[attempt.Self()], s)
 	return s
 }
 
 // close ends the session: its calls still out are not answered any more. The
 // turn is the attempt's again when it returns.
 func (s *Session) close() {
-	h, self := s.host, s.try.Self()
+	h, self := s.host, s.attempt.Self()
 	h.mu.Lock()
 	delete(h.mu.sessions, s.name)
 	rest := slices.DeleteFunc(h.mu.running[self], func(o *Session) bool { return o == s })
@@ -98,7 +98,7 @@ func (h *Host) Running(a engine.Actor) *dispatch.Attempt {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if ss := h.mu.running[a]; len(ss) > 0 {
-		return ss[len(ss)-1].try
+		return ss[len(ss)-1].attempt
 	}
 	return nil
 }
@@ -129,16 +129,16 @@ func (s *Session) Start(_ context.Context, call dispatch.Call) (engine.ID, error
 // Tell makes an independent call that nobody waits for, ahead of the outcome.
 func (s *Session) Tell(ctx context.Context, call dispatch.Call) (engine.ID, error) {
 	call.AtOnce = true
-	id, err := s.try.Tell(ctx, call)
+	id, err := s.attempt.Tell(ctx, call)
 	if err != nil {
 		return id, err
 	}
-	session := s.try.Session()
+	session := s.attempt.Session()
 	return id, session.Wait(ctx, session.Last())
 }
 
 func (s *Session) start(call dispatch.Call) (*nested, error) {
-	p, err := s.try.Go(s.try, call)
+	p, err := s.attempt.Go(s.attempt, call)
 	if err != nil {
 		return nil, err
 	}
@@ -195,13 +195,13 @@ func (s *Session) wait() {
 	defer s.mu.Unlock()
 	for len(s.mu.out) > 0 && !s.mu.ended {
 		n := s.mu.out[max(0, slices.IndexFunc(s.mu.out, (*nested).settled))]
-		ctx, nudge := context.WithCancel(s.try)
+		ctx, nudge := context.WithCancel(s.attempt)
 		s.mu.nudge = nudge
 		s.mu.Unlock()
 		o, err := n.p.Outcome(ctx)
 		s.mu.Lock()
 		s.mu.nudge = nil
-		nudged := ctx.Err() != nil && s.try.Err() == nil
+		nudged := ctx.Err() != nil && s.attempt.Err() == nil
 		nudge()
 		if err != nil && nudged {
 			continue // another one has ended, or the method

@@ -44,14 +44,14 @@ func (h *Handler) send(w http.ResponseWriter, r *http.Request, call dispatch.Cal
 	return h.answer(w, o, err)
 }
 
-// caller makes calls: the session of an invocation, or the component for a call from outside.
+// caller makes calls: the session of an invocation, or the worker for a call from outside.
 type caller interface {
 	Call(ctx context.Context, call dispatch.Call) (*engine.Outcome, error)
 	Tell(ctx context.Context, call dispatch.Call) (engine.ID, error)
 	Start(ctx context.Context, call dispatch.Call) (engine.ID, error)
 }
 
-type outside struct{ *dispatch.Component }
+type outside struct{ *dispatch.Worker }
 
 // Start makes a call to be waited for by its id.
 func (o outside) Start(ctx context.Context, call dispatch.Call) (engine.ID, error) {

@@ -26,19 +26,19 @@ func (h *Handler) change(ctx context.Context, a engine.Actor, c *host.Changes) (
 	defer mu.Unlock()
 	b := batch{ctx: ctx, session: h.comp.Session(), actor: a}
 	for _, k := range c.Removals {
-		removed += b.remove(engine.Key{Cell: k})
+		removed += b.remove(engine.Key{Field: k})
 	}
 	for m, keys := range c.SubmapRemovals {
 		for _, k := range keys {
-			removed += b.remove(engine.Key{Cell: m, Entry: k, InMap: true})
+			removed += b.remove(engine.Key{Field: m, Entry: k, InMap: true})
 		}
 	}
 	for k, v := range c.Updates {
-		added += b.put(engine.Key{Cell: k}, v)
+		added += b.put(engine.Key{Field: k}, v)
 	}
 	for m, entries := range c.SubmapUpdates {
 		for k, v := range entries {
-			added += b.put(engine.Key{Cell: m, Entry: k, InMap: true}, v)
+			added += b.put(engine.Key{Field: m, Entry: k, InMap: true}, v)
 		}
 	}
 	if b.err != nil {
@@ -100,11 +100,11 @@ func (h *Handler) write(ctx context.Context, a engine.Actor, writes []engine.Wri
 	if len(writes) == 0 {
 		return nil
 	}
-	try := h.host.Running(a)
-	if try == nil {
+	attempt := h.host.Running(a)
+	if attempt == nil {
 		return h.comp.Session().Operator().Write(ctx, a, writes)
 	}
-	return try.Write(ctx, writes)
+	return attempt.Write(ctx, writes)
 }
 
 // clear empties a submap and counts its entries.
@@ -112,11 +112,11 @@ func (h *Handler) clear(ctx context.Context, a engine.Actor, name string) (int, 
 	mu := h.lock(a)
 	mu.Lock()
 	defer mu.Unlock()
-	cells, err := h.entries(ctx, a, name)
-	if err != nil || len(cells) == 0 {
+	fields, err := h.entries(ctx, a, name)
+	if err != nil || len(fields) == 0 {
 		return 0, err
 	}
-	return len(cells), h.write(ctx, a, []engine.Write{{Op: engine.Clear, Key: engine.Key{Cell: name, InMap: true}}})
+	return len(fields), h.write(ctx, a, []engine.Write{{Op: engine.Clear, Key: engine.Key{Field: name, InMap: true}}})
 }
 
 // clearAll drops all state of an actor in one record.
@@ -138,19 +138,19 @@ func (h *Handler) clearAll(ctx context.Context, a engine.Actor) (int, error) {
 		return 0, err
 	}
 	for _, name := range names {
-		cells, err := h.entries(ctx, a, name)
+		fields, err := h.entries(ctx, a, name)
 		if err != nil {
 			return 0, err
 		}
-		n += len(cells)
-		writes = append(writes, engine.Write{Op: engine.Clear, Key: engine.Key{Cell: name, InMap: true}})
+		n += len(fields)
+		writes = append(writes, engine.Write{Op: engine.Clear, Key: engine.Key{Field: name, InMap: true}})
 	}
 	return n, h.write(ctx, a, writes)
 }
 
 // entries reads a whole submap.
-func (h *Handler) entries(ctx context.Context, a engine.Actor, name string) ([]engine.Cell, error) {
-	var all []engine.Cell
+func (h *Handler) entries(ctx context.Context, a engine.Actor, name string) ([]engine.Field, error) {
+	var all []engine.Field
 	for from := ""; ; {
 		some, err := h.comp.Session().Scan(ctx, a, name, from, scanPage)
 		if err != nil {

@@ -26,18 +26,18 @@ const BodyLimit = 4 << 20
 
 // Config configures a Handler. All but Actors and Logger are required.
 type Config struct {
-	Component *dispatch.Component
-	Host      *host.Host
-	Name      string   // of the component
-	Actors    []string // the actor types that the application hosts
-	Shutdown  func()   // begins the end of the pair; it returns at once
-	Logger    *slog.Logger
+	Worker   *dispatch.Worker
+	Host     *host.Host
+	Name     string   // of the worker
+	Actors   []string // the actor types that the application hosts
+	Shutdown func()   // begins the end of the pair; it returns at once
+	Logger   *slog.Logger
 }
 
 // Handler answers everything under /kar/v1. It is safe for concurrent use.
 type Handler struct {
 	cfg     Config
-	comp    *dispatch.Component
+	comp    *dispatch.Worker
 	host    *host.Host
 	states  states
 	closing atomic.Bool
@@ -48,7 +48,7 @@ func New(cfg Config) *Handler {
 	if cfg.Logger == nil {
 		cfg.Logger = slog.Default()
 	}
-	return &Handler{cfg: cfg, comp: cfg.Component, host: cfg.Host}
+	return &Handler{cfg: cfg, comp: cfg.Worker, host: cfg.Host}
 }
 
 // Drain makes the Handler reject all requests that do not belong to a running attempt.
@@ -257,7 +257,7 @@ func jsonBody(w http.ResponseWriter, r *http.Request, v any) error {
 // isJSON reports whether b is JSON that every reader sees as it was sent.
 func isJSON(b []byte) bool { return utf8.Valid(b) && json.Valid(b) }
 
-// open rejects requests from outside while the component is ending.
+// open rejects requests from outside while the worker is ending.
 func (h *Handler) open() error {
 	if h.closing.Load() {
 		return refuse(http.StatusServiceUnavailable, "the runtime is shutting down")

@@ -19,7 +19,7 @@ func (h *Handler) state(w http.ResponseWriter, r *http.Request, a engine.Actor, 
 	case len(seg) == 1 && r.Method == http.MethodPost:
 		return h.submap(w, r, a, seg[0])
 	}
-	k := engine.Key{Cell: seg[0]}
+	k := engine.Key{Field: seg[0]}
 	if len(seg) == 2 {
 		k.Entry, k.InMap = seg[1], true
 	}
@@ -31,9 +31,9 @@ func (h *Handler) state(w http.ResponseWriter, r *http.Request, a engine.Actor, 
 	case http.MethodDelete:
 		c := host.Changes{}
 		if k.InMap {
-			c.SubmapRemovals = map[string][]string{k.Cell: {k.Entry}}
+			c.SubmapRemovals = map[string][]string{k.Field: {k.Entry}}
 		} else {
-			c.Removals = []string{k.Cell}
+			c.Removals = []string{k.Field}
 		}
 		_, removed, err := h.change(r.Context(), a, &c)
 		if err != nil {
@@ -84,9 +84,9 @@ func (h *Handler) put(w http.ResponseWriter, r *http.Request, a engine.Actor, k 
 	}
 	c := host.Changes{}
 	if k.InMap {
-		c.SubmapUpdates = map[string]map[string]json.RawMessage{k.Cell: {k.Entry: b}}
+		c.SubmapUpdates = map[string]map[string]json.RawMessage{k.Field: {k.Entry: b}}
 	} else {
-		c.Updates = map[string]json.RawMessage{k.Cell: b}
+		c.Updates = map[string]json.RawMessage{k.Field: b}
 	}
 	added, _, err := h.change(r.Context(), a, &c)
 	switch {
@@ -114,7 +114,7 @@ func (h *Handler) submap(w http.ResponseWriter, r *http.Request, a engine.Actor,
 		}
 		return object(w, n)
 	}
-	cells, err := h.entries(r.Context(), a, name)
+	fields, err := h.entries(r.Context(), a, name)
 	if err == nil {
 		err = h.seen(r.Context(), a)
 	}
@@ -123,22 +123,22 @@ func (h *Handler) submap(w http.ResponseWriter, r *http.Request, a engine.Actor,
 	}
 	switch in.Op {
 	case "get":
-		return object(w, values(cells))
+		return object(w, values(fields))
 	case "keys":
-		keys := make([]string, 0, len(cells))
-		for _, c := range cells {
+		keys := make([]string, 0, len(fields))
+		for _, c := range fields {
 			keys = append(keys, c.Entry)
 		}
 		return object(w, keys)
 	case "size":
-		return object(w, len(cells))
+		return object(w, len(fields))
 	}
 	return refuse(http.StatusBadRequest, "no operation "+in.Op+" of a submap; there are get, keys, size and clear")
 }
 
-func values(cells []engine.Cell) map[string]json.RawMessage {
-	m := make(map[string]json.RawMessage, len(cells))
-	for _, c := range cells {
+func values(fields []engine.Field) map[string]json.RawMessage {
+	m := make(map[string]json.RawMessage, len(fields))
+	for _, c := range fields {
 		m[c.Entry] = c.Value
 	}
 	return m
@@ -178,12 +178,12 @@ func (h *Handler) everything(w http.ResponseWriter, r *http.Request, a engine.Ac
 		return err
 	}
 	for _, name := range names {
-		cells, err := h.entries(r.Context(), a, name)
+		fields, err := h.entries(r.Context(), a, name)
 		if err != nil {
 			return err
 		}
-		if len(cells) > 0 {
-			all[name] = values(cells)
+		if len(fields) > 0 {
+			all[name] = values(fields)
 		}
 	}
 	flat, err := h.comp.Session().Load(r.Context(), a)
@@ -191,7 +191,7 @@ func (h *Handler) everything(w http.ResponseWriter, r *http.Request, a engine.Ac
 		return err
 	}
 	for _, c := range flat {
-		all[c.Cell] = json.RawMessage(c.Value)
+		all[c.Field] = json.RawMessage(c.Value)
 	}
 	if err := h.seen(r.Context(), a); err != nil {
 		return err

@@ -26,7 +26,7 @@ func (h *Handler) system(w http.ResponseWriter, r *http.Request, seg []string) e
 	return errNoRoute
 }
 
-// member is a component as KAR's clients see it.
+// member is a worker as KAR's clients see it.
 type member struct {
 	Actors   []string `json:"actors"`
 	Services []string `json:"services"`
@@ -72,7 +72,7 @@ func (h *Handler) here(w http.ResponseWriter) error {
 }
 
 // page is how many actors are read at a time; listTimeout bounds how long the
-// other components may take to answer.
+// other workers may take to answer.
 const (
 	page        = 1000
 	listTimeout = 5 * time.Second

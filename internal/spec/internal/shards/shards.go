@@ -11,7 +11,7 @@
 // A client calls any two actors, one after the other. Once it has the payment's answer, or an answer that shows an effect of the payment,
 // each later call to a receiver has to run after the tell. One log gives that, by "Tells first" and "All or none".
 //
-// A record is committed when it is made, and no keeper fails. An outage is a shard that takes no step for a while, or for good.
+// A record is committed when it is made, and no leader fails. An outage is a shard that takes no step for a while, or for good.
 package shards
 
 import (

@@ -146,7 +146,7 @@ func (s *Shop) Order(ctx context.Context, n int) error {
 	return s.orderThrough(ctx, last+n)
 }
 
-// orderThrough places the orders up to an id. A failed append may have been committed, so each try first reads the last order on the queue.
+// orderThrough places the orders up to an id. A failed append may have been committed, so each attempt first reads the last order on the queue.
 func (s *Shop) orderThrough(ctx context.Context, id int) error {
 	encoder := service.NewPublisher(nil, service.PublisherConfig{})
 	for {

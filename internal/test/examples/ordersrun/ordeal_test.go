@@ -42,7 +42,7 @@ func TestOrdeal(t *testing.T) {
 	}
 }
 
-// The shop moves from one log to four shards while orders are open. Then keepers and a server of the shards are killed.
+// The shop moves from one log to four shards while orders are open. Then leaders and a server of the shards are killed.
 func TestOrdealOnShards(t *testing.T) {
 	for _, system := range []string{"postgres", "kafka"} {
 		t.Run(system, func(t *testing.T) {

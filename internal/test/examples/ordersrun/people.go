@@ -26,10 +26,10 @@ func purchase(luck *rand.Rand) orders.Purchase {
 
 // order plays a customer, who tries one replica after the other.
 func (r *run) order(ctx context.Context, method string, n int, body any) error {
-	tries := n
+	attempts := n
 	return insist(ctx, func() error {
-		tries++
-		return request(ctx, method, fmt.Sprintf("http://%s/orders/%s", r.fronts[tries%len(r.fronts)], r.orderID(n)), body)
+		attempts++
+		return request(ctx, method, fmt.Sprintf("http://%s/orders/%s", r.fronts[attempts%len(r.fronts)], r.orderID(n)), body)
 	})
 }
 
@@ -50,7 +50,7 @@ func (r *run) withdraw(ctx context.Context, n int, after time.Duration) error {
 	})
 }
 
-// request returns an error if the request is worth another try.
+// request returns an error if the request is worth another attempt.
 func request(ctx context.Context, method, to string, body any) error {
 	ctx, cancel := context.WithTimeout(ctx, 10*time.Second)
 	defer cancel()

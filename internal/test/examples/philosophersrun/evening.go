@@ -70,7 +70,7 @@ func (e *Evening) Run(ctx context.Context) (report Report, err error) {
 
 func (e *Evening) data() string { return filepath.Join(e.Dir, "data") }
 
-// joined returns a function that runs a task as a component of the application.
+// joined returns a function that runs a task as a worker of the application.
 func (e *Evening) joined(task func(context.Context, *pawl.App) error) func(context.Context) error {
 	return func(ctx context.Context) error { return crash.Join(ctx, "pawl:"+e.data(), appName, task) }
 }

@@ -19,7 +19,7 @@ func (s *Scene) Act(name string, f func() string, undo ...dispatch.Call) string 
 	if len(undo) > 0 {
 		u = &undo[0]
 	}
-	a, err := s.try.BeginAction(s.try, name, u)
+	a, err := s.attempt.BeginAction(s.attempt, name, u)
 	if err == nil && a.Kept == nil {
 		defer a.Close()
 		if a.Kept = (&engine.Outcome{Value: []byte(f())}); text(a.Kept) == "no" {
@@ -77,7 +77,7 @@ var actions = []test{
 	}},
 	{"a retry repeats the refused action only", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			if got := s.Act("one", s.says("1")) + s.Act("two", s.says([]string{"no", "2"}[s.try.Number()-1])); got != "1!no" {
+			if got := s.Act("one", s.says("1")) + s.Act("two", s.says([]string{"no", "2"}[s.attempt.Number()-1])); got != "1!no" {
 				return value(got)
 			}
 			return retry(0)
@@ -87,9 +87,9 @@ var actions = []test{
 	}},
 	{"an action that is repeated shows why, and a cancel ends its wait", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			a, err := s.try.BeginAction(s.try, "charge", nil)
+			a, err := s.attempt.BeginAction(s.attempt, "charge", nil)
 			if err == nil {
-				err = a.Again(s.try, &engine.Failure{Message: "the bank is away"}, time.Hour)
+				err = a.Again(s.attempt, &engine.Failure{Message: "the bank is away"}, time.Hour)
 			}
 			s.Say("%s %s", string(engine.CodeOf(err)), s.Act("later", s.says("later")))
 			return value("")
@@ -106,20 +106,20 @@ var actions = []test{
 	}},
 	{"labels travel with everything that a request causes, over a crash", func(w *World) {
 		w.On("B.say", func(s *Scene) dispatch.Result {
-			s.Say("%s %s", s.arg, dispatch.LabelsOf(s.try).Get("tenant"))
+			s.Say("%s %s", s.arg, dispatch.LabelsOf(s.attempt).Get("tenant"))
 			return failure("the end")
 		})
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			s.Act("act", s.says("acted"), parse("B/b", "say", "undo"))
 			s.Tell("B/b", "say", "tell")
-			_ = s.try.Remind(s.try, engine.ReminderChange{Reminder: engine.Reminder{
+			_ = s.attempt.Remind(s.attempt, engine.ReminderChange{Reminder: engine.Reminder{
 				Actor: engine.Actor{Type: "B", ID: "b"}, Name: "r", Method: "say", Payload: []byte("reminder"), Due: time.Now().Add(300 * time.Millisecond),
 			}})
 			return s.OnAnswer("next", 0)
 		})
 		w.On("A.next", func(s *Scene) dispatch.Result { s.Call("B/b", "say", "call"); return tail("B/b", "say", "tail") })
 		n := w.Node("A")
-		id, err := n.Component.Tell(dispatch.WithLabels(w.ctx, "tenant=t"), parse("A/a", "main", ""))
+		id, err := n.Worker.Tell(dispatch.WithLabels(w.ctx, "tenant=t"), parse("A/a", "main", ""))
 		w.ends(err, nil)
 		q := n.Asleep(id)
 		w.Crash()

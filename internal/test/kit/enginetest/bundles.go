@@ -14,7 +14,7 @@ var bundles = []test{
 			for name := range strings.SplitSeq(s.arg, "") {
 				uses = append(uses, dispatch.Use{Limit: engine.Limit{Name: name, AtOnce: 1}})
 			}
-			a, err := s.try.BeginAction(s.try, "act", nil, uses...)
+			a, err := s.attempt.BeginAction(s.attempt, "act", nil, uses...)
 			if err != nil {
 				return failure(err.Error())
 			}

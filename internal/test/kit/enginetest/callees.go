@@ -19,7 +19,7 @@ var callees = []test{
 				if name == "undone" {
 					undo = new(parse("B/c", "say", "refund"))
 				}
-				a, err := s.try.BeginAction(s.try, name, undo)
+				a, err := s.attempt.BeginAction(s.attempt, name, undo)
 				if err != nil {
 					return failure(err.Error())
 				}
@@ -34,17 +34,17 @@ var callees = []test{
 					decline(a)
 				} else {
 					a.Backoff.Attempts = 1
-					_, _ = a.Failed(s.try, fate.Ending{Kind: fate.Network}, &engine.Failure{Message: "time-out"})
+					_, _ = a.Failed(s.attempt, fate.Ending{Kind: fate.Network}, &engine.Failure{Message: "time-out"})
 				}
 				a.Close()
 			}
 			return failure("no")
 		})
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			if got := s.CallOnce("pay", "B/b", "pay", strconv.Itoa(s.try.Number())); s.try.Number() == 3 {
+			if got := s.CallOnce("pay", "B/b", "pay", strconv.Itoa(s.attempt.Number())); s.attempt.Number() == 3 {
 				return value(got)
 			}
-			return retry(time.Duration(2-s.try.Number()) * time.Hour)
+			return retry(time.Duration(2-s.attempt.Number()) * time.Hour)
 		})
 		n := w.Node()
 		id := n.Tell("A/a", "main", "")

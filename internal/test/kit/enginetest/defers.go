@@ -12,22 +12,22 @@ func deferring(end func(w *World, host *Node, id engine.ID), want ...string) fun
 		w.On("A.say", sayArg)
 		w.On("A.ended", func(s *Scene) dispatch.Result {
 			how := "ended well"
-			if f := s.try.Request().After.Failure; f != nil {
+			if f := s.attempt.Request().After.Failure; f != nil {
 				how = "ended " + text(&engine.Outcome{Failure: f})
 			}
 			return value(s.Act("tidy", s.says(how)))
 		})
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			s.ends(s.try.Defer(s.try, "ended"), nil)
+			s.ends(s.attempt.Defer(s.attempt, "ended"), nil)
 			s.Act("charge", s.Arg, parse("A/a", "say", "refund"))
 			return tail("A/a", "next", "")
 		})
 		w.On("A.next", func(s *Scene) dispatch.Result {
-			if s.try.Defer(s.try, "ended") != nil || !s.Pass("next") {
+			if s.attempt.Defer(s.attempt, "ended") != nil || !s.Pass("next") {
 				return failure("fenced")
 			}
 			if s.Act("ship", s.Arg) != "" {
-				return dispatch.Result{Failure: engine.FailureOf(s.try.Canceled())}
+				return dispatch.Result{Failure: engine.FailureOf(s.attempt.Canceled())}
 			}
 			return value("")
 		})
@@ -66,7 +66,7 @@ var defers = []test{
 	{"a cancel does not reach it, also in a cancelled caller", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.CallOnce("take", "A/a", "take", "")) })
 		w.On("A.take", func(s *Scene) dispatch.Result {
-			s.ends(s.try.Defer(s.try, "ended"), nil)
+			s.ends(s.attempt.Defer(s.attempt, "ended"), nil)
 			return s.Linger("take", "taken")
 		})
 		w.On("A.ended", func(s *Scene) dispatch.Result {

@@ -1,6 +1,6 @@
 // Package enginetest is the conformance suite of engines, which every engine must pass:
 // see [Run]. It drives an engine through the real dispatcher, with scripted actors, and
-// makes components fail and processes die at chosen moments.
+// makes workers fail and processes die at chosen moments.
 //
 // Each test names the rule or the timeline of the semantics that it checks. Timelines
 // are those of a nested call with failures:
@@ -27,7 +27,7 @@ import (
 type Harness interface {
 	// Open opens an engine on new data, with the options of the test.
 	Open(t *testing.T, o engine.Options) engine.Engine
-	// Fail declares a component failed, as if its process had died or hung,
+	// Fail declares a worker failed, as if its process had died or hung,
 	// while the engine continues.
 	Fail(t *testing.T, s engine.Session)
 	// Crash ends all processes at once, without warning, and opens the engine again on
@@ -46,7 +46,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Timelines", timelines},
 		{"Locks", locks},
 		{"Once", once},
-		{"Tries", tries},
+		{"Tries", attempts},
 		{"Effects", effects},
 		{"Identity", identity},
 		{"Retries", retries},

@@ -10,13 +10,13 @@ import (
 
 // charge begins the action "charge", which has an undo, and says whether its key is the first one.
 func (s *Scene) charge() *dispatch.Action {
-	a, err := s.try.BeginAction(s.try, "charge", new(parse("B/b", "say", "refund")))
+	a, err := s.attempt.BeginAction(s.attempt, "charge", new(parse("B/b", "say", "refund")))
 	switch {
 	case err != nil:
 		panic(err)
 	case a.Kept != nil:
 		s.Say("kept")
-	case a.Key() == engine.ActionID(s.try.ID(), 1, "charge").String():
+	case a.Key() == engine.ActionID(s.attempt.ID(), 1, "charge").String():
 		s.Say("first key")
 	default:
 		s.Say("new key")
@@ -43,10 +43,10 @@ var doubts = []test{
 		w.On("B.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			a := s.charge()
-			if s.try.Number() == 1 {
-				_ = a.Again(s.try, &engine.Failure{Message: "time-out"}, 0)
+			if s.attempt.Number() == 1 {
+				_ = a.Again(s.attempt, &engine.Failure{Message: "time-out"}, 0)
 			}
-			switch decline(a); s.try.Number() {
+			switch decline(a); s.attempt.Number() {
 			case 1:
 				s.Sync()
 				s.Pass("declined")
@@ -66,10 +66,10 @@ var doubts = []test{
 		w.On("B.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			a := s.charge()
-			if s.try.Number() == 1 && !s.Pass("bank") {
+			if s.attempt.Number() == 1 && !s.Pass("bank") {
 				return value("zombie")
 			}
-			if decline(a); s.try.Number() == 2 {
+			if decline(a); s.attempt.Number() == 2 {
 				return retry(0)
 			}
 			return failure("no")
@@ -87,7 +87,7 @@ var doubts = []test{
 		w.On("B.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			a := s.charge()
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				return retry(0)
 			}
 			decline(a)
@@ -99,11 +99,11 @@ var doubts = []test{
 	{"a key that no lost attempt has had is not in doubt", func(w *World) {
 		w.On("B.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			if decline(s.charge()); s.try.Number() == 1 {
+			if decline(s.charge()); s.attempt.Number() == 1 {
 				s.Sync()
 				s.Pass("declined")
 			}
-			if s.try.Number() == 2 {
+			if s.attempt.Number() == 2 {
 				return retry(0)
 			}
 			return failure("no")
@@ -118,7 +118,7 @@ var doubts = []test{
 		w.On("B.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			s.Set("n", s.Get("n")+"+")
-			if s.charge().End(&engine.Outcome{Value: make([]byte, (2-s.try.Number())*5<<20)}) != nil {
+			if s.charge().End(&engine.Outcome{Value: make([]byte, (2-s.attempt.Number())*5<<20)}) != nil {
 				return failure("the charge has failed")
 			}
 			return value(s.Get("n"))
@@ -135,9 +135,9 @@ var doubts = []test{
 		parked := make(chan engine.ID, 1)
 		w.On("A.pay", func(s *Scene) dispatch.Result {
 			size := 0
-			if s.try.Request().KeyScope == 0 { // the first call
+			if s.attempt.Request().KeyScope == 0 { // the first call
 				size = 5 << 20
-				parked <- s.try.ID()
+				parked <- s.attempt.ID()
 			}
 			_ = s.charge().End(&engine.Outcome{Value: make([]byte, size)})
 			return value("paid")
@@ -165,10 +165,10 @@ var doubts = []test{
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			a := s.charge()
 			if a.Kept == nil {
-				_ = a.Again(s.try, huge, 0)
+				_ = a.Again(s.attempt, huge, 0)
 				s.Say("%v", a.End(&engine.Outcome{Failure: huge}))
 			}
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				return dispatch.Result{Retry: &dispatch.Retry{Cause: &dispatch.FailureError{Failure: huge}}}
 			}
 			return dispatch.Result{Failure: huge}
@@ -183,7 +183,7 @@ var doubts = []test{
 		one := &engine.Limit{Name: "mail", AtOnce: 1}
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			for _, name := range []string{"first", "second"} {
-				a, err := s.try.BeginAction(s.try, name, nil, dispatch.Use{Limit: *one})
+				a, err := s.attempt.BeginAction(s.attempt, name, nil, dispatch.Use{Limit: *one})
 				if err == nil && a.Kept == nil {
 					s.Pass(name)
 					err = a.End(&engine.Outcome{})
@@ -215,8 +215,8 @@ var doubts = []test{
 		w.On("A.say", sayArg)
 		w.On("A.pay", func(s *Scene) dispatch.Result {
 			s.Pass("pay")
-			_ = s.try.Remind(s.try, engine.ReminderChange{Reminder: engine.Reminder{Actor: a, Name: "removed"}, Remove: true})
-			_ = s.try.Remind(s.try, timeOut("put off", time.Hour))
+			_ = s.attempt.Remind(s.attempt, engine.ReminderChange{Reminder: engine.Reminder{Actor: a, Name: "removed"}, Remove: true})
+			_ = s.attempt.Remind(s.attempt, timeOut("put off", time.Hour))
 			return value("paid")
 		})
 		n := w.Node()

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// drainsWith drains a component, and calls meanwhile when the drain has begun.
+// drainsWith drains a worker, and calls meanwhile when the drain has begun.
 func (w *World) drainsWith(n *Node, meanwhile func()) {
 	now, cancel := context.WithCancel(w.ctx)
 	cancel()
@@ -16,7 +16,7 @@ func (w *World) drainsWith(n *Node, meanwhile func()) {
 	w.ends(n.Drain(w.ctx), nil)
 }
 
-// slowlyDraining returns a component that cannot end its drain before the gate "slow" opens.
+// slowlyDraining returns a worker that cannot end its drain before the gate "slow" opens.
 func (w *World) slowlyDraining(types ...string) *Node {
 	w.On("Slow.work", func(s *Scene) dispatch.Result {
 		return value(s.Act("work", func() string { s.Pass("slow"); return "" }))
@@ -27,7 +27,7 @@ func (w *World) slowlyDraining(types ...string) *Node {
 	return n
 }
 
-// sayHost returns the name of its component.
+// sayHost returns the name of its worker.
 func sayHost(s *Scene) dispatch.Result { return value(s.Node.name) }
 
 var drains = []test{
@@ -89,7 +89,7 @@ var drains = []test{
 		w.Hear("at busy")
 		w.Node("A")
 		w.drainsWith(old, func() {
-			w.shown(client, run.ID(), func(in *engine.Info) bool { return in.Component == "node3" })
+			w.shown(client, run.ID(), func(in *engine.Info) bool { return in.Worker == "node3" })
 			w.Open("busy")
 			w.gives(w.Wait(run), "answered node3")
 			w.Open("slow")

@@ -17,11 +17,11 @@ func counterScripts(w *World) {
 		case "panic":
 			panic("no")
 		case "retry":
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				return retry(0)
 			}
 		case "stop":
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Pass("stop")
 			}
 		}
@@ -91,7 +91,7 @@ var effects = []test{
 			return tail("B/b", "give", "")
 		})
 		w.On("B.give", func(s *Scene) dispatch.Result {
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Pass("give")
 			}
 			s.Set("n", s.Get("n")+"+")
@@ -109,14 +109,14 @@ var effects = []test{
 	}},
 	{"flush at re-entry: the callback sees earlier writes, and they remain", func(w *World) {
 		w.On("M.main", func(s *Scene) dispatch.Result {
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Set("n", "outer")
 			}
 			return value(s.Call("T/t", "task", ""))
 		})
 		w.On("T.task", func(s *Scene) dispatch.Result { return value(s.Call("M/m", "back", "")) })
 		w.On("M.back", func(s *Scene) dispatch.Result {
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Pass("back")
 			}
 			return value(s.Get("n"))
@@ -133,7 +133,7 @@ var effects = []test{
 	}},
 	{"Sync records the writes so far", func(w *World) {
 		w.On("C.go", func(s *Scene) dispatch.Result {
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Set("n", "synced")
 				s.Sync()
 				s.Set("n", "lost")
@@ -153,7 +153,7 @@ var effects = []test{
 	{"tells at the end of a method: a retry does not repeat them, a failed attempt sends none", func(w *World) {
 		w.On("A.go", func(s *Scene) dispatch.Result {
 			s.Tell("B/b", "note", "x")
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Pass("go")
 			}
 			if s.arg == "fail" {
@@ -199,7 +199,7 @@ var effects = []test{
 		w.On("A.go", func(s *Scene) dispatch.Result {
 			s.Tell("B/b", "note", "with the outcome")
 			s.Tell("B/b", "note", "now", func(c *dispatch.Call) { c.AtOnce = true })
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Pass("gate")
 				return retry(0)
 			}
@@ -226,7 +226,7 @@ var effects = []test{
 		n := w.Node()
 		c := parse("B/b", "note", "late")
 		c.NotBefore = time.Now().Add(time.Second)
-		if _, err := n.Component.Tell(w.ctx, c); err != nil {
+		if _, err := n.Worker.Tell(w.ctx, c); err != nil {
 			w.Fatal(err)
 		}
 		n.Ask("B/b", "note", "early")
@@ -241,7 +241,7 @@ var effects = []test{
 	{"fence tokens increase with every placement and epoch", func(w *World) {
 		tokens := make(chan uint64, 3)
 		w.On("A.go", func(s *Scene) dispatch.Result {
-			tokens <- s.try.Token()
+			tokens <- s.attempt.Token()
 			return value("")
 		})
 		client, a := w.Node("None"), w.Node("A")
@@ -302,7 +302,7 @@ var effects = []test{
 			{a.name, "what", "", engine.ErrNoMethod},
 			{"nobody", "who", "", engine.ErrNotFound},
 		} {
-			got, err := b.Session().Ask(w.ctx, &engine.Question{Component: x.to, Name: x.question, Body: []byte("hello")})
+			got, err := b.Session().Ask(w.ctx, &engine.Question{Worker: x.to, Name: x.question, Body: []byte("hello")})
 			if string(got) != x.want || engine.CodeOf(err) != x.code {
 				w.Errorf("%s, asked %q, answers %q, %v", x.to, x.question, got, err)
 			}

@@ -64,8 +64,8 @@ func telling(events []engine.Event) string {
 		e := &events[i]
 		s := string(e.Kind)
 		switch {
-		case e.Component != "":
-			s += " " + e.Component
+		case e.Worker != "":
+			s += " " + e.Worker
 		case e.Actor.Type != "":
 			s += " " + e.Actor.String()
 		}
@@ -206,7 +206,7 @@ var events = []test{
 		p := client.Start("A/a", "go", "")
 		must(op.Cancel(w.ctx, p.ID(), "not wanted", false))
 		must(op.Unpause(w.ctx, a))
-		must(op.Write(w.ctx, a, []engine.Write{{Key: engine.Key{Cell: "x"}, Value: []byte("1")}}))
+		must(op.Write(w.ctx, a, []engine.Write{{Key: engine.Key{Field: "x"}, Value: []byte("1")}}))
 		must(op.Purge(w.ctx, a))
 		w.tells(t, "pause A/a", "send A/a.go", "overrule A/a.go !cancelednot wanted", "cancel A/a.go !cancelednot wanted", "unpause A/a", "write A/a", "purge A/a")
 	}},

@@ -52,16 +52,16 @@ var once = []test{
 	}},
 }
 
-// The tries tests are about calls made once whose caller is run again at its own
+// The attempts tests are about calls made once whose caller is run again at its own
 // request, or by an operator.
-var tries = []test{
+var attempts = []test{
 	{"call once: a requested retry repeats the failed call, and no other", func(w *World) {
 		shelf(w, 3)
 		client, a := w.Node("None"), w.Node("Order")
 		w.Node("Bank", "Shelf")
 		p := client.Start("Order/o", "buy", "retry")
 		w.Hear("take 1", "at take 2")
-		a.Kill() // the next attempt waits for this try, and gets its error
+		a.Kill() // the next attempt waits for this action attempt, and gets its error
 		w.Node("Order")
 		w.Open("take 2")
 		w.Hear("take 3", "at bought")
@@ -106,7 +106,7 @@ var tries = []test{
 }
 
 // shelf scripts an order that charges once and takes an item once from a shelf, which
-// has none before the nth try.
+// has none before the nth attempt.
 func shelf(w *World, nth int) {
 	asked := map[engine.ID]bool{}
 	w.On("Order.buy", func(s *Scene) dispatch.Result {
@@ -123,7 +123,7 @@ func shelf(w *World, nth int) {
 	w.On("Bank.charge", func(s *Scene) dispatch.Result { s.Say("charge"); return value("charged") })
 	w.On("Shelf.take", func(s *Scene) dispatch.Result {
 		s.mu.Lock()
-		asked[s.try.ID()] = true // each try is an invocation of its own
+		asked[s.attempt.ID()] = true // each attempt is an invocation of its own
 		n := len(asked)
 		s.mu.Unlock()
 		s.Say("take %d", n)
@@ -158,9 +158,9 @@ func (w *World) resume(n *Node, id engine.ID, is engine.Status) {
 func charge(w *World) {
 	order := func(call func(s *Scene) string) Script {
 		return func(s *Scene) dispatch.Result {
-			s.Say("order %d", s.try.Number())
+			s.Say("order %d", s.attempt.Number())
 			got := call(s)
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Pass("pay")
 			}
 			return value(got)
@@ -262,7 +262,7 @@ var identity = []test{
 		counterScripts(w)
 		n := w.Node()
 		for range 3 {
-			if _, err := n.Component.Tell(w.ctx, keyed("C/c", "", "t")); err != nil {
+			if _, err := n.Worker.Tell(w.ctx, keyed("C/c", "", "t")); err != nil {
 				w.Fatal(err)
 			}
 		}
@@ -334,7 +334,7 @@ var identity = []test{
 		}
 		over := func(to string) {
 			w.Helper()
-			if _, err := n.Component.Tell(w.ctx, parse(to, "go", "")); engine.CodeOf(err) != engine.ErrOverloaded {
+			if _, err := n.Worker.Tell(w.ctx, parse(to, "go", "")); engine.CodeOf(err) != engine.ErrOverloaded {
 				w.Errorf("to %s: %v, not overloaded", to, err)
 			}
 		}
@@ -353,7 +353,7 @@ var identity = []test{
 		n := w.Node()
 		n.Tell("A/a", "go", "0123456789")
 		n.Tell("A/b", "go", "0123456789")
-		if _, err := n.Component.Tell(w.ctx, parse("A/c", "go", "0123456789")); engine.CodeOf(err) != engine.ErrOverloaded {
+		if _, err := n.Worker.Tell(w.ctx, parse("A/c", "go", "0123456789")); engine.CodeOf(err) != engine.ErrOverloaded {
 			w.Errorf("%v, not overloaded", err)
 		}
 		w.Open("go")
@@ -364,9 +364,9 @@ var identity = []test{
 		n.Ask("C/c", "add", "")
 		n.Start("C/c", "add", "stop")
 		w.Hear("at stop")
-		cells, err := n.Session().Load(context.Background(), engine.Actor{Type: "C", ID: "c"})
-		if err != nil || len(cells) != 1 || string(cells[0].Value) != "1" {
-			w.Errorf("got %v, %v", cells, err)
+		fields, err := n.Session().Load(context.Background(), engine.Actor{Type: "C", ID: "c"})
+		if err != nil || len(fields) != 1 || string(fields[0].Value) != "1" {
+			w.Errorf("got %v, %v", fields, err)
 		}
 		w.Open("stop")
 	}},

@@ -10,12 +10,12 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// indexed lets components started later host a type A whose cell v has an index, or has none.
+// indexed lets workers started later host a type A whose durable field v has an index, or has none.
 func (w *World) indexed(on bool) {
 	w.On("A.set", func(s *Scene) dispatch.Result { s.Set("v", s.arg); return value("") })
 	var t dispatch.Type
 	if on {
-		t.Indexes = []engine.Index{{Name: "v", Cells: []string{"v"}}}
+		t.Indexes = []engine.Index{{Name: "v", Fields: []string{"v"}}}
 	}
 	w.Type("A", t)
 }

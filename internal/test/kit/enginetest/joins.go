@@ -17,19 +17,19 @@ func (s *Scene) Join(all bool, parts ...string) dispatch.Result {
 		var err error
 		if to, method, delegated := strings.Cut(part, "."); delegated {
 			_, id, _ := strings.Cut(to, "/")
-			q, err = s.try.Delegate(s.try, id, parse(to, method, id))
+			q, err = s.attempt.Delegate(s.attempt, id, parse(to, method, id))
 		} else {
-			q, err = s.try.Ask(s.try, part, nil, nil, 0)
+			q, err = s.attempt.Ask(s.attempt, part, nil, nil, 0)
 		}
 		if err != nil {
 			return dispatch.Result{Failure: engine.FailureOf(err)}
 		}
 		j.Parts = append(j.Parts, q)
 	}
-	if s.try.Self().ID == "slow" {
+	if s.attempt.Self().ID == "slow" {
 		s.Pass("joining")
 	}
-	return dispatch.Result{Tail: &dispatch.Tail{To: s.try.Self(), Method: "joined", Join: j}}
+	return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: "joined", Join: j}}
 }
 
 // Joiners adds the methods A.all and A.any, which wait for the parts in their argument and return "name=answer" for each,
@@ -39,7 +39,7 @@ func (w *World) Joiners() {
 	w.On("A.any", func(s *Scene) dispatch.Result { return s.Join(false, strings.Fields(s.arg)...) })
 	w.On("A.say", sayArg)
 	w.On("A.joined", func(s *Scene) dispatch.Result {
-		after := s.try.Request().After
+		after := s.attempt.Request().After
 		all := []engine.Answered{{Name: after.Name, Outcome: engine.Outcome{Value: []byte(s.arg), Failure: after.Failure}}}
 		if after.Join.All {
 			all, _ = engine.DecodeAnswers([]byte(s.arg))
@@ -56,7 +56,7 @@ func (w *World) Joiners() {
 	w.On("B.onward", func(s *Scene) dispatch.Result { return tail("B/next", "echo", s.arg+"!") })
 	w.On("B.ask", func(s *Scene) dispatch.Result { return s.OnAnswer("decided", 0) })
 	w.On("B.decided", func(s *Scene) dispatch.Result {
-		return dispatch.Result{Value: []byte(s.arg), Failure: s.try.Request().After.Failure}
+		return dispatch.Result{Value: []byte(s.arg), Failure: s.attempt.Request().After.Failure}
 	})
 }
 
@@ -186,9 +186,9 @@ var joins = []test{
 	}},
 	{"a parked delegate answers once", func(w *World) {
 		w.On("B.stuck", func(s *Scene) dispatch.Result {
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Act("work", func() string { return "" })
-				_ = s.try.Fault("work", engine.ErrBadPayload)
+				_ = s.attempt.Fault("work", engine.ErrBadPayload)
 			}
 			return value("resumed")
 		})
@@ -204,14 +204,14 @@ var joins = []test{
 		w.On("A.hurry", func(s *Scene) dispatch.Result {
 			call := parse("B/x", "ask", "")
 			call.Within = 50 * time.Millisecond
-			q, _ := s.try.Delegate(s.try, "x", call)
-			return dispatch.Result{Tail: &dispatch.Tail{To: s.try.Self(), Method: "joined", Join: &dispatch.Join{Parts: []*dispatch.Question{q}}}}
+			q, _ := s.attempt.Delegate(s.attempt, "x", call)
+			return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: "joined", Join: &dispatch.Join{Parts: []*dispatch.Question{q}}}}
 		})
 		w.gives(joiner(w).Ask("A/a", "hurry", ""), "x=!canceled")
 	}},
 	{"a delegate that no step waits for does not leave", func(w *World) {
 		w.On("A.forget", func(s *Scene) dispatch.Result {
-			_, _ = s.try.Delegate(s.try, "x", parse("A/b", "say", "left"))
+			_, _ = s.attempt.Delegate(s.attempt, "x", parse("A/b", "say", "left"))
 			return value("")
 		})
 		n := joiner(w)

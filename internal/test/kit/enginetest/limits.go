@@ -31,7 +31,7 @@ func (w *World) holders(l engine.Limit) {
 
 // actUnder runs f as an action with a limit.
 func (s *Scene) actUnder(l engine.Limit, f func(*dispatch.Action)) dispatch.Result {
-	a, err := s.try.BeginAction(s.try, "act", nil, dispatch.Use{Limit: l})
+	a, err := s.attempt.BeginAction(s.attempt, "act", nil, dispatch.Use{Limit: l})
 	if err != nil {
 		return failure(err.Error())
 	}
@@ -66,7 +66,7 @@ var limits = []test{
 		w.Hear("at 0")
 		for i, c := range [][2]string{{"low", "priority=low"}, {"a1", "tenant=a"}, {"a2", "tenant=a"}, {"b1", "tenant=b"}, {"high", "priority=high"}} {
 			w.Open(c[0])
-			_, err := n.Component.Tell(dispatch.WithLabels(w.ctx, engine.Labels(c[1])), parse("A/"+c[0], "hold", c[0]))
+			_, err := n.Worker.Tell(dispatch.WithLabels(w.ctx, engine.Labels(c[1])), parse("A/"+c[0], "hold", c[0]))
 			w.ends(err, nil)
 			n.Permits(1, i+1)
 		}
@@ -114,7 +114,7 @@ var limits = []test{
 	}},
 	{"an action has no permit between its tries", func(w *World) {
 		w.On("A.go", func(s *Scene) dispatch.Result {
-			return s.actUnder(single, func(a *dispatch.Action) { s.Say("try"); _ = a.Again(s.try, engine.Fail("", "down"), time.Hour) })
+			return s.actUnder(single, func(a *dispatch.Action) { s.Say("try"); _ = a.Again(s.attempt, engine.Fail("", "down"), time.Hour) })
 		})
 		n := w.Node()
 		n.Tell("A/1", "go", "")

@@ -24,7 +24,7 @@ func (s *Scene) Append(v string) {
 
 // shows begins an action that shows text and waits at the gate of that name.
 func (s *Scene) shows(name, text string) *dispatch.Action {
-	a, err := s.try.BeginAction(s.try, name, nil)
+	a, err := s.attempt.BeginAction(s.attempt, name, nil)
 	if err != nil {
 		s.Say("cannot begin %s: %v", name, err)
 		return nil
@@ -44,7 +44,7 @@ type follower struct {
 
 func (n *Node) follow(cursor string) *follower {
 	n.w.Helper()
-	f, err := new(live.Hub).Follow(n.Component, engine.Actor{Type: "A", ID: "a"}, "log", cursor)
+	f, err := new(live.Hub).Follow(n.Worker, engine.Actor{Type: "A", ID: "a"}, "log", cursor)
 	n.w.ends(err, nil)
 	n.w.Cleanup(f.Close)
 	return &follower{w: n.w, f: f}
@@ -64,7 +64,7 @@ func (r *follower) gets(want string) {
 		}
 		u := r.unread[0]
 		r.unread, r.cursor = r.unread[1:], u.Cursor
-		texts := map[string]string{live.Entry: fmt.Sprintf("%d=%s", u.Position, u.Value), live.Preview: fmt.Sprintf("%d:%s", u.Try, u.Text)}
+		texts := map[string]string{live.Entry: fmt.Sprintf("%d=%s", u.Position, u.Value), live.Preview: fmt.Sprintf("%d:%s", u.Attempt, u.Text)}
 		if got := cmp.Or(texts[u.Kind], u.Kind); got != one {
 			r.w.Fatalf("got the update %s, want %s of %q", got, one, want)
 		}
@@ -76,7 +76,7 @@ func (w *World) replies() {
 	w.On("B.none", func(*Scene) dispatch.Result { return value("") })
 	w.On("A.add", func(s *Scene) dispatch.Result { s.Append(s.arg); return value("") })
 	w.On("A.reply", func(s *Scene) dispatch.Result {
-		text := fmt.Sprint(s.arg, s.try.Number())
+		text := fmt.Sprint(s.arg, s.attempt.Number())
 		if a := s.shows("reply", text); a != nil {
 			defer a.Close()
 			_ = a.End(&engine.Outcome{}) // a fenced attempt has no outcome either
@@ -138,7 +138,7 @@ var lives = []test{
 		w.On("A.get", func(s *Scene) dispatch.Result { return value(s.Get("v")) })
 		w.Reads("A.get")
 		n, call := w.Node(), parse("A/a", "get", "")
-		watcher, err := new(live.Hub).Watch(w.ctx, n.Component, call, "")
+		watcher, err := new(live.Hub).Watch(w.ctx, n.Worker, call, "")
 		w.ends(err, nil)
 		defer watcher.Close()
 		ctx, cancel := context.WithTimeout(w.ctx, patience)
@@ -153,7 +153,7 @@ var lives = []test{
 		n.Ask("A/a", "set", "1")
 		sees("1")
 		n.Ask("A/a", "set", "1")
-		w.ends(n.Session().Operator().Write(ctx, call.To, []engine.Write{{Key: engine.Key{Cell: "v"}, Value: []byte("2")}}), nil)
+		w.ends(n.Session().Operator().Write(ctx, call.To, []engine.Write{{Key: engine.Key{Field: "v"}, Value: []byte("2")}}), nil)
 		sees("2")
 		w.ends(n.Session().Operator().Purge(ctx, call.To), nil)
 		sees("")

@@ -16,8 +16,8 @@ var locks = []test{
 			return value(back())
 		})
 		w.On("M.back", func(s *Scene) dispatch.Result {
-			s.Say("back %d", s.try.Number())
-			if s.try.Number() == 1 {
+			s.Say("back %d", s.attempt.Number())
+			if s.attempt.Number() == 1 {
 				return retry(20 * time.Millisecond)
 			}
 			return value("done")
@@ -176,14 +176,14 @@ var locks = []test{
 			return tail("B/b", "go", s.arg)
 		})
 		w.On("B.go", func(s *Scene) dispatch.Result {
-			s.Say("b %d", s.try.Number())
-			if s.try.Number() == 1 {
+			s.Say("b %d", s.attempt.Number())
+			if s.attempt.Number() == 1 {
 				s.Pass("b")
 			}
 			return tail("A/a", "back", s.arg)
 		})
 		w.On("A.back", func(s *Scene) dispatch.Result {
-			s.Say("back step %d", s.try.Step())
+			s.Say("back step %d", s.attempt.Step())
 			return value("end of " + s.arg)
 		})
 		n := w.Node()
@@ -298,7 +298,7 @@ var locks = []test{
 	{"no component hosts the type any more: calls that never began end, all other requests wait", func(w *World) {
 		w.options.MissingTimeout = 30 * time.Millisecond
 		w.On("A.go", func(s *Scene) dispatch.Result {
-			if s.try.Number() == 1 && !s.Pass(s.arg) {
+			if s.attempt.Number() == 1 && !s.Pass(s.arg) {
 				return value("zombie")
 			}
 			s.Say("%s ends", s.arg)
@@ -343,9 +343,9 @@ var locks = []test{
 // callback scripts the paper's main, task and callback, with a competitor.
 func callback(w *World) {
 	w.On("Main.main", func(s *Scene) dispatch.Result {
-		s.Say("main %d begins", s.try.Number())
+		s.Say("main %d begins", s.attempt.Number())
 		got := s.Call("Task/t", "task", "")
-		s.Say("main %d ends", s.try.Number())
+		s.Say("main %d ends", s.attempt.Number())
 		return value(got)
 	})
 	w.On("Task.task", func(s *Scene) dispatch.Result {

@@ -13,7 +13,7 @@ func (n *Node) Offer(value, key string) { n.offerTo("q", value, key) }
 
 func (n *Node) offerTo(name, value, key string) {
 	n.w.Helper()
-	n.w.ends(n.Component.Offer(n.w.ctx, dispatch.Offer{Offer: engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: name, Key: key, Value: []byte(value)}}), nil)
+	n.w.ends(n.Worker.Offer(n.w.ctx, dispatch.Offer{Offer: engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: name, Key: key, Value: []byte(value)}}), nil)
 }
 
 // unused requires that the unused offers have these values.
@@ -66,13 +66,13 @@ var offers = []test{
 	}},
 	{"a question that is withdrawn takes none, and an offer of another shape is passed over", func(w *World) {
 		w.On("A.idle", func(s *Scene) dispatch.Result {
-			_, _ = s.try.Ask(s.try, "q", nil, nil, 0)
+			_, _ = s.attempt.Ask(s.attempt, "q", nil, nil, 0)
 			s.Pass("asked")
 			return value("")
 		})
 		w.On("A.number", func(s *Scene) dispatch.Result {
-			q, _ := s.try.Ask(s.try, "q", nil, []byte("0"), 0)
-			return dispatch.Result{Tail: &dispatch.Tail{To: s.try.Self(), Method: "decided", After: q.ID()}}
+			q, _ := s.attempt.Ask(s.attempt, "q", nil, []byte("0"), 0)
+			return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: "decided", After: q.ID()}}
 		})
 		n := asker(w, 0)
 		p := n.Start("A/a", "idle", "")
@@ -97,11 +97,11 @@ var offers = []test{
 	}},
 	{"the offer of a method leaves with its outcome", func(w *World) {
 		w.On("B.offer", func(s *Scene) dispatch.Result {
-			_ = s.try.Offer(s.try, dispatch.Offer{Offer: engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: "q", Value: []byte(s.arg)}})
+			_ = s.attempt.Offer(s.attempt, dispatch.Offer{Offer: engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: "q", Value: []byte(s.arg)}})
 			switch {
 			case s.arg == "fails":
 				return failure("no")
-			case s.try.Number() == 1:
+			case s.attempt.Number() == 1:
 				return retry(time.Millisecond)
 			}
 			return value("")

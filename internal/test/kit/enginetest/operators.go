@@ -13,7 +13,7 @@ var retries = []test{
 	{"an invocation that kills its process is parked, which its caller learns, and resumed", func(w *World) {
 		w.Type("A", dispatch.Type{MaxAttempts: 2})
 		w.On("A.poison", func(s *Scene) dispatch.Result {
-			s.Say("attempt %d", s.try.Number())
+			s.Say("attempt %d", s.attempt.Number())
 			s.Pass("poison")
 			return value("cured")
 		})
@@ -83,8 +83,8 @@ var retries = []test{
 	}},
 	{"attempts are counted across crashes", func(w *World) {
 		w.On("A.go", func(s *Scene) dispatch.Result {
-			s.Say("attempt %d", s.try.Number())
-			if s.try.Number() < 3 {
+			s.Say("attempt %d", s.attempt.Number())
+			if s.attempt.Number() < 3 {
 				s.Pass("go")
 			}
 			return value("")
@@ -100,8 +100,8 @@ var retries = []test{
 	}},
 	{"RetryAfter keeps the lock", func(w *World) {
 		w.On("A.go", func(s *Scene) dispatch.Result {
-			s.Say("go %d", s.try.Number())
-			if s.try.Number() == 1 {
+			s.Say("go %d", s.attempt.Number())
+			if s.attempt.Number() == 1 {
 				s.Pass("go")
 				return retry(20 * time.Millisecond)
 			}
@@ -119,8 +119,8 @@ var retries = []test{
 	{"PassWhileRetrying, with retries at once", func(w *World) {
 		w.Type("A", dispatch.Type{PassWhileRetrying: true})
 		w.On("A.m", func(s *Scene) dispatch.Result {
-			s.Say("attempt %d", s.try.Number())
-			if s.try.Number() < 4 {
+			s.Say("attempt %d", s.attempt.Number())
+			if s.attempt.Number() < 4 {
 				return retry(0)
 			}
 			return value("done")
@@ -133,8 +133,8 @@ var retries = []test{
 	{"PassWhileRetrying lets others in", func(w *World) {
 		w.Type("A", dispatch.Type{PassWhileRetrying: true})
 		w.On("A.go", func(s *Scene) dispatch.Result {
-			s.Say("go %d", s.try.Number())
-			if s.try.Number() == 1 {
+			s.Say("go %d", s.attempt.Number())
+			if s.attempt.Number() == 1 {
 				s.Pass("go")
 				return retry(20 * time.Millisecond)
 			}
@@ -155,8 +155,8 @@ var retries = []test{
 		w.Type("A", dispatch.Type{PassWhileRetrying: true})
 		w.On("A.first", func(*Scene) dispatch.Result { return tail("A/a", "second", "") })
 		w.On("A.second", func(s *Scene) dispatch.Result {
-			s.Say("second %d", s.try.Number())
-			if s.try.Number() == 1 {
+			s.Say("second %d", s.attempt.Number())
+			if s.attempt.Number() == 1 {
 				s.Pass("second")
 				return retry(20 * time.Millisecond)
 			}
@@ -177,15 +177,15 @@ var retries = []test{
 	{"PassWhileRetrying, and a failure: no two attempts have one number", func(w *World) {
 		w.Type("A", dispatch.Type{PassWhileRetrying: true})
 		w.On("A.go", func(s *Scene) dispatch.Result {
-			s.Say("go %d", s.try.Number())
-			if s.try.Number() == 1 {
+			s.Say("go %d", s.attempt.Number())
+			if s.attempt.Number() == 1 {
 				s.Pass("go")
 				return retry(0)
 			}
 			return value("went")
 		})
 		w.On("A.next", func(s *Scene) dispatch.Result {
-			s.Say("next %d", s.try.Number())
+			s.Say("next %d", s.attempt.Number())
 			s.Pass("next")
 			return value("")
 		})
@@ -333,7 +333,7 @@ var operators = []test{
 		w.On("C.get", func(s *Scene) dispatch.Result { return value(s.Get("n")) })
 		n, a := w.Node(), engine.Actor{Type: "C", ID: "c"}
 		op := n.Session().Operator()
-		if err := op.Write(w.ctx, a, []engine.Write{{Key: engine.Key{Cell: "n"}, Value: []byte("old")}}); err != nil {
+		if err := op.Write(w.ctx, a, []engine.Write{{Key: engine.Key{Field: "n"}, Value: []byte("old")}}); err != nil {
 			w.Fatal(err)
 		}
 		p := n.Start("C/c", "hold", "")
@@ -487,7 +487,7 @@ var operators = []test{
 		n := w.Node()
 		n.Ask("C/c", "add", "")
 		op := n.Session().Operator()
-		err := op.Write(w.ctx, a, []engine.Write{{Key: engine.Key{Cell: "n"}, Value: []byte("7")}})
+		err := op.Write(w.ctx, a, []engine.Write{{Key: engine.Key{Field: "n"}, Value: []byte("7")}})
 		if err != nil {
 			w.Fatal(err)
 		}
@@ -516,7 +516,7 @@ var operators = []test{
 		failed := client.Tell("A/a", "fail", "")
 		becomes(failed, engine.StatusParked)
 		later := time.Now().Add(time.Hour)
-		delayed, err := client.Component.Tell(w.ctx, dispatch.Call{To: id, Method: "go", NotBefore: later})
+		delayed, err := client.Worker.Tell(w.ctx, dispatch.Call{To: id, Method: "go", NotBefore: later})
 		if err != nil {
 			w.Fatal(err)
 		}
@@ -586,13 +586,13 @@ var operators = []test{
 		counterScripts(w)
 		a := engine.Actor{Type: "C", ID: "c"}
 		op := w.Node().Session().Operator()
-		entry := func(m, e string) engine.Key { return engine.Key{Cell: m, Entry: e, InMap: true} }
+		entry := func(m, e string) engine.Key { return engine.Key{Field: m, Entry: e, InMap: true} }
 		for _, step := range []struct {
 			writes []engine.Write
 			want   []string
 		}{
 			{nil, nil},
-			{[]engine.Write{{Key: engine.Key{Cell: "flat"}}, {Key: entry("b\x00", "")}, {Key: entry("b", "x")}, {Key: entry("b", "y")}, {Key: entry("", "x")}}, []string{"", "b", "b\x00"}},
+			{[]engine.Write{{Key: engine.Key{Field: "flat"}}, {Key: entry("b\x00", "")}, {Key: entry("b", "x")}, {Key: entry("b", "y")}, {Key: entry("", "x")}}, []string{"", "b", "b\x00"}},
 			{[]engine.Write{{Op: engine.Delete, Key: entry("b", "x")}, {Op: engine.Delete, Key: entry("", "x")}}, []string{"b", "b\x00"}},
 			{[]engine.Write{{Op: engine.Clear, Key: entry("b", "")}}, []string{"b\x00"}},
 			{[]engine.Write{{Op: engine.Delete, Key: entry("b\x00", "")}, {Key: entry("flat", "x")}}, []string{"flat"}},
@@ -659,19 +659,19 @@ var reminders = []test{
 		w.On("A.ring", func(s *Scene) dispatch.Result { s.Say("%s", s.arg); return value("") })
 		w.On("A.set", func(s *Scene) dispatch.Result {
 			ch := engine.ReminderChange{Reminder: engine.Reminder{
-				Actor: s.try.Self(), Name: s.arg, Method: "ring", Payload: []byte(s.arg),
+				Actor: s.attempt.Self(), Name: s.arg, Method: "ring", Payload: []byte(s.arg),
 				Due: time.Now().Add(time.Second),
 			}}
 			if s.arg == "often" {
 				ch.Every = 20 * time.Millisecond
 			}
-			if err := s.try.Remind(s.try, ch); err != nil {
+			if err := s.attempt.Remind(s.attempt, ch); err != nil {
 				s.Say("remind: %v", err)
 			}
 			return value("")
 		})
 		w.On("A.stop", func(s *Scene) dispatch.Result {
-			_ = s.try.Remind(s.try, engine.ReminderChange{Reminder: engine.Reminder{Actor: s.try.Self(), Name: "often"}, Remove: true})
+			_ = s.attempt.Remind(s.attempt, engine.ReminderChange{Reminder: engine.Reminder{Actor: s.attempt.Self(), Name: "often"}, Remove: true})
 			return value("")
 		})
 		n := w.Node()
@@ -689,8 +689,8 @@ var reminders = []test{
 	}},
 	{"a reminder set by a failed attempt is discarded", func(w *World) {
 		w.On("A.set", func(s *Scene) dispatch.Result {
-			_ = s.try.Remind(s.try, engine.ReminderChange{Reminder: engine.Reminder{
-				Actor: s.try.Self(), Name: "r", Method: "set", Due: time.Now(),
+			_ = s.attempt.Remind(s.attempt, engine.ReminderChange{Reminder: engine.Reminder{
+				Actor: s.attempt.Self(), Name: "r", Method: "set", Due: time.Now(),
 			}})
 			return failure("no")
 		})

@@ -11,24 +11,24 @@ import (
 
 // OnAnswer asks the question "q", passes gates, and continues in a method with the answer.
 func (s *Scene) OnAnswer(method string, within time.Duration, gates ...string) dispatch.Result {
-	q, err := s.try.Ask(s.try, "q", []byte(s.arg), nil, within)
+	q, err := s.attempt.Ask(s.attempt, "q", []byte(s.arg), nil, within)
 	if err != nil {
 		return failure(err.Error())
 	}
 	for _, name := range gates {
 		s.Pass(name)
 	}
-	return dispatch.Result{Tail: &dispatch.Tail{To: s.try.Self(), Method: method, After: q.ID()}}
+	return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: method, After: q.ID()}}
 }
 
 // AwaitAnswer is a script that asks the question "q", says "asked", and returns the answer.
 func AwaitAnswer(s *Scene) dispatch.Result {
-	q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+	q, err := s.attempt.Ask(s.attempt, "q", nil, nil, 0)
 	if err != nil {
 		return failure(err.Error())
 	}
 	s.Say("asked")
-	o, err := q.Wait(s.try)
+	o, err := q.Wait(s.attempt)
 	if err != nil {
 		return failure(err.Error())
 	}
@@ -68,7 +68,7 @@ func (n *Node) reply(q engine.ID, answer string) error {
 	return n.Session().Operator().Reply(n.w.ctx, q, []byte(answer))
 }
 
-// asker starts a component whose method A.ask acts with an undo, asks, and ends with the answer.
+// asker starts a worker whose method A.ask acts with an undo, asks, and ends with the answer.
 func asker(w *World, within time.Duration, gates ...string) *Node {
 	w.On("A.say", sayArg)
 	w.On("B.say", sayArg)
@@ -77,7 +77,7 @@ func asker(w *World, within time.Duration, gates ...string) *Node {
 		return s.OnAnswer("decided", within, gates...)
 	})
 	w.On("A.decided", func(s *Scene) dispatch.Result {
-		return dispatch.Result{Value: []byte(s.arg), Failure: s.try.Request().After.Failure}
+		return dispatch.Result{Value: []byte(s.arg), Failure: s.attempt.Request().After.Failure}
 	})
 	return w.Node()
 }

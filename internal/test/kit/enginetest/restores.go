@@ -26,7 +26,7 @@ func (w *World) archive() engine.Archive {
 	return a
 }
 
-// afterLongJournal starts a component and writes 2.4 MB of records that a backup does not need. As in production,
+// afterLongJournal starts a worker and writes 2.4 MB of records that a backup does not need. As in production,
 // the journal of a restore then does not reach the positions of the following records.
 func (w *World) afterLongJournal() *Node {
 	w.On("Filler.fill", func(s *Scene) dispatch.Result {
@@ -44,7 +44,7 @@ func (w *World) afterLongJournal() *Node {
 	return n
 }
 
-// restore continues with a backup in a new engine, which has no trace, and returns a component of that engine.
+// restore continues with a backup in a new engine, which has no trace, and returns a worker of that engine.
 func (w *World) restore(n *Node) *Node {
 	w.Helper()
 	var records [][]byte
@@ -86,7 +86,7 @@ var restores = []test{
 		w.On("B.say", echo)
 		w.On(flow, func(s *Scene) dispatch.Result {
 			got := s.Act("mail", s.says("mailed")) + s.Call("B/b", "say", "called") + " "
-			q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+			q, err := s.attempt.Ask(s.attempt, "q", nil, nil, 0)
 			got += s.await(true, err, q)
 			return value(got + s.sleep("nap"))
 		})

@@ -9,12 +9,12 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// hourly is a policy whose tries begin only when an operator says so.
+// hourly is a policy whose attempts begin only when an operator says so.
 var hourly = &dispatch.Backoff{First: time.Hour, Max: time.Hour, Attempts: 3}
 
-// failing runs an action whose tries get no answer, and returns its error.
+// failing runs an action whose attempts get no answer, and returns its error.
 func (s *Scene) failing(b *dispatch.Backoff) string {
-	a, err := s.try.BeginAction(s.try, "charge", nil)
+	a, err := s.attempt.BeginAction(s.attempt, "charge", nil)
 	if err != nil {
 		return "?" + string(engine.CodeOf(err))
 	}
@@ -23,7 +23,7 @@ func (s *Scene) failing(b *dispatch.Backoff) string {
 	for o == nil {
 		s.Say("try %d", a.Try())
 		a.Backoff = *b
-		if o, err = a.Failed(s.try, fate.Ending{Kind: fate.Network}, &engine.Failure{Message: "503"}); err != nil {
+		if o, err = a.Failed(s.attempt, fate.Ending{Kind: fate.Network}, &engine.Failure{Message: "503"}); err != nil {
 			return "?" + string(engine.CodeOf(err))
 		}
 	}
@@ -40,15 +40,15 @@ func (w *World) shown(n *Node, id engine.ID, ok func(*engine.Info) bool) (in eng
 	return in
 }
 
-// rested waits until the code of an invocation does not run, after a number of failed tries.
-func (w *World) rested(n *Node, id engine.ID, tries uint32) engine.Info {
+// rested waits until the code of an invocation does not run, after a number of failed attempts.
+func (w *World) rested(n *Node, id engine.ID, attempts uint32) engine.Info {
 	w.Helper()
 	return w.shown(n, id, func(in *engine.Info) bool {
-		return in.Attempts > 0 && in.Status != engine.StatusRunning && in.Tries == tries && in.Began.IsZero()
+		return in.Attempts > 0 && in.Status != engine.StatusRunning && in.ActionAttempts == attempts && in.Began.IsZero()
 	})
 }
 
-// restart makes all that is recorded durable, crashes, and starts a component.
+// restart makes all that is recorded durable, crashes, and starts a worker.
 func (w *World) restart(n *Node) *Node {
 	w.ends(n.Session().Operator().Unpause(w.ctx, engine.Actor{Type: "A", ID: "none"}), nil)
 	w.ends(n.Session().Wait(w.ctx, n.Session().Last()), nil)
@@ -71,13 +71,13 @@ var rests = []test{
 		})
 		n := w.Node()
 		id := n.Tell("A/a", "main", "")
-		for try := uint32(1); try < 3; try++ {
-			in := w.shown(n, id, func(in *engine.Info) bool { return in.Tries == try })
+		for attempt := uint32(1); attempt < 3; attempt++ {
+			in := w.shown(n, id, func(in *engine.Info) bool { return in.ActionAttempts == attempt })
 			if in.Status != engine.StatusRetrying || in.Action != "charge" || time.Until(in.NextAttempt) < 50*time.Minute || !strings.HasSuffix(in.Why, `"charge": 503`) {
 				w.Errorf("%+v", in)
 			}
 			n = w.restart(n)
-			if in = w.shown(n, id, func(in *engine.Info) bool { return !in.Began.IsZero() }); in.Lost != 0 || in.Tries != try {
+			if in = w.shown(n, id, func(in *engine.Info) bool { return !in.Began.IsZero() }); in.Lost != 0 || in.ActionAttempts != attempt {
 				w.Errorf("after a crash: %+v", in)
 			}
 			w.tryNow(n, id)
@@ -92,7 +92,7 @@ var rests = []test{
 	{"the time of a method's next attempt outlasts a crash", func(w *World) {
 		w.On("A.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			if s.Say("attempt %d", s.try.Number()); s.try.Number() < 3 {
+			if s.Say("attempt %d", s.attempt.Number()); s.attempt.Number() < 3 {
 				return retry(time.Hour)
 			}
 			return value("done")
@@ -116,7 +116,7 @@ var rests = []test{
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			s.Set("n", s.Get("n")+"+")
 			got := s.Act("check", s.says("no")) + s.CallOnce("call", "B/b", "refuse", "") + s.failing(hourly)
-			if s.try.Retry(nil, -1, true) == nil {
+			if s.attempt.Retry(nil, -1, true) == nil {
 				return failure("the attempts are spent")
 			}
 			return value(s.Get("n") + got[:12]) // also when it rests
@@ -184,7 +184,7 @@ var rests = []test{
 	{"attempts that rest for a permit keep their order", func(w *World) {
 		w.sleepers = -1
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			a, err := s.try.BeginAction(s.try, "mail", nil, dispatch.Use{Limit: engine.Limit{Name: "mail", AtOnce: 1}})
+			a, err := s.attempt.BeginAction(s.attempt, "mail", nil, dispatch.Use{Limit: engine.Limit{Name: "mail", AtOnce: 1}})
 			if err != nil {
 				return failure(err.Error())
 			}

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// instance is a scripted actor in memory: its cells are text.
+// instance is a scripted actor in memory: its durable fields are text.
 type instance struct {
 	n        *Node
 	id       engine.Actor
@@ -23,9 +23,9 @@ func newInstance(n *Node, id engine.Actor) *instance {
 	return &instance{n: n, id: id, recorded: map[string]string{}, dirty: map[string]string{}}
 }
 
-func (i *instance) Load(cells []engine.Cell) error {
-	for _, c := range cells {
-		i.recorded[c.Cell] = string(c.Value)
+func (i *instance) Load(fields []engine.Field) error {
+	for _, c := range fields {
+		i.recorded[c.Field] = string(c.Value)
 	}
 	return nil
 }
@@ -34,15 +34,15 @@ func (i *instance) Activate(*dispatch.Attempt) error { return nil }
 func (i *instance) Settle()                          {}
 func (i *instance) Deactivate()                      { i.n.w.say(i.n, "deactivated %s", i.id) }
 
-func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte) dispatch.Result {
-	s := &Scene{World: i.n.w, try: try, inst: i, arg: string(arg), Node: i.n}
+func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, arg []byte) dispatch.Result {
+	s := &Scene{World: i.n.w, attempt: attempt, inst: i, arg: string(arg), Node: i.n}
 	return i.n.w.scripts[i.id.Type+"."+m.Name](s)
 }
 
 func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	for _, k := range i.order {
-		cell, entry, inMap := strings.Cut(k, beforeEntry)
-		dst = append(dst, engine.Write{Key: engine.Key{Cell: cell, Entry: entry, InMap: inMap}, Value: []byte(i.dirty[k])})
+		field, entry, inMap := strings.Cut(k, beforeEntry)
+		dst = append(dst, engine.Write{Key: engine.Key{Field: field, Entry: entry, InMap: inMap}, Value: []byte(i.dirty[k])})
 	}
 	return dst, nil
 }
@@ -59,16 +59,16 @@ func (i *instance) Discard() {
 // Scene is the environment of a script: one attempt of one step.
 type Scene struct {
 	*World
-	Node *Node
-	try  *dispatch.Attempt
-	inst *instance
-	arg  string
+	Node    *Node
+	attempt *dispatch.Attempt
+	inst    *instance
+	arg     string
 }
 
 // Say records an event, unless the process of the script is dead.
 func (s *Scene) Say(format string, args ...any) { s.say(s.Node, format, args...) }
 
-// Get reads a cell: the attempt's own write, or else the recorded value.
+// Get reads a durable field: the attempt's own write, or else the recorded value.
 func (s *Scene) Get(k string) string {
 	if v, ok := s.inst.dirty[k]; ok {
 		return v
@@ -76,7 +76,7 @@ func (s *Scene) Get(k string) string {
 	return s.inst.recorded[k]
 }
 
-// Set writes a cell.
+// Set writes a durable field.
 func (s *Scene) Set(k, v string) {
 	if _, ok := s.inst.dirty[k]; !ok {
 		s.inst.order = append(s.inst.order, k)
@@ -85,7 +85,7 @@ func (s *Scene) Set(k, v string) {
 }
 
 // Pass says "at NAME" and waits until the gate is opened. It returns false if the
-// component has ended before.
+// worker has ended before.
 func (s *Scene) Pass(name string) (ok bool) {
 	s.Say("at %s", name)
 	s.mu.Lock()
@@ -94,7 +94,7 @@ func (s *Scene) Pass(name string) (ok bool) {
 	select {
 	case <-gate:
 		return true
-	case <-s.try.Done():
+	case <-s.attempt.Done():
 		return false
 	}
 }
@@ -113,7 +113,7 @@ func (s *Scene) CallOnce(name, to, method, arg string) string {
 }
 
 func (s *Scene) call(c dispatch.Call) string {
-	o, err := s.try.Call(s.try, c)
+	o, err := s.attempt.Call(s.attempt, c)
 	if err != nil {
 		return "?" + string(engine.CodeOf(err))
 	}
@@ -122,12 +122,12 @@ func (s *Scene) call(c dispatch.Call) string {
 
 // Fork starts a nested call, and returns a function that waits for it.
 func (s *Scene) Fork(to, method, arg string) func() string {
-	p, err := s.try.Go(s.try, parse(to, method, arg))
+	p, err := s.attempt.Go(s.attempt, parse(to, method, arg))
 	return func() string {
 		if err != nil {
 			return "?" + string(engine.CodeOf(err))
 		}
-		o, err := p.Outcome(s.try)
+		o, err := p.Outcome(s.attempt)
 		if err != nil {
 			return "?" + string(engine.CodeOf(err))
 		}
@@ -141,14 +141,14 @@ func (s *Scene) Tell(to, method, arg string, change ...func(*dispatch.Call)) {
 	for _, f := range change {
 		f(&c)
 	}
-	if _, err := s.try.Tell(s.try, c); err != nil {
+	if _, err := s.attempt.Tell(s.attempt, c); err != nil {
 		s.Say("tell failed: %v", err)
 	}
 }
 
 // Sync records the writes so far.
 func (s *Scene) Sync() {
-	if err := s.try.Sync(context.Background()); err != nil {
+	if err := s.attempt.Sync(context.Background()); err != nil {
 		s.Say("sync failed: %v", err)
 	}
 }
@@ -174,7 +174,7 @@ func release(r dispatch.Result) dispatch.Result {
 }
 
 // Inv returns the running attempt.
-func (s *Scene) Inv() *dispatch.Attempt { return s.try }
+func (s *Scene) Inv() *dispatch.Attempt { return s.attempt }
 
 // Arg returns the argument of the method.
 func (s *Scene) Arg() string { return s.arg }

@@ -15,7 +15,7 @@ func (s *Scene) Linger(name, partial string, undo ...dispatch.Call) dispatch.Res
 	if len(undo) > 0 {
 		u = &undo[0]
 	}
-	a, err := s.try.BeginAction(s.try, name, u)
+	a, err := s.attempt.BeginAction(s.attempt, name, u)
 	if err != nil {
 		return dispatch.Result{Failure: engine.FailureOf(err)}
 	}
@@ -28,7 +28,7 @@ func (s *Scene) Linger(name, partial string, undo ...dispatch.Call) dispatch.Res
 	s.Say("at %s", name)
 	select {
 	case <-canceled:
-	case <-s.try.Done():
+	case <-s.attempt.Done():
 		return failure("fenced")
 	}
 	if partial == "" {
@@ -55,7 +55,7 @@ func (n *Node) reaches(id engine.ID, want engine.Status) {
 	})
 }
 
-// family starts components for a parent A.main, whose callee on another component has an action with
+// family starts workers for a parent A.main, whose callee on another worker has an action with
 // an undo that lasts until a cancel.
 func family(w *World) (client *Node, id engine.ID) {
 	w.On("B.say", sayArg)
@@ -140,7 +140,7 @@ var stops = []test{
 		n.reaches(ids[0], engine.StatusParked)
 		holder, later := n.Start("A/a", "hold", ""), parse("A/later", "say", "wrong")
 		later.NotBefore = time.Now().Add(time.Hour)
-		scheduled, err := n.Component.Tell(w.ctx, later)
+		scheduled, err := n.Worker.Tell(w.ctx, later)
 		w.ends(err, nil)
 		ids = append(ids, scheduled, n.Tell("A/a", "say", "wrong"), n.Tell("Z/z", "say", ""), n.Tell("A/r", "retry", ""))
 		n.reaches(ids[4], engine.StatusRetrying)
@@ -209,12 +209,12 @@ var stops = []test{
 	{"a method cancels with its outcome, and its own callee at once", func(w *World) {
 		w.On("C.slow", func(s *Scene) dispatch.Result { return s.Linger(s.arg, "cut") })
 		w.On("A.stop", func(s *Scene) dispatch.Result {
-			own, err := s.try.Go(s.try, parse("C/own", "slow", "own"))
+			own, err := s.attempt.Go(s.attempt, parse("C/own", "slow", "own"))
 			s.ends(err, nil)
-			ids, err := s.try.Holders(s.try, engine.Actor{Type: "C", ID: "c"})
+			ids, err := s.attempt.Holders(s.attempt, engine.Actor{Type: "C", ID: "c"})
 			s.ends(err, nil)
 			s.Pass("stop")
-			s.ends(s.try.Stop(s.try, append(ids, own.ID()), ""), nil)
+			s.ends(s.attempt.Stop(s.attempt, append(ids, own.ID()), ""), nil)
 			if s.arg == "fail" {
 				return failure("no")
 			}
@@ -239,7 +239,7 @@ var stops = []test{
 		w.On("A.main", func(s *Scene) dispatch.Result { return value(s.failing(hourly)) })
 		n, timed := w.Node(), parse("A/timed", "main", "")
 		timed.Within = time.Second
-		late, err := n.Component.Tell(w.ctx, timed)
+		late, err := n.Worker.Tell(w.ctx, timed)
 		w.ends(err, nil)
 		resting := n.Tell("A/a", "main", "")
 		n.Tell("A/first", "hold", "first")
@@ -257,7 +257,7 @@ var stops = []test{
 		w.On("A.first", func(*Scene) dispatch.Result { return tail("A/a", "ask", "") })
 		n, call := asker(w, 0), parse("A/a", "first", "")
 		call.NotBefore, call.Within = time.Now().Add(50*time.Millisecond), time.Second
-		id, err := n.Component.Tell(w.ctx, call)
+		id, err := n.Worker.Tell(w.ctx, call)
 		w.ends(err, nil)
 		n.reaches(id, engine.StatusWaiting)
 		w.Crash()

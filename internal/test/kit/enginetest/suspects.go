@@ -13,7 +13,7 @@ var suspects = []test{
 		w.Type("A", dispatch.Type{MaxAttempts: 6})
 		var running atomic.Int32
 		w.On("A.work", func(s *Scene) dispatch.Result {
-			if s.try.Number() <= 3 {
+			if s.attempt.Number() <= 3 {
 				s.Pass("together")
 				return value("")
 			}

@@ -11,17 +11,17 @@ import (
 // next request.
 func mainAndTask(w *World) {
 	w.On("Main.main", func(s *Scene) dispatch.Result {
-		s.Say("main %d begins", s.try.Number())
-		if s.try.Number() == 1 && !s.Pass("main") {
+		s.Say("main %d begins", s.attempt.Number())
+		if s.attempt.Number() == 1 && !s.Pass("main") {
 			return value("zombie")
 		}
 		got := s.Call("Task/t", "task", s.arg)
-		s.Say("main %d has %s", s.try.Number(), got)
+		s.Say("main %d has %s", s.attempt.Number(), got)
 		return value(got)
 	})
 	w.On("Task.task", func(s *Scene) dispatch.Result {
-		s.Say("task %d begins", s.try.Number())
-		if s.try.Number() == 1 && !s.Pass("task") {
+		s.Say("task %d begins", s.attempt.Number())
+		if s.attempt.Number() == 1 && !s.Pass("task") {
 			return value("zombie")
 		}
 		s.Say("task ends")
@@ -86,15 +86,15 @@ var timelines = []test{
 	}},
 	{"4 the callee is informed that its caller has failed, and ends normally", func(w *World) {
 		w.On("Main.main", func(s *Scene) dispatch.Result {
-			s.Say("main %d begins", s.try.Number())
+			s.Say("main %d begins", s.attempt.Number())
 			return value(s.CallOnce("task", "Task/t", "task", ""))
 		})
 		w.On("Task.task", func(s *Scene) dispatch.Result {
-			s.Say("task %d begins", s.try.Number())
+			s.Say("task %d begins", s.attempt.Number())
 			select {
-			case <-s.try.CallerGone():
+			case <-s.attempt.CallerGone():
 				s.Say("task is told")
-			case <-s.try.Done():
+			case <-s.attempt.Done():
 				s.Say("task is ended")
 			}
 			if !s.Pass("task") {
@@ -174,7 +174,7 @@ var timelines = []test{
 	{"8 the same with a crash", func(w *World) {
 		mainAndTask(w)
 		w.On("Task.busy", func(s *Scene) dispatch.Result {
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Pass("busy")
 			}
 			return value("")
@@ -196,12 +196,12 @@ var timelines = []test{
 	}},
 	{"parallel callees: the retry waits for every one", func(w *World) {
 		w.On("Main.main", func(s *Scene) dispatch.Result {
-			s.Say("main %d begins", s.try.Number())
+			s.Say("main %d begins", s.attempt.Number())
 			x, y := s.Fork("Task/x", "task", "x"), s.Fork("Task/y", "task", "y")
 			return value(x() + y())
 		})
 		w.On("Task.task", func(s *Scene) dispatch.Result {
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.Pass(s.arg)
 			}
 			s.Say("task %s ends", s.arg)
@@ -225,16 +225,16 @@ var timelines = []test{
 	}},
 	{"a chain of three: a waits for b, b waits for c", func(w *World) {
 		w.On("A.run", func(s *Scene) dispatch.Result {
-			s.Say("a %d", s.try.Number())
+			s.Say("a %d", s.attempt.Number())
 			return value(s.Call("B/b", "run", ""))
 		})
 		w.On("B.run", func(s *Scene) dispatch.Result {
-			s.Say("b %d", s.try.Number())
+			s.Say("b %d", s.attempt.Number())
 			return value(s.Call("C/c", "run", ""))
 		})
 		w.On("C.run", func(s *Scene) dispatch.Result {
-			s.Say("c %d", s.try.Number())
-			if s.try.Number() == 1 {
+			s.Say("c %d", s.attempt.Number())
+			if s.attempt.Number() == 1 {
 				s.Pass("c")
 			}
 			s.Say("c ends")
@@ -255,9 +255,9 @@ var timelines = []test{
 	}},
 	{"the caller's host hangs: a zombie has no effect", func(w *World) {
 		w.On("Main.main", func(s *Scene) dispatch.Result {
-			s.Say("main %d begins", s.try.Number())
+			s.Say("main %d begins", s.attempt.Number())
 			s.Set("n", s.Get("n")+"x")
-			if s.try.Number() == 1 {
+			if s.attempt.Number() == 1 {
 				s.mu.Lock()
 				gate := s.gate("zombie")
 				s.mu.Unlock()

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// twoVersions scripts a type whose methods differ between components, like two versions
+// twoVersions scripts a type whose methods differ between workers, like two versions
 // of an application. The methods of Order announce their node, and add their argument
 // to the state.
 func twoVersions(w *World) {
@@ -27,7 +27,7 @@ func twoVersions(w *World) {
 	w.On("Other.ask", func(s *Scene) dispatch.Result { return value(s.Call("Order/o", "new", s.arg)) })
 }
 
-// missing waits until an invocation needs Order.new, which no component has.
+// missing waits until an invocation needs Order.new, which no worker has.
 func (w *World) missing(n *Node) {
 	w.Helper()
 	w.Until(func() bool {
@@ -128,7 +128,7 @@ var versions = []test{
 	{"a callback whose method the component of the locked actor lacks waits for another component", func(w *World) {
 		twoVersions(w)
 		w.On("Order.begin", func(s *Scene) dispatch.Result {
-			s.Say("begin %d on %s", s.try.Number(), s.Node.name)
+			s.Say("begin %d on %s", s.attempt.Number(), s.Node.name)
 			return value(s.Call("Other/a", "ask", "1"))
 		})
 		client, old := w.Node("None"), w.Node("Order.begin")
@@ -166,7 +166,7 @@ var versions = []test{
 			}
 			read <- text(o)
 		}
-		go see() // while no component hosts the type
+		go see() // while no worker hosts the type
 		fails := w.Node("Order.see")
 		w.Hear("at see")
 		old := w.Node("Order.old")

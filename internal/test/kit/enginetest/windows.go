@@ -55,7 +55,7 @@ var windows = []test{
 		}
 		start := parse("A/delayed", engine.WorkflowMethod, "delayed")
 		start.NotBefore = time.Now().Add(100 * time.Millisecond)
-		delayed, err := n.Component.Tell(w.ctx, start)
+		delayed, err := n.Worker.Tell(w.ctx, start)
 		w.ends(err, nil)
 
 		midnight := w.laterTime()

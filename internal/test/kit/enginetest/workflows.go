@@ -15,7 +15,7 @@ const flow = "A." + engine.WorkflowMethod
 
 // sleep lets a run sleep for an hour, and returns the error of that.
 func (s *Scene) sleep(name string) string {
-	q, err := s.try.Run().Sleep(s.try, name, time.Now().Add(time.Hour))
+	q, err := s.attempt.Run().Sleep(s.attempt, name, time.Now().Add(time.Hour))
 	return s.await(true, err, q)
 }
 
@@ -23,7 +23,7 @@ func (s *Scene) sleep(name string) string {
 func (s *Scene) await(all bool, err error, parts ...*dispatch.Question) string {
 	var answers []engine.Answered
 	if err == nil {
-		answers, _, err = s.try.Run().Await(s.try, &dispatch.Join{All: all, Parts: parts})
+		answers, _, err = s.attempt.Run().Await(s.attempt, &dispatch.Join{All: all, Parts: parts})
 	}
 	if err != nil {
 		return "?" + string(engine.CodeOf(err)) + " "
@@ -37,11 +37,11 @@ func (s *Scene) await(all bool, err error, parts ...*dispatch.Question) string {
 
 // AwaitInMemory is the script of a run that stays in memory, and waits for the question q in two waits at once.
 func AwaitInMemory(s *Scene) dispatch.Result {
-	run, answers := s.try.Run(), make(chan string, 2)
+	run, answers := s.attempt.Run(), make(chan string, 2)
 	var got []string
 	run.Main(func() {
-		one, err1 := s.try.Ask(s.try, "q", nil, nil, 0)
-		two, err2 := s.try.Ask(s.try, "q", nil, nil, 0)
+		one, err1 := s.attempt.Ask(s.attempt, "q", nil, nil, 0)
+		two, err2 := s.attempt.Ask(s.attempt, "q", nil, nil, 0)
 		go func() { answers <- s.await(true, err1, one) }()
 		go func() { answers <- s.await(true, err2, two) }()
 		got = []string{<-answers, <-answers}
@@ -52,8 +52,8 @@ func AwaitInMemory(s *Scene) dispatch.Result {
 
 // AwaitTimeUp is the script of a run that lets a question lose against a sleep, behind the gate "race".
 func AwaitTimeUp(s *Scene) dispatch.Result {
-	nap, err1 := s.try.Run().Sleep(s.try, "nap", time.Now())
-	q, err2 := s.try.Ask(s.try, "q", nil, nil, 0)
+	nap, err1 := s.attempt.Run().Sleep(s.attempt, "nap", time.Now())
+	q, err2 := s.attempt.Ask(s.attempt, "q", nil, nil, 0)
 	s.Pass("race")
 	return value(s.await(false, errors.Join(err1, err2), q, nap))
 }
@@ -73,7 +73,7 @@ func echo(s *Scene) dispatch.Result {
 // suspended waits until a run is on disk for a reason.
 func (w *World) suspended(n *Node, id engine.ID, why string) engine.Info {
 	w.Helper()
-	return w.shown(n, id, func(in *engine.Info) bool { return in.Component == "" && strings.Contains(in.Why, why) })
+	return w.shown(n, id, func(in *engine.Info) bool { return in.Worker == "" && strings.Contains(in.Why, why) })
 }
 
 var workflows = []test{
@@ -84,7 +84,7 @@ var workflows = []test{
 			s.Tell("B/b", "say", "told")
 			got += s.sleep("nap") + s.failing(&dispatch.Backoff{First: time.Hour, Attempts: 2})[:5] + " "
 			for range 2 {
-				q, err := s.try.AskForWait(s.try, "q", nil, nil, 0)
+				q, err := s.attempt.AskForWait(s.attempt, "q", nil, nil, 0)
 				got += s.await(true, err, q) //nolint:modernize // a few rounds
 			}
 			return value(got + s.arg)
@@ -115,11 +115,11 @@ var workflows = []test{
 		w.On("B.ask", func(s *Scene) dispatch.Result { return s.OnAnswer("say", 0) })
 		w.On(flow, func(s *Scene) dispatch.Result {
 			delegate := func(name, method string) *dispatch.Question {
-				q, _ := s.try.Delegate(s.try, name, parse("B/"+name, method, name))
+				q, _ := s.attempt.Delegate(s.attempt, name, parse("B/"+name, method, name))
 				return q
 			}
 			got := s.await(true, nil, delegate("x", "say"), delegate("y", "say"))
-			q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+			q, err := s.attempt.Ask(s.attempt, "q", nil, nil, 0)
 			if err != nil {
 				return failure(err.Error())
 			}
@@ -163,12 +163,12 @@ var workflows = []test{
 	{"an answer that a run has not received outlasts its tail call, and restarts", func(w *World) {
 		w.On(flow, func(s *Scene) dispatch.Result {
 			if s.arg == "first" {
-				_, _ = s.try.Ask(s.try, "q", nil, nil, 0)
+				_, _ = s.attempt.Ask(s.attempt, "q", nil, nil, 0)
 				s.sleep("nap")
-				return dispatch.Result{Tail: &dispatch.Tail{To: s.try.Self(), Method: engine.WorkflowMethod}}
+				return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: engine.WorkflowMethod}}
 			}
 			got := s.sleep("night")
-			q, err := s.try.Ask(s.try, "q", nil, nil, 0)
+			q, err := s.attempt.Ask(s.attempt, "q", nil, nil, 0)
 			return value(got + s.await(true, err, q))
 		})
 		n := w.Node()
@@ -184,7 +184,7 @@ var workflows = []test{
 		}
 		w.gives(w.Wait(n.Attach(id)), "night= q=early ")
 		late := engine.Offer{Actor: engine.Actor{Type: "A", ID: "a"}, Name: "q", Key: "key", UnlessEnded: true}
-		w.ends(n.Component.Offer(w.ctx, dispatch.Offer{Offer: late}), engine.ErrNotFound)
+		w.ends(n.Worker.Offer(w.ctx, dispatch.Offer{Offer: late}), engine.ErrNotFound)
 	}},
 	{"a cancel wakes a run, and a purge ends it and frees its id", func(w *World) {
 		w.On(flow, func(s *Scene) dispatch.Result { return value(s.sleep("nap") + s.arg) })

@@ -20,7 +20,7 @@ import (
 // patience is the maximum time that a test waits for an event.
 const patience = 20 * time.Second
 
-// World is one test: an engine, components that host scripted actors, and the events
+// World is one test: an engine, workers that host scripted actors, and the events
 // that they announced.
 type World struct {
 	*testing.T
@@ -50,9 +50,9 @@ type World struct {
 // Script is the code of a method.
 type Script func(s *Scene) dispatch.Result
 
-// Node is a component of the world.
+// Node is a worker of the world.
 type Node struct {
-	*dispatch.Component
+	*dispatch.Worker
 	w    *World
 	name string
 	dead bool // its process has died: events of its scripts are ignored
@@ -99,23 +99,23 @@ func (w *World) Allowed() {
 	}
 }
 
-// On sets the script of a method ("Type.method"), for components started later.
+// On sets the script of a method ("Type.method"), for workers started later.
 func (w *World) On(name string, s Script) { w.scripts[name] = s }
 
 // Reads makes a method read-only.
 func (w *World) Reads(name string) { w.readers[name] = true }
 
-// Limit puts methods under a limit, for components started later.
+// Limit puts methods under a limit, for workers started later.
 func (w *World) Limit(l engine.Limit, names ...string) {
 	for _, name := range names {
 		w.limits[name] = &l
 	}
 }
 
-// Type sets the options of a type, for components started later.
+// Type sets the options of a type, for workers started later.
 func (w *World) Type(name string, t dispatch.Type) { w.types[name] = t }
 
-// Node starts a component that hosts types: whole ("Type") or with some of their
+// Node starts a worker that hosts types: whole ("Type") or with some of their
 // methods ("Type.method"). Without arguments it hosts all that have scripts.
 func (w *World) Node(types ...string) *Node {
 	w.Helper()
@@ -124,7 +124,7 @@ func (w *World) Node(types ...string) *Node {
 	}
 	w.ids++
 	n := &Node{w: w, name: fmt.Sprintf("node%d", w.ids)}
-	who := func(_ context.Context, _ *dispatch.Component, body []byte) ([]byte, error) {
+	who := func(_ context.Context, _ *dispatch.Worker, body []byte) ([]byte, error) {
 		return []byte(n.name + " hears " + string(body)), nil
 	}
 	c, err := dispatch.New(dispatch.Config{
@@ -134,7 +134,7 @@ func (w *World) Node(types ...string) *Node {
 	if err != nil {
 		w.Fatal(err)
 	}
-	n.Component = c
+	n.Worker = c
 	if err := c.Join(w.ctx, w.eng); err != nil {
 		w.Fatalf("join: %v", err)
 	}
@@ -166,13 +166,13 @@ func (n *Node) hosted(types []string) []*dispatch.Type {
 	return list
 }
 
-// Kill declares the component failed, as if its process had died.
+// Kill declares the worker failed, as if its process had died.
 func (n *Node) Kill() {
 	n.w.Helper()
 	n.w.h.Fail(n.w.T, n.Session())
 }
 
-// Crash ends every process and opens the engine again, without components.
+// Crash ends every process and opens the engine again, without workers.
 func (w *World) Crash() {
 	w.Helper()
 	w.mu.Lock()
@@ -312,7 +312,7 @@ func (n *Node) Start(to, method, arg string) *dispatch.Wait {
 // Tell sends a tell from outside.
 func (n *Node) Tell(to, method, arg string) engine.ID {
 	n.w.Helper()
-	id, err := n.Component.Tell(n.w.ctx, parse(to, method, arg))
+	id, err := n.Worker.Tell(n.w.ctx, parse(to, method, arg))
 	if err != nil {
 		n.w.Fatalf("tell %s.%s: %v", to, method, err)
 	}

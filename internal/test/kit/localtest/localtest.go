@@ -50,7 +50,7 @@ func (h *Harness) open(t *testing.T) engine.Engine {
 	return eng
 }
 
-// Fail declares the component of a session failed.
+// Fail declares the worker of a session failed.
 func (h *Harness) Fail(t *testing.T, s engine.Session) {
 	t.Helper()
 	if err := h.eng.(interface{ Fail(engine.Session) error }).Fail(s); err != nil {

@@ -74,7 +74,7 @@ func ofState(s engine.Session, a engine.Actor) []Query {
 		{"Reminders", func(ctx context.Context) error { return errorOf(s.Reminders(ctx, a)) }},
 		{"Changes", func(ctx context.Context) error { return errorOf(s.Changes(ctx, &engine.Seen{Actor: a})) }},
 		{"Lookup", func(ctx context.Context) error {
-			_, _, err := s.Lookup(ctx, a, engine.Key{Cell: "n"})
+			_, _, err := s.Lookup(ctx, a, engine.Key{Field: "n"})
 			return err
 		}},
 	}

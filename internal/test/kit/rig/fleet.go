@@ -20,7 +20,7 @@ func Fleet(t testing.TB, name string) *servers.Fleet {
 	return e
 }
 
-// Hosts runs pawl serve on three hosts until the test ends, and returns their URL once they have a keeper.
+// Hosts runs pawl serve on three hosts until the test ends, and returns their URL once they have a leader.
 func Hosts(t testing.TB, app string) string {
 	t.Helper()
 	hosts, err := Fleet(t, "hosts").Serve(Pawl(t), app, t.TempDir())
@@ -32,7 +32,7 @@ func Hosts(t testing.TB, app string) string {
 			t.Error(err)
 		}
 	})
-	if _, err := hosts.Keeper(t.Context()); err != nil {
+	if _, err := hosts.Leader(t.Context()); err != nil {
 		t.Fatal(err)
 	}
 	return hosts.URL

@@ -4,7 +4,7 @@
 //
 // A [Fleet] is the systems of one engine for many hosts, which several applications can use.
 // [Servers] are the three processes of pawl serve of one application on it, of which one is the
-// keeper. Another kind of engine needs a function in fleet.go, and a line in its table.
+// leader. Another kind of engine needs a function in fleet.go, and a line in its table.
 package servers
 
 import (

@@ -22,12 +22,12 @@ const count = 3
 
 // Layout is the command lines of the servers of one application.
 type Layout struct {
-	URL   string          // for components, which never become the keeper
-	Trace string          // the file with the trace of all keepers
+	URL   string          // for workers, which never become the leader
+	Trace string          // the file with the trace of all leaders
 	Args  [count][]string // of the command pawl
 	Addrs []string        // at which /v1 answers
 
-	doors []string // at which a keeper takes components
+	doors []string // at which a leader takes workers
 }
 
 // Layout finds ports for the servers of an application, whose files are in a directory.
@@ -95,13 +95,13 @@ func (s *Servers) Kill(i int) {
 	}
 }
 
-// Keeper waits until one server is the keeper and all others are candidates, and returns the
-// keeper. All servers must have been started.
-func (s *Servers) Keeper(ctx context.Context) (int, error) {
+// Leader waits until one server is the leader and all others are candidates, and returns the
+// leader. All servers must have been started.
+func (s *Servers) Leader(ctx context.Context) (int, error) {
 	for {
-		keeper, err := s.look(ctx)
+		leader, err := s.look(ctx)
 		if err == nil {
-			return keeper, nil
+			return leader, nil
 		}
 		for i, p := range s.running {
 			select {
@@ -118,15 +118,15 @@ func (s *Servers) Keeper(ctx context.Context) (int, error) {
 	}
 }
 
-// listedKeeper is a keeper or a candidate in the answer of /v1/components.
-type listedKeeper struct {
-	Role    engine.KeeperRole
+// listedLeader is a leader or a candidate in the answer of /v1/components.
+type listedLeader struct {
+	Role    engine.LeaderRole
 	Address string
 }
 
-// askForKeepers does without the client of /v1, which imports the dispatcher. The tests of the queue and the mesh import this
+// askForLeaders does without the client of /v1, which imports the dispatcher. The tests of the queue and the mesh import this
 // package, and would otherwise lose their cached results with each change of the dispatcher.
-func askForKeepers(ctx context.Context, addr string) ([]listedKeeper, error) {
+func askForLeaders(ctx context.Context, addr string) ([]listedLeader, error) {
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, "http://"+addr+"/v1/components", nil)
 	if err != nil {
 		return nil, err
@@ -140,32 +140,34 @@ func askForKeepers(ctx context.Context, addr string) ([]listedKeeper, error) {
 	if answer.StatusCode != http.StatusOK {
 		return nil, fmt.Errorf("get %s: %s", r.URL, answer.Status)
 	}
-	var components struct{ Keepers []listedKeeper }
-	err = json.NewDecoder(answer.Body).Decode(&components)
-	return components.Keepers, err
+	var workers struct {
+		Leaders []listedLeader `json:"Keepers"`
+	}
+	err = json.NewDecoder(answer.Body).Decode(&workers)
+	return workers.Leaders, err
 }
 
 // look asks the server that was started last, so that it has joined when it returns nil.
-func (s *Servers) look(ctx context.Context) (keeper int, err error) {
+func (s *Servers) look(ctx context.Context) (leader int, err error) {
 	addr := s.Addrs[s.newest]
-	keepers, err := askForKeepers(ctx, addr)
+	leaders, err := askForLeaders(ctx, addr)
 	if err != nil {
 		return 0, err
 	}
 	candidates := 0
-	keeper = -1
-	for _, k := range keepers {
+	leader = -1
+	for _, k := range leaders {
 		switch k.Role {
-		case engine.RoleKeeper:
-			keeper = slices.Index(s.doors, k.Address)
+		case engine.RoleLeader:
+			leader = slices.Index(s.doors, k.Address)
 		case engine.RoleCandidate:
 			candidates++
 		}
 	}
-	if keeper < 0 || candidates != count-1 {
-		return 0, fmt.Errorf("%s knows of %+v", addr, keepers)
+	if leader < 0 || candidates != count-1 {
+		return 0, fmt.Errorf("%s knows of %+v", addr, leaders)
 	}
-	return keeper, nil
+	return leader, nil
 }
 
 // Close kills the servers, and writes the output of all their lives into servers.log in their

@@ -4,7 +4,7 @@ import "strings"
 
 // The endings of the names of debts whose first key gets the status 503. A step Insist pays them.
 const (
-	unanswered = "-unanswered" // is paid, and a further try gets the answer
+	unanswered = "-unanswered" // is paid, and a further attempt gets the answer
 	found      = "-found"      // is paid, and the operator settles the step with its receipt
 	stuck      = "-stuck"      // is never paid under that key, so the operator settles the step with a new key
 )

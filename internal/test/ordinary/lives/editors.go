@@ -109,7 +109,7 @@ func (e *editor) changeType() bool {
 		return false
 	}
 	verb := pick(e.maker, e.Typed...)
-	forms := map[Verb][]Form{Deposit: {MemberRenamed, MemberAdded, MemberDropped}, Quote: {MemberRenamed, MemberAdded}, Sell: {MemberAdded}}[verb]
+	forms := map[Verb][]Form{Deposit: {FieldRenamed, FieldAdded, FieldDropped}, Quote: {FieldRenamed, FieldAdded}, Sell: {FieldAdded}}[verb]
 	form := pick(e.maker, forms...)
 	if e.forms[verb] == form {
 		return false

@@ -26,7 +26,7 @@ const (
 	Gate = "gate"
 	Hold = "hold" // comes under the last release
 
-	Deposited = "deposit" // comes under the first release, with the members cents and note
+	Deposited = "deposit" // comes under the first release, with the fields cents and note
 )
 
 // Passed is the reply of a step Gather.
@@ -63,12 +63,12 @@ const (
 const (
 	Deposit Verb = "deposit" // receives the event Deposited, whose sum is that of the deed Transfer for Order.What
 	Quote   Verb = "quote"   // is an action whose result has such a sum
-	Sell    Verb = "sell"    // is a payment whose undo function refunds the sum in its input; an added member is a discount
+	Sell    Verb = "sell"    // is a payment whose undo function refunds the sum in its input; an added field is a discount
 )
 
 // The verbs that only golden lives have.
 const (
-	Insist Verb = "insist" // is Act, and its next try comes after decades
+	Insist Verb = "insist" // is Act, and its next attempt comes after decades
 	Sleep  Verb = "sleep"  // sleeps for decades
 	Queue  Verb = "queue"  // is Child for the workflow booth, which has one place
 )
@@ -78,9 +78,9 @@ type Form string
 
 // The forms of a type with a sum.
 const (
-	MemberRenamed Form = "renamed"
-	MemberAdded   Form = "added"
-	MemberDropped Form = "dropped"
+	FieldRenamed Form = "renamed"
+	FieldAdded   Form = "added"
+	FieldDropped Form = "dropped"
 )
 
 // Undo is the form of a step's undo, or empty. Each form sends the deed TakeBack.
@@ -102,7 +102,7 @@ type Step struct {
 	Reads bool `json:"reads"`
 	// Paged says that the action first sends as many deeds Page as Order.Sum says, and commits its progress after each.
 	Paged bool `json:"paged"`
-	// Currency says that the action's input has a newer type, with a further member that is empty.
+	// Currency says that the action's input has a newer type, with a further field that is empty.
 	Currency bool `json:"currency"`
 	// Booked says that the run enters Order.What in its books, which are its result.
 	Booked bool `json:"booked"`

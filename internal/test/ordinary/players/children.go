@@ -32,12 +32,12 @@ func (b *bank) runCourier(ctx context.Context, bill Bill) (string, error) {
 	}
 	receipt, err := b.runErrand(ctx, bill)
 	if err == nil {
-		_, err = act(ctx, "gate", b.openAtSecondTry, bill)
+		_, err = act(ctx, "gate", b.openAtSecondAttempt, bill)
 	}
 	return receipt, err
 }
 
-func (b *bank) openAtSecondTry(_ context.Context, bill Bill) (string, error) {
+func (b *bank) openAtSecondAttempt(_ context.Context, bill Bill) (string, error) {
 	if _, tried := b.tried.Swap(bill.Debt, true); tried {
 		return "open", nil
 	}

@@ -19,11 +19,11 @@ import (
 //	marks   a map: the key of each step that counts
 //	journal a map: the key of each step that has appended
 const (
-	cellJournal = "journal"
-	cellLog     = "log"
-	cellCount   = "count"
-	cellEarly   = "early"
-	cellMarks   = "marks"
+	fieldJournal = "journal"
+	fieldLog     = "log"
+	fieldCount   = "count"
+	fieldEarly   = "early"
+	fieldMarks   = "marks"
 )
 
 // stamp is the description that a completed step has written of itself.
@@ -82,9 +82,9 @@ func scriptOf(r *engine.Request) int {
 	return n
 }
 
-// instance is an actor in memory: flat cells of text, and marks.
+// instance is an actor in memory: flat durable fields of text, and marks.
 type instance struct {
-	c        *component
+	c        *worker
 	id       engine.Actor
 	recorded map[string]string
 	dirty    map[string]string
@@ -92,14 +92,14 @@ type instance struct {
 	entries  []string // the new entries of its journal
 }
 
-func newInstance(c *component, id engine.Actor) *instance {
+func newInstance(c *worker, id engine.Actor) *instance {
 	return &instance{c: c, id: id, recorded: map[string]string{}, dirty: map[string]string{}}
 }
 
 // Load implements dispatch.Instance, as the methods that follow.
-func (i *instance) Load(cells []engine.Cell) error {
-	for _, c := range cells {
-		i.recorded[c.Cell] = string(c.Value)
+func (i *instance) Load(fields []engine.Field) error {
+	for _, c := range fields {
+		i.recorded[c.Field] = string(c.Value)
 	}
 	return nil
 }
@@ -110,13 +110,13 @@ func (i *instance) Deactivate()                      {}
 
 func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	for _, k := range slices.Sorted(maps.Keys(i.dirty)) {
-		dst = append(dst, engine.Write{Key: engine.Key{Cell: k}, Value: []byte(i.dirty[k])})
+		dst = append(dst, engine.Write{Key: engine.Key{Field: k}, Value: []byte(i.dirty[k])})
 	}
 	for _, m := range i.marks {
-		dst = append(dst, engine.Write{Key: engine.Key{Cell: cellMarks, Entry: m, InMap: true}, Value: []byte("1")})
+		dst = append(dst, engine.Write{Key: engine.Key{Field: fieldMarks, Entry: m, InMap: true}, Value: []byte("1")})
 	}
 	for _, entry := range i.entries {
-		dst = append(dst, engine.Write{Key: engine.Key{Cell: cellJournal, Entry: entry, InMap: true}, Value: []byte("1")})
+		dst = append(dst, engine.Write{Key: engine.Key{Field: fieldJournal, Entry: entry, InMap: true}, Value: []byte("1")})
 	}
 	return dst, nil
 }
@@ -133,67 +133,67 @@ func (i *instance) Discard() {
 	i.marks, i.entries = nil, nil
 }
 
-func (i *instance) get(cell string) string {
-	if v, ok := i.dirty[cell]; ok {
+func (i *instance) get(field string) string {
+	if v, ok := i.dirty[field]; ok {
 		return v
 	}
-	return i.recorded[cell]
+	return i.recorded[field]
 }
 
-func (i *instance) add(cell, line string) { i.dirty[cell] = i.get(cell) + line + "\n" }
+func (i *instance) add(field, line string) { i.dirty[field] = i.get(field) + line + "\n" }
 
 // Invoke implements dispatch.Instance: it runs the script that the payload names.
-func (i *instance) Invoke(try *dispatch.Attempt, m *dispatch.Method, arg []byte) dispatch.Result {
-	defer i.c.life.w.attend(try, i.c)()
+func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, arg []byte) dispatch.Result {
+	defer i.c.life.w.attend(attempt, i.c)()
 	if isOfOrders(i.id.Type) {
-		return i.c.life.w.runOfOrders(try)
+		return i.c.life.w.runOfOrders(attempt)
 	}
-	if try.Rehearsed() {
-		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.build}.Invoke(try, m, arg)
+	if attempt.Rehearsed() {
+		return rehearsed{newInstance(nil, i.id), i.c.life.w, i.c.build}.Invoke(attempt, m, arg)
 	}
 	if isOfClaims(i.id.Type) {
-		return i.c.life.w.runClaim(try, i.c, i.c.build)
+		return i.c.life.w.runClaim(attempt, i.c, i.c.build)
 	}
 	if i.id.Type == inboxType {
-		return i.runInbox(try, string(arg))
+		return i.runInbox(attempt, string(arg))
 	}
 	if i.id.Type == meterType {
-		return i.runMeter(try, string(arg))
+		return i.runMeter(attempt, string(arg))
 	}
 	if isOfFees(i.id.Type) {
-		return i.c.life.w.runFee(try, i.c.build)
+		return i.c.life.w.runFee(attempt, i.c.build)
 	}
 	if isOfDesks(i.id.Type) {
-		return i.c.life.w.runDesk(try, i.c.build)
+		return i.c.life.w.runDesk(attempt, i.c.build)
 	}
 	if isOfDigests(i.id.Type) {
-		return i.c.life.w.runDigest(try, func() bool { return !i.c.gone.Load() })
+		return i.c.life.w.runDigest(attempt, func() bool { return !i.c.gone.Load() })
 	}
-	i.reportUnknownField(try)
-	if try.Method() == methodRead {
+	i.reportUnknownField(attempt)
+	if attempt.Method() == methodRead {
 		return dispatch.Result{Value: i.c.life.w.nextReading()}
 	}
-	if try.ReadOnly() {
+	if attempt.ReadOnly() {
 		return dispatch.Result{Value: []byte(i.get(string(arg)))}
 	}
-	if cleansUp(try.Method()) {
-		return i.cleanUp(try, arg)
+	if cleansUp(attempt.Method()) {
+		return i.cleanUp(attempt, arg)
 	}
-	if try.Method() != "run" && try.Run() == nil {
-		arg = []byte(try.Method())
+	if attempt.Method() != "run" && attempt.Run() == nil {
+		arg = []byte(attempt.Method())
 	}
 	n, cause, err := parsePayload(arg)
 	if err != nil {
 		return failed(fmt.Sprintf("read payload %q: %v", arg, err))
 	}
 	w := i.c.life.w
-	r := &run{try: try, inst: i, w: w, script: &w.p.Scripts[n], stamp: stamp{
-		Key: stepKey(try.ID(), try.Step()), Script: n, Attempt: try.Number(), Cause: cause,
+	r := &run{attempt: attempt, inst: i, w: w, script: &w.p.Scripts[n], stamp: stamp{
+		Key: stepKey(attempt.ID(), attempt.Step()), Script: n, Attempt: attempt.Number(), Cause: cause,
 	}}
 	w.begins(r)
 	defer w.over(r)
 	defer r.reportPanic()
-	try.StartTimeout()
+	attempt.StartTimeout()
 	r.hear()
 	hasSucceeded := false
 	defer func() { w.attemptEnds(r, hasSucceeded) }()

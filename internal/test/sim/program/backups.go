@@ -9,7 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/devtools/sim"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 )
 
 // This file opens, copies and restores the data of a world while none of its processes runs.
@@ -30,9 +30,9 @@ func (b backup) records(yield func([]byte, error) bool) {
 	}
 }
 
-// alone opens the data in a process without components and without a trace, as an operator's command does.
+// alone opens the data in a process without workers and without a trace, as an operator's command does.
 func (w *world) alone(do func(engine.Engine, engine.Archive) error) error {
-	if w.p.Keepers {
+	if w.p.Leaders {
 		return w.aloneOnServers(do)
 	}
 	o := sim.Options{Options: programOptions, Durability: w.p.Durability, Settings: []string{"cycle=512KiB", "retain=" + mostTime.String()}}
@@ -49,7 +49,7 @@ func (w *world) alone(do func(engine.Engine, engine.Archive) error) error {
 func (w *world) aloneOnServers(do func(engine.Engine, engine.Archive) error) error {
 	ctx, end := context.WithTimeout(context.Background(), clusterTime)
 	defer end()
-	p := w.newCluster(ctx).newProcess(keeper.Yes)
+	p := w.newCluster(ctx).newProcess(leader.Yes)
 	eng, err := p.open(ctx, programOptions)
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func (w *world) replaceData(b backup) error {
 	return w.alone(func(_ engine.Engine, a engine.Archive) error { return a.Import(context.Background(), b.records) })
 }
 
-// WithGrowth lets a program with Keepers begin on one log with groups, and restores it twice, which gives it six shards.
+// WithGrowth lets a program with Leaders begin on one log with groups, and restores it twice, which gives it six shards.
 func WithGrowth(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0x6407))
 	p.Failures = slices.DeleteFunc(p.Failures, func(f Failure) bool { return f.Trouble == Restore })

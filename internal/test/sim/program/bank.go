@@ -96,12 +96,12 @@ func (b *bank) treat(name string) treatment {
 	return choices[rand.New(rand.NewPCG(b.seed+uint64(b.requests[name]), h.Sum64())).IntN(len(choices))]
 }
 
-// endingOf describes a try without an answer. Half of them get a plain error in place of an error of the network: a 503, or
+// endingOf describes an attempt without an answer. Half of them get a plain error in place of an error of the network: a 503, or
 // in a run also the error of a statement behind the charge.
-func (b *bank) endingOf(debt string, try int, inRun bool) fate.Ending {
+func (b *bank) endingOf(debt string, attempt int, inRun bool) fate.Ending {
 	h := fnv.New64a()
 	h.Write([]byte(debt))
-	switch dice := rand.New(rand.NewPCG(b.seed+uint64(try), ^h.Sum64())); {
+	switch dice := rand.New(rand.NewPCG(b.seed+uint64(attempt), ^h.Sum64())); {
 	case dice.IntN(2) != 0:
 		return fate.Ending{Kind: fate.Network}
 	case inRun && dice.IntN(4) == 0:

@@ -20,14 +20,14 @@ import (
 // attemptBegins checks that a cancel has not ended the invocation. mu is held.
 func (w *world) attemptBegins(r *run) {
 	v := r.invocation
-	waited := !v.began && r.try.Step() == 1 || v.retries && r.try.Run() == nil             // a run wakes for its clean-up
-	presumed := r.try.Step() == v.lateStep && r.try.Step() != v.step && r.try.Number() > 1 // see noteLateCalls
+	waited := !v.began && r.attempt.Step() == 1 || v.retries && r.attempt.Run() == nil                 // a run wakes for its clean-up
+	presumed := r.attempt.Step() == v.lateStep && r.attempt.Step() != v.step && r.attempt.Number() > 1 // see noteLateCalls
 	v.late = v.late || presumed
 	switch overdue := !v.deadline.IsZero() && time.Since(v.deadline) > 0; {
 	case !waited || !v.dropped && !overdue:
 	case w.exempt(resumedAlone, v.id, !v.dropped && v.parked):
 	case w.exempt(lateCall, v.id, presumed):
-	case w.exempt(cancelOnItsWay, v.id, w.p.Keepers):
+	case w.exempt(cancelOnItsWay, v.id, w.p.Leaders):
 	case w.exempt(cutOffBegins, v.id, v.cut):
 	case v.dropped:
 		w.failLocked("rule 4: %s begins, although it was cancelled while it waited to begin", r.text())
@@ -41,15 +41,15 @@ func (w *world) attemptBegins(r *run) {
 	default:
 		w.failLocked("rule 4: %s begins before the deferred method of %s", r.text(), owner.name)
 	}
-	v.began, v.retries, v.step = true, false, r.try.Step()
+	v.began, v.retries, v.step = true, false, r.attempt.Step()
 }
 
 // attemptFails notes an attempt that asks for another one, and checks that a policy counts nothing else.
 func (w *world) attemptFails(r *run, repeated bool) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	v, policy := r.invocation, r.try.Backoff()
-	if v.failures[r.stamp.Script]++; !r.counts() { // the engine counts the failure of a component that it has not declared failed yet
+	v, policy := r.invocation, r.attempt.Backoff()
+	if v.failures[r.stamp.Script]++; !r.counts() { // the engine counts the failure of a worker that it has not declared failed yet
 		return
 	}
 	if n := v.failures[r.stamp.Script]; !repeated && policy.Timeout == 0 && n < policy.Attempts {
@@ -65,7 +65,7 @@ func (w *world) attemptFails(r *run, repeated bool) {
 func (w *world) deferred(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if r.counts() && !r.try.Request().Nested() && !r.script.tails() {
+	if r.counts() && !r.attempt.Request().Nested() && !r.script.tails() {
 		r.invocation.yields = r.typ().Pass
 		w.deferring[r.inst.id] = r.invocation
 	}
@@ -79,23 +79,23 @@ func (w *world) attemptEnds(r *run, hasSucceeded bool) {
 }
 
 // cleanUpBegins notes an attempt of a method that cleans up, until end is called.
-func (w *world) cleanUpBegins(i *instance, try *dispatch.Attempt) (end func()) {
+func (w *world) cleanUpBegins(i *instance, attempt *dispatch.Attempt) (end func()) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.meet(try, -1)
-	if try.Method() == methodEnded {
+	w.meet(attempt, -1)
+	if attempt.Method() == methodEnded {
 		delete(w.deferring, i.id)
 	}
-	w.cleaning[try] = i.c
+	w.cleaning[attempt] = i.c
 	return func() {
 		w.mu.Lock()
 		defer w.mu.Unlock()
-		delete(w.cleaning, try)
+		delete(w.cleaning, attempt)
 	}
 }
 
-// tryBegins checks that a try of an action may begin now.
-func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
+// actionAttemptBegins checks that an attempt of an action may begin now.
+func (w *world) actionAttemptBegins(r *run, action *dispatch.Action, a Act) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if !r.counts() {
@@ -116,26 +116,26 @@ func (w *world) tryBegins(r *run, action *dispatch.Action, a Act) {
 	switch why, by := v.stopped(); {
 	case why == "" || a.CleanUp:
 	case w.exempt(resumedAlone, v.id, by.parked && !by.canceled):
-	case w.exempt(cancelOnItsWay, v.id, w.p.Keepers && !r.actedLate):
+	case w.exempt(cancelOnItsWay, v.id, w.p.Leaders && !r.actedLate):
 		r.actedLate = true
 	default:
 		w.failLocked("rule 4: %s begins the action %s, although %s", r.text(), action.Name(), why)
 	}
-	if last, tried := w.lastTry[action.Key()]; tried && action.Try() > 1 && v.hurried == 0 && time.Since(last) < a.After*9/10 &&
+	if last, tried := w.lastAttempt[action.Key()]; tried && action.Try() > 1 && v.hurried == 0 && time.Since(last) < a.After*9/10 &&
 		!r.triesOnRelease(last) && !w.exempt(cutOffForgets, v.id, v.cut) {
 		w.failLocked("rule 5: %s tries the action %s again after %v, and its policy says %v", r.text(), action.Name(), time.Since(last), a.After)
 	}
-	w.lastTry[action.Key()] = time.Now()
+	w.lastAttempt[action.Key()] = time.Now()
 }
 
-// tryEnded notes the answer that a try has received.
-func (w *world) tryEnded(r *run, key string, answer error) {
+// attemptEnded notes the answer that an attempt has received.
+func (w *world) attemptEnded(r *run, key string, answer error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	v := r.invocation
-	w.noteEndedTry(r, key, answer)
-	if !r.counts() { // the try is not on record, so the next attempt does not wait for it
-		delete(w.lastTry, key)
+	w.noteEndedAttempt(r, key, answer)
+	if !r.counts() { // the action attempt is not on record, so the next attempt does not wait for it
+		delete(w.lastAttempt, key)
 	}
 	switch {
 	case errors.Is(answer, errNoAnswer):
@@ -263,7 +263,7 @@ func (w *world) askedOnce(name string) bool {
 // offerFrom makes the offer for a question that a script is about to ask, as a webhook would that comes early.
 func (w *world) offerFrom(r *run, name string) {
 	o := engine.Offer{Actor: r.inst.id, Name: name, Key: r.counted(r.invocation.id), Value: []byte(r.counted("1"))}
-	err := r.inst.c.Offer(r.try, dispatch.Offer{Offer: o})
+	err := r.inst.c.Offer(r.attempt, dispatch.Offer{Offer: o})
 	w.sent(err, o)
 	w.mu.Lock()
 	defer w.mu.Unlock()

@@ -13,7 +13,7 @@ import (
 
 // calm returns a calm program in which a client tells each root, and each script has an actor of its own.
 func calm(roots []Request, moments []Moment, scripts ...Script) *Program {
-	p := &Program{Bank: true, Calm: true, Ordered: true, Types: []Type{{Name: "A"}}, Components: [][]int{{0}}, Scripts: scripts, Moments: moments}
+	p := &Program{Bank: true, Calm: true, Ordered: true, Types: []Type{{Name: "A"}}, Workers: [][]int{{0}}, Scripts: scripts, Moments: moments}
 	for i := range scripts {
 		p.Scripts[i].Actor, p.Actors = i, append(p.Actors, engine.Actor{Type: "A", ID: string(rune('a' + i))})
 	}
@@ -31,7 +31,7 @@ func TestCleanUpAfterARestore(t *testing.T) {
 		Script{Acts: []Act{{Verb: Tell, Script: 3}, {Verb: Charge, Limit: true}, {Verb: Once, Script: 1}, {Verb: Once, Script: 2}}, End: Value},
 		Script{End: Value}, Script{End: Value}, Script{End: Fail})
 	p.Types = append(p.Types, Type{Name: "B", Limit: true})
-	p.Components[0], p.Actors[1].Type = []int{0, 1}, "B"
+	p.Workers[0], p.Actors[1].Type = []int{0, 1}, "B"
 	r := RunTwins(t, p)
 	if r.Err != nil || !slices.Contains(r.seen, "listed: A/c.run, script 2, done") {
 		t.Errorf("%v\n%s", r.Err, strings.Join(r.seen, "\n"))
@@ -76,7 +76,7 @@ func TestUnseenExpiry(t *testing.T) {
 	}
 }
 
-// An operator cancels a method that waits for the next try of an action. Its clean-up call runs, also if the method
+// An operator cancels a method that waits for the next attempt of an action. Its clean-up call runs, also if the method
 // rests, and also after a restart.
 func TestOperatorCancelsARest(t *testing.T) {
 	for _, events := range [][]Moment{nil, {{At: time.Minute, Trouble: Restart}}} {
@@ -100,7 +100,7 @@ func TestOperatorCancelsARest(t *testing.T) {
 	}
 }
 
-// An operator cancels a call by force while it waits for the next try, and its caller repeats the call. In memory the
+// An operator cancels a call by force while it waits for the next attempt, and its caller repeats the call. In memory the
 // fenced code continues to its end, and after a rest it does not. Nothing shows that difference.
 func TestForcedCancelOfARest(t *testing.T) {
 	p := calm([]Request{{Verb: Tell}}, []Moment{{At: 2 * time.Minute, Trouble: Force}},
@@ -144,7 +144,7 @@ func TestOperatorCancelsAfterARestart(t *testing.T) {
 
 // withRuns makes some scripts of a calm program the steps of runs, which are suspended at every wait.
 func withRuns(p *Program, scripts ...int) *Program {
-	p.Components[0], p.Linger = append(p.Components[0], len(p.Types)), dispatch.LingerInTests
+	p.Workers[0], p.Linger = append(p.Workers[0], len(p.Types)), dispatch.LingerInTests
 	p.Types = append(p.Types, Type{Name: workflowType, Workflow: true})
 	for _, n := range scripts {
 		p.Actors[n].Type = workflowType
@@ -212,7 +212,7 @@ func TestRetryRenewsALateRefusal(t *testing.T) {
 		Script{Acts: []Act{{Verb: Charge, Beside: true, After: longWait}, {Verb: Sleep, After: time.Minute}}, Again: 1, After: time.Second, End: Value})
 	withRuns(p, 0).Linger = never
 	refusedLate := 0
-	for p.Seed = range uint64(24) { // the seed decides whether the bank refuses a later try
+	for p.Seed = range uint64(24) { // the seed decides whether the bank refuses a later attempt
 		r := Record(t, p)
 		requests := slices.DeleteFunc(r.Points, func(s string) bool { return !strings.Contains(s, "the bank gets") })
 		if len(requests) > 1 && strings.HasSuffix(requests[1], "refuses") && !strings.HasSuffix(requests[0], "refuses") {
@@ -226,25 +226,25 @@ func TestRetryRenewsALateRefusal(t *testing.T) {
 	}
 }
 
-// The keeper dies while a run waits in memory for a delegate. The next keeper does not answer that wait with an offer.
+// The leader dies while a run waits in memory for a delegate. The next leader does not answer that wait with an offer.
 func TestOfferBesideADelegateAtATakeOver(t *testing.T) {
 	p := calm([]Request{{Verb: Tell, Key: "k"}}, nil,
 		Script{Acts: []Act{{Verb: Ask, Offered: true, Within: time.Second}, {Verb: Delegate, Script: 1}, {Verb: AwaitAll}}, End: Value},
 		Script{Acts: []Act{{Verb: Sleep, After: time.Second}}, Loops: 20, End: Value})
-	p.Calm, p.Keepers, p.Failures = false, true, []Failure{{Step: 20, Trouble: Crash}}
+	p.Calm, p.Leaders, p.Failures = false, true, []Failure{{Step: 20, Trouble: Crash}}
 	withRuns(p, 0, 1).Linger = never
 	if r := Run(t, p); r.Err != nil || r.Lives < 2 {
 		t.Errorf("%v, in %d lives", r.Err, r.Lives)
 	}
 }
 
-// A firing panics while a second firing keeps its actor busy, so the other component gets it only at the engine's next look for an
+// A firing panics while a second firing keeps its actor busy, so the other worker gets it only at the engine's next look for an
 // idle moment. The program has not drained before that.
 func TestFailedFiringAwaitsAnIdleActor(t *testing.T) {
 	p := calm([]Request{{Verb: Tell}}, nil,
 		Script{Acts: []Act{{Verb: Remind, Script: 1, After: time.Second}, {Verb: Remind, Script: 2, After: time.Second}}, End: Value},
 		Script{End: Panic}, Script{End: Value})
-	p.Bank, p.Components = false, [][]int{{0}, {0}}
+	p.Bank, p.Workers = false, [][]int{{0}, {0}}
 	p.Scripts[1].Actor, p.Scripts[2].Actor = 0, 0
 	r := Record(t, p)
 	if run := strings.Join(r.Points, "\n"); r.Err != nil || !strings.Contains(run, "attempt 2") {
@@ -259,7 +259,7 @@ func TestFailedFiringInACluster(t *testing.T) {
 		p := calm([]Request{{Verb: Tell}}, nil,
 			Script{Acts: []Act{{Verb: Remind, Script: 1, After: time.Second}}, End: Value},
 			Script{Acts: []Act{{Verb: verb, Script: 2}}, End: Panic}, Script{End: Value})
-		p.Bank, p.Calm, p.Keepers, p.Components = false, false, true, [][]int{{0}, {0}}
+		p.Bank, p.Calm, p.Leaders, p.Workers = false, false, true, [][]int{{0}, {0}}
 		r := Record(t, p)
 		resumes := slices.DeleteFunc(r.Trace, func(e trace.Event) bool { return e.Kind != trace.Resume })
 		if r.Err != nil || len(resumes) != want {

@@ -21,7 +21,7 @@ const (
 // to its actor that its step has caused: by the other tells of the step, or by the answer to the client.
 func RandomCauses(seed uint64) *Program {
 	r := rand.New(rand.NewPCG(seed, 0xca05e))
-	p := &Program{Seed: seed, Keepers: true, Shards: 3, Causes: true, Ordered: true, Types: []Type{{Name: "A"}}, Components: [][]int{{0}, {0}}}
+	p := &Program{Seed: seed, Leaders: true, Shards: 3, Causes: true, Ordered: true, Types: []Type{{Name: "A"}}, Workers: [][]int{{0}, {0}}}
 	for group := 0; len(p.Actors) < p.Shards; group++ {
 		if a := (engine.Actor{Type: "A", ID: fmt.Sprint("g", group)}); a.Shard(p.Shards) == len(p.Actors) {
 			p.Actors = append(p.Actors, a)
@@ -60,12 +60,12 @@ func RandomCauses(seed uint64) *Program {
 func (r *run) cross(a Act) *dispatch.Result {
 	var err error
 	if call := r.request(a); a.Verb == Deposit {
-		err = r.try.Offer(r.try, dispatch.Offer{Offer: engine.Offer{Actor: call.To, Name: fmt.Sprint(a.Script), Value: []byte("1")}})
+		err = r.attempt.Offer(r.attempt, dispatch.Offer{Offer: engine.Offer{Actor: call.To, Name: fmt.Sprint(a.Script), Value: []byte("1")}})
 	} else {
 		var id engine.ID
 		call.Once, call.AtOnce, call.NotBefore = "retracted", true, time.Now().Add(clusterTime/2)
-		if id, err = r.try.Tell(r.try, call); err == nil {
-			err = r.try.Stop(r.try, []engine.ID{id}, "")
+		if id, err = r.attempt.Tell(r.attempt, call); err == nil {
+			err = r.attempt.Stop(r.attempt, []engine.ID{id}, "")
 		}
 	}
 	if err != nil {

@@ -38,7 +38,7 @@ func (r *run) buy(index int, a Act) *dispatch.Result {
 		place := r.counted(act) + when(n > 0, "%c", 'a'+n)
 		name := place
 		switch {
-		case a.UntilPaid > 0 && r.try.Run() != nil && !a.Beside: // Pawl counts the uses of the name
+		case a.UntilPaid > 0 && r.attempt.Run() != nil && !a.Beside: // Pawl counts the uses of the name
 			name = fmt.Sprint("charge", r.stamp.Script)
 		case n == 0:
 			name = act
@@ -58,7 +58,7 @@ func (r *run) caught(a Act, f *engine.Failure) *dispatch.Result {
 	switch {
 	case f == nil:
 		return nil
-	case a.Catch == Retry && r.try.Run() != nil:
+	case a.Catch == Retry && r.attempt.Run() != nil:
 		r.retryFor = f
 		return &dispatch.Result{}
 	case a.Catch == Retry:
@@ -74,7 +74,7 @@ func (r *run) caught(a Act, f *engine.Failure) *dispatch.Result {
 
 // retry asks for another attempt, unless the policy of the type has none left.
 func (r *run) retry(cause *engine.Failure, after time.Duration) dispatch.Result {
-	again := r.try.Retry(&dispatch.FailureError{Failure: cause}, after, true)
+	again := r.attempt.Retry(&dispatch.FailureError{Failure: cause}, after, true)
 	r.w.attemptFails(r, again != nil)
 	if again == nil {
 		return failed("given up by " + r.stamp.Key)
@@ -103,7 +103,7 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 		limits = append(limits, dispatch.Use{Limit: actionLimit})
 	}
 	action, err := r.beginCharge(debt, name, a, limits)
-	if a.CleanUp && errors.Is(err, engine.ErrCanceled) && r.try.Check() == nil && r.try.Canceled() != nil {
+	if a.CleanUp && errors.Is(err, engine.ErrCanceled) && r.attempt.Check() == nil && r.attempt.Canceled() != nil {
 		r.w.fail("rule 4: a cancel keeps %s from cleaning up with the action %s", r.text(), name)
 	}
 	if err != nil {
@@ -149,15 +149,15 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 // under a patch that the code has always had.
 func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dispatch.Action, error) {
 	var input []byte
-	if run := r.try.Run(); run != nil {
+	if run := r.attempt.Run(); run != nil {
 		if input = []byte(debt); a.Verb != Stretch && !run.Patched("charges", "") && r.counts() && !r.w.holdsPatches(r.invocation) {
 			r.w.fail("a run: %s has not always had its patch", r.text())
 		}
 	}
-	action, err := r.try.NewAction(name, input, r.undo(a))
+	action, err := r.attempt.NewAction(name, input, r.undo(a))
 	if err == nil {
 		action.Declared, action.Language, action.AtMostOnce = a.Declared, fate.Go, r.isAtMostOnce(debt, a)
-		action.Backoff = dispatch.Backoff{Attempts: a.Tries, First: a.After, Patient: !r.typ().Impatient && !r.typ().Opaque}
+		action.Backoff = dispatch.Backoff{Attempts: a.Attempts, First: a.After, Patient: !r.typ().Impatient && !r.typ().Opaque}
 		err = action.Begin(r.scope(a), limits...)
 	}
 	return action, err
@@ -165,11 +165,11 @@ func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dis
 
 // tries tries an action until it has an outcome.
 func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcome, error) {
-	ctx, cancel := context.WithCancel(r.try)
+	ctx, cancel := context.WithCancel(r.attempt)
 	defer cancel()
 	action.OnCancel(cancel)
 	for {
-		r.w.tryBegins(r, action, a)
+		r.w.actionAttemptBegins(r, action, a)
 		r.w.checkToken(r, action)
 		r.w.checkStretches(r, debt)
 		if err := r.saveProgress(action, a); err != nil {
@@ -177,8 +177,8 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 		}
 		r.w.checkAtMostOnce(r, action)
 		answer := r.w.charge(ctx, r.invocation, debt, r.invocation.name+":"+action.Name(), action.Key(), a.Undo)
-		r.w.tryEnded(r, action.Key(), answer)
-		if err := r.inst.c.pass(r.try); err != nil {
+		r.w.attemptEnded(r, action.Key(), answer)
+		if err := r.inst.c.pass(r.attempt); err != nil {
 			return nil, err
 		}
 		if answer == nil {
@@ -186,7 +186,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			return o, action.End(o)
 		}
 		if err := action.Interrupted(); err != nil {
-			r.w.tryEnded(r, action.Key(), errNoAnswer)
+			r.w.attemptEnded(r, action.Key(), errNoAnswer)
 			return nil, err
 		}
 		f := &engine.Failure{Code: refusalCode, Message: answer.Error()}
@@ -196,12 +196,12 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 		}
 		ending := fate.Ending{Kind: fate.NotDone}
 		if !errors.Is(answer, errRefused) {
-			ending = r.w.bank.endingOf(debt, action.Try(), r.try.Run() != nil)
+			ending = r.w.bank.endingOf(debt, action.Try(), r.attempt.Run() != nil)
 		}
 		if ending.SQLState != "" {
 			f.Code = ""
 		}
-		if last, err := action.Failed(r.try, ending, f); last != nil || err != nil {
+		if last, err := action.Failed(r.attempt, ending, f); last != nil || err != nil {
 			return last, err
 		}
 	}
@@ -220,27 +220,27 @@ func (r *run) interrupted(err error) (*engine.Failure, *dispatch.Result) {
 }
 
 // cleanUp runs one of the methods that clean up.
-func (i *instance) cleanUp(try *dispatch.Attempt, arg []byte) dispatch.Result {
+func (i *instance) cleanUp(attempt *dispatch.Attempt, arg []byte) dispatch.Result {
 	w := i.c.life.w
-	defer w.cleanUpBegins(i, try)()
+	defer w.cleanUpBegins(i, attempt)()
 	of := string(arg)
-	if u := try.Request().Undo; u != nil {
+	if u := attempt.Request().Undo; u != nil {
 		of = u.Of.String()
 	}
-	switch try.Method() {
+	switch attempt.Method() {
 	case methodDelegate:
-		q, err := try.Delegate(try, "repay", dispatch.Call{To: i.id, Method: methodRepay, Payload: []byte(of)})
+		q, err := attempt.Delegate(attempt, "repay", dispatch.Call{To: i.id, Method: methodRepay, Payload: []byte(of)})
 		if err != nil {
 			return again(-1)
 		}
 		return dispatch.Result{Tail: &dispatch.Tail{To: i.id, Method: methodRepaid, Join: &dispatch.Join{All: true, Parts: []*dispatch.Question{q}}}}
 	case methodRefund, methodRepay, engine.UndoMethod:
-		action, err := try.BeginAction(try, "refund", nil)
+		action, err := attempt.BeginAction(attempt, "refund", nil)
 		if err == nil && action.Kept == nil {
 			defer action.Close()
-			if err = w.linger(try, time.Second); err == nil {
-				w.showUndo(try, i.c, of)
-				w.takeBack(try.Request(), of)
+			if err = w.linger(attempt, time.Second); err == nil {
+				w.showUndo(attempt, i.c, of)
+				w.takeBack(attempt.Request(), of)
 				err = action.End(&engine.Outcome{})
 			}
 		}

@@ -52,7 +52,7 @@ func (w *world) check() error {
 	for key, s := range c.stamps {
 		c.step(key, s)
 	}
-	if err := errors.Join(c.checkDesks(), c.checkDigests(), c.checkFees(), c.checkMeters(), w.unlessKeeperEnds(w.checkEndedRuns())); err != nil {
+	if err := errors.Join(c.checkDesks(), c.checkDigests(), c.checkFees(), c.checkMeters(), w.unlessLeaderEnds(w.checkEndedRuns())); err != nil {
 		return err
 	}
 	if err := c.checkOrders(); err != nil {
@@ -98,20 +98,20 @@ func (w *world) nothingLeft() error {
 // nothing.
 func (c *checker) read(a engine.Actor) error {
 	ctx := context.Background()
-	cells, err := c.life.checker.Load(ctx, a)
+	fields, err := c.life.checker.Load(ctx, a)
 	if err != nil {
 		return err
 	}
 	state := map[string]string{}
-	for _, x := range cells {
-		state[x.Cell] = string(x.Value)
+	for _, x := range fields {
+		state[x.Field] = string(x.Value)
 	}
-	lines := strings.Split(state[cellLog], "\n")
+	lines := strings.Split(state[fieldLog], "\n")
 	lines = lines[:len(lines)-1]
-	if n, _ := strconv.Atoi(state[cellCount]); n != len(lines) {
+	if n, _ := strconv.Atoi(state[fieldCount]); n != len(lines) {
 		c.wrong("%v: the log has %d lines, the count is %d", a, len(lines), n)
 	}
-	marks, err := c.life.checker.Scan(ctx, a, cellMarks, "", 1<<20)
+	marks, err := c.life.checker.Scan(ctx, a, fieldMarks, "", 1<<20)
 	if err != nil {
 		return err
 	}
@@ -120,8 +120,8 @@ func (c *checker) read(a engine.Actor) error {
 		if err := json.Unmarshal([]byte(line), s); err != nil {
 			return err
 		}
-		c.stamp(a, s, state[cellEarly])
-		if !slices.ContainsFunc(marks, func(m engine.Cell) bool { return m.Entry == s.Key }) {
+		c.stamp(a, s, state[fieldEarly])
+		if !slices.ContainsFunc(marks, func(m engine.Field) bool { return m.Entry == s.Key }) {
 			c.wrong("%v: step %s has no mark", a, s.Key)
 		}
 	}
@@ -138,10 +138,10 @@ func (c *checker) read(a engine.Actor) error {
 
 // readJournal checks that a step which counts has its entry in the journal of its actor, if it appends.
 func (c *checker) readJournal(a engine.Actor) error {
-	entries, err := c.life.checker.Scan(context.Background(), a, cellJournal, "", 1<<20)
+	entries, err := c.life.checker.Scan(context.Background(), a, fieldJournal, "", 1<<20)
 	for key, s := range c.stamps {
 		appends := slices.ContainsFunc(c.p.Scripts[s.Script].Acts, func(a Act) bool { return a.Verb == Append })
-		if c.where[key] == a && appends != slices.ContainsFunc(entries, func(x engine.Cell) bool { return x.Entry == key }) {
+		if c.where[key] == a && appends != slices.ContainsFunc(entries, func(x engine.Field) bool { return x.Entry == key }) {
 			c.wrong("%v: step %s appends: %v, and its entry says otherwise", a, key, appends)
 		}
 	}

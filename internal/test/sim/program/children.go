@@ -62,21 +62,21 @@ func hasPendingDelegate(acts []Act) bool {
 // scope returns the context of an act.
 func (r *run) scope(a Act) context.Context {
 	if a.CleanUp {
-		return dispatch.Shield(r.try)
+		return dispatch.Shield(r.attempt)
 	}
-	return r.try
+	return r.attempt
 }
 
 // dropUndos does the act DropUndos.
 func (r *run) dropUndos() *dispatch.Result {
 	r.w.mu.Lock()
-	r.invocation.dropsAt = r.try.Step()
+	r.invocation.dropsAt = r.attempt.Step()
 	for _, key := range slices.Concat(r.stamp.Paid, r.stamp.Won) {
 		id, _, _ := strings.Cut(key, "/")
 		r.invocation.declared = append(r.invocation.declared, id)
 	}
 	r.w.mu.Unlock()
-	if err := r.try.Run().DropUndos(); err != nil {
+	if err := r.attempt.Run().DropUndos(); err != nil {
 		return r.broken(err)
 	}
 	r.w.seals(r)

@@ -61,7 +61,7 @@ func (a *asking) fileClaims() bool {
 			quiet = 0
 		}
 	}
-	return a.insist(func(context.Context, *dispatch.Component) error { return nil }) // only a point wakes the schedule
+	return a.insist(func(context.Context, *dispatch.Worker) error { return nil }) // only a point wakes the schedule
 }
 
 // fileClaim starts a claim in one of several ways, and returns its id.
@@ -69,7 +69,7 @@ func (a *asking) fileClaim(r *rand.Rand, used []engine.Actor) engine.Actor {
 	run := engine.Actor{Type: claimType, ID: fmt.Sprintf("g%d:%d", r.IntN(1+r.IntN(4)), len(used))}
 	in := claimInput{Name: fmt.Sprint(len(used)), Seed: r.Uint32(), Tenant: tenants[(1+r.IntN(4))/2]}
 	evidence := dispatch.Offer{Offer: engine.Offer{Actor: run, Name: stepEvidence, Key: in.Name, Value: []byte(in.Name)}}
-	send := func(ctx context.Context, c *dispatch.Component) error {
+	send := func(ctx context.Context, c *dispatch.Worker) error {
 		return c.Offer(dispatch.WithLabels(ctx, in.labels()), evidence)
 	}
 	switch way := r.IntN(8); {
@@ -78,12 +78,12 @@ func (a *asking) fileClaim(r *rand.Rand, used []engine.Actor) engine.Actor {
 		a.w.turns.ofClaim(run, in)
 		evidence.Actor, evidence.Starts, evidence.StartsNext, evidence.Input = run, true, true, in.encode()
 		a.insist(send)
-	case way == 7 && used != nil && (a.w.p.Seed%10 == 1 || a.w.p.Seed%10 == 9 || a.w.p.Keepers):
+	case way == 7 && used != nil && (a.w.p.Seed%10 == 1 || a.w.p.Seed%10 == 9 || a.w.p.Leaders):
 		run = used[r.IntN(len(used))]
 		a.w.turns.ofClaim(run, in)
 		call := in.start(run)
 		call.Tracked, call.NewRun, call.Key = true, true, in.Name
-		a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			ctx, cancel := context.WithTimeout(dispatch.WithLabels(ctx, in.labels()), 2*time.Second)
 			defer cancel()
 			_, err := c.Start(ctx, call)
@@ -108,7 +108,7 @@ func (a *asking) startClaim(run engine.Actor, in claimInput, within time.Duratio
 	call.Tracked, call.Within = true, within
 	a.w.turns.ofClaim(run, in)
 	a.w.turns.each(run, func(t *turn) { t.isPaused = a.w.turns.isPaused })
-	a.insist(func(ctx context.Context, c *dispatch.Component) error {
+	a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		_, err := c.Tell(dispatch.WithLabels(ctx, in.labels()), call)
 		return err
 	})
@@ -124,7 +124,7 @@ func (a *asking) setSchedule(s engine.Reminder, in claimInput) engine.Reminder {
 }
 
 func (a *asking) remind(change engine.ReminderChange) {
-	a.insist(func(ctx context.Context, c *dispatch.Component) error {
+	a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		return c.Remind(dispatch.WithLabels(ctx, change.Labels), change)
 	})
 }
@@ -135,7 +135,7 @@ func (a *asking) fillPlaces() bool {
 	for n := 0; n < 3 && alive; n++ {
 		run := engine.Actor{Type: claimType, ID: a.w.p.inGroupOf(a.w.actorOf(0), fmt.Sprint(a.name, ".", n))}
 		call := claimInput{Role: roleFiller, Seed: r.Uint32()}.start(run)
-		alive = a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		alive = a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			_, err := c.Call(ctx, call)
 			return err
 		})

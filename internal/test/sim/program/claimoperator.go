@@ -30,7 +30,7 @@ func (o *claimOperator) override(to engine.Override) {
 	}
 	o.w.turns.notePause(false)
 	defer o.w.turns.notePause(to.Paused)
-	o.insistOnShards(func(ctx context.Context, c *dispatch.Component) error {
+	o.insistOnShards(func(ctx context.Context, c *dispatch.Worker) error {
 		err := c.Session().Operator().SetLimit(ctx, l.Name, to)
 		o.w.note("an operator sets the limit to %+v: %v", to, err)
 		return err
@@ -39,7 +39,7 @@ func (o *claimOperator) override(to engine.Override) {
 
 // attendClaims looks at all claims, acts on some, and reports whether any has work.
 func (o *claimOperator) attendClaims() (busy bool) {
-	o.insist(func(ctx context.Context, c *dispatch.Component) error {
+	o.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		all, err := listClaims(ctx, c.Session().Operator())
 		if err != nil {
 			return err
@@ -107,7 +107,7 @@ func (o *claimOperator) findsReportOfSkips(ctx context.Context, op engine.Operat
 }
 
 // treat reports whether it has acted on an invocation.
-func (o *claimOperator) treat(ctx context.Context, c *dispatch.Component, in *engine.Info) bool {
+func (o *claimOperator) treat(ctx context.Context, c *dispatch.Worker, in *engine.Info) bool {
 	op, r := c.Session().Operator(), in.Request
 	isClaim := r.IsRun() && r.Undo == nil && !strings.Contains(r.Actor.ID, ":undo")
 	isParked := in.Status == engine.StatusParked
@@ -135,7 +135,7 @@ func (o *claimOperator) treat(ctx context.Context, c *dispatch.Component, in *en
 }
 
 // disturb redoes, hurries, cancels or purges a run that is open, or waits for a place.
-func (o *claimOperator) disturb(ctx context.Context, c *dispatch.Component, r *engine.Request) {
+func (o *claimOperator) disturb(ctx context.Context, c *dispatch.Worker, r *engine.Request) {
 	op, x, act := c.Session().Operator(), &o.w.turns, o.IntN(7)
 	x.each(r.Actor, func(t *turn) { t.stopped, t.forced = t.stopped || act > 2, t.forced || act == 5 })
 	switch act {

@@ -74,15 +74,15 @@ func claimInputOf(r *engine.Request) (in claimInput) {
 type claim struct {
 	*desk
 	claimInput
-	host *component // nil in a rehearsal
-	run  *turn      // the run whose place the attempt works in
+	host *worker // nil in a rehearsal
+	run  *turn   // the run whose place the attempt works in
 }
 
 // runClaim is the code of the four types.
-func (w *world) runClaim(try *dispatch.Attempt, host *component, build int) dispatch.Result {
-	seed := uint64(crc32.ChecksumIEEE(append([]byte(try.Self().ID), try.Request().Payload...)))
-	c := &claim{desk: &desk{Rand: rand.New(rand.NewPCG(seed, 0)), w: w, try: try, release: build, seed: seed}, claimInput: claimInputOf(try.Request()), host: host}
-	c.run = w.turns.ofClaim(try.Self(), c.claimInput)
+func (w *world) runClaim(attempt *dispatch.Attempt, host *worker, build int) dispatch.Result {
+	seed := uint64(crc32.ChecksumIEEE(append([]byte(attempt.Self().ID), attempt.Request().Payload...)))
+	c := &claim{desk: &desk{Rand: rand.New(rand.NewPCG(seed, 0)), w: w, attempt: attempt, release: build, seed: seed}, claimInput: claimInputOf(attempt.Request()), host: host}
+	c.run = w.turns.ofClaim(attempt.Self(), c.claimInput)
 	c.show(signCode)
 	var res dispatch.Result
 	switch err := c.code(); {
@@ -96,13 +96,15 @@ func (w *world) runClaim(try *dispatch.Attempt, host *component, build int) disp
 		return res
 	case c.Role == "" && !c.Tailed && seed%5 == 0:
 		c.Tailed = true
-		return dispatch.Result{Tail: &dispatch.Tail{To: try.Self(), Method: engine.WorkflowMethod, Payload: c.encode()}}
+		return dispatch.Result{Tail: &dispatch.Tail{To: attempt.Self(), Method: engine.WorkflowMethod, Payload: c.encode()}}
 	}
 	c.show(signReturn)
 	return res
 }
 
-func (c *claim) counts() bool { return c.host != nil && !c.host.gone.Load() && c.try.Check() == nil }
+func (c *claim) counts() bool {
+	return c.host != nil && !c.host.gone.Load() && c.attempt.Check() == nil
+}
 
 // show gives the world a sign of the attempt, unless the attempt is a zombie.
 func (c *claim) show(s sign) {
@@ -110,7 +112,7 @@ func (c *claim) show(s sign) {
 		s = signUndo
 	}
 	if c.counts() {
-		c.w.sees(c.run, s, c.try.Request(), c.host)
+		c.w.sees(c.run, s, c.attempt.Request(), c.host)
 	}
 }
 
@@ -119,7 +121,7 @@ func (c *claim) code() error {
 	case roleUndo:
 		return c.undo()
 	case roleProbe:
-		return c.work(stepOpen, func() error { return c.w.turns.joinWave(c.try, c.Name) })
+		return c.work(stepOpen, func() error { return c.w.turns.joinWave(c.attempt, c.Name) })
 	case roleFiller:
 		return untilError(c.mark(stepOpen), func() error { return c.sleep(stepWork, c.w.p.fillerTime(c.Rand)) }, c.mark(stepClose))
 	}
@@ -143,7 +145,7 @@ func (c *claim) oneIn(n int, step func() error) func() error {
 
 // work runs an action that the world sees.
 func (c *claim) work(name string, code func() error) error {
-	return c.act(c.try, name, "", dispatch.RepeatStep, func(string) error {
+	return c.act(c.attempt, name, "", dispatch.RepeatStep, func(string) error {
 		c.show(signAction)
 		defer c.show(signCode)
 		return code()
@@ -162,22 +164,22 @@ func (c *claim) open() error {
 		undo = in.start(c.relative(claimType, "undo"))
 	}
 	undo.Finally = c.IntN(3) == 0
-	action, err := c.try.NewAction(stepOpen, in.encode(), &undo)
+	action, err := c.attempt.NewAction(stepOpen, in.encode(), &undo)
 	if err == nil {
-		err = action.Begin(c.try)
+		err = action.Begin(c.attempt)
 	}
 	if err != nil || action.Kept != nil {
 		return err
 	}
 	defer action.Close()
 	c.show(signAction)
-	_ = c.w.linger(c.try, takes) // End reports the end of the attempt
+	_ = c.w.linger(c.attempt, takes) // End reports the end of the attempt
 	return action.End(&engine.Outcome{})
 }
 
 // relative returns a new id in the group of the run.
 func (c *claim) relative(actorType, kind string) engine.Actor {
-	return engine.Actor{Type: actorType, ID: fmt.Sprintf("%s:%s%x", c.try.Self().Group(), kind, c.Uint32())}
+	return engine.Actor{Type: actorType, ID: fmt.Sprintf("%s:%s%x", c.attempt.Self().Group(), kind, c.Uint32())}
 }
 
 // greet is a step that the later releases add.
@@ -189,11 +191,11 @@ func (c *claim) greet() error {
 }
 
 func (c *claim) receive() error {
-	q, err := c.try.Ask(c.try, stepEvidence, nil, nil, c.seconds(2))
+	q, err := c.attempt.Ask(c.attempt, stepEvidence, nil, nil, c.seconds(2))
 	if err != nil {
 		return err
 	}
-	o, err := q.Wait(c.try)
+	o, err := q.Wait(c.attempt)
 	if err == nil && c.counts() && !c.Tailed {
 		c.w.checkEvidence(c.run, o.Failure)
 	}
@@ -205,7 +207,7 @@ func (c *claim) rest() error { return c.sleep(stepWork, c.seconds(4)) }
 func (c *claim) audit() error { return c.work(stepAudit, func() error { return c.w.audit(c.seed, 0) }) }
 
 func (c *claim) meetBug() error {
-	if !c.try.Rehearsed() && c.w.audit(c.seed, 1) != nil {
+	if !c.attempt.Rehearsed() && c.w.audit(c.seed, 1) != nil {
 		panic(scripted("the bug of a claim"))
 	}
 	return nil
@@ -213,7 +215,7 @@ func (c *claim) meetBug() error {
 
 // delegate starts one or two children, and waits for all or any of them. A tree has up to three levels of claimType.
 func (c *claim) delegate() error {
-	if c.try.Self().Type == claimPartType {
+	if c.attempt.Self().Type == claimPartType {
 		return nil
 	}
 	join, children := &dispatch.Join{All: c.IntN(3) > 0}, map[string]*turn{}
@@ -222,13 +224,13 @@ func (c *claim) delegate() error {
 		if c.IntN(2) == 0 && c.mayNest() {
 			child.Type = claimType
 		}
-		q, err := c.try.Delegate(dispatch.WithLabels(c.try, in.labels()), fmt.Sprint(stepChild, n), in.start(child))
+		q, err := c.attempt.Delegate(dispatch.WithLabels(c.attempt, in.labels()), fmt.Sprint(stepChild, n), in.start(child))
 		if err != nil {
 			return err
 		}
 		join.Parts, children[q.Name()] = append(join.Parts, q), c.w.turns.ofClaim(child, in)
 	}
-	answers, _, err := c.try.Run().Await(c.try, join)
+	answers, _, err := c.attempt.Run().Await(c.attempt, join)
 	for _, a := range answers {
 		if a.Failure != nil && a.Failure.Is(engine.ErrDeadlock) {
 			c.w.fail("turns: %s fails with a deadlock, although its ancestors lend their places", children[a.Name].key)
@@ -247,17 +249,17 @@ func (c *claim) mayNest() bool {
 
 // undo takes some seconds. Some undos are refused once, and some runs leave the work to a child of the limited workflow.
 func (c *claim) undo() error {
-	takes, isRefused := c.seconds(5), c.IntN(8) == 0 && c.try.Run() == nil
-	if c.try.Run() != nil && c.IntN(3) == 0 {
-		q, err := c.try.Delegate(c.try, stepChild, c.start(c.relative(claimType, "undo")))
+	takes, isRefused := c.seconds(5), c.IntN(8) == 0 && c.attempt.Run() == nil
+	if c.attempt.Run() != nil && c.IntN(3) == 0 {
+		q, err := c.attempt.Delegate(c.attempt, stepChild, c.start(c.relative(claimType, "undo")))
 		if err == nil {
-			_, err = q.Wait(c.try)
+			_, err = q.Wait(c.attempt)
 		}
 		return err
 	}
-	return c.act(c.try, "undo", "", dispatch.Undeclared, func(string) error {
+	return c.act(c.attempt, "undo", "", dispatch.Undeclared, func(string) error {
 		defer c.show(signUndo)
-		if err := c.w.linger(c.try, takes); err != nil || !isRefused {
+		if err := c.w.linger(c.attempt, takes); err != nil || !isRefused {
 			return err
 		}
 		return c.w.audit(c.seed, 2)

@@ -18,7 +18,7 @@ const acts sim.Kind = "client"
 func (w *world) client(i int) {
 	name := fmt.Sprintf("client%d", i+1)
 	for n, r := range w.p.Clients[i] {
-		a := &asking{w: w, slot: len(w.p.Components) + i, name: name, number: n, Request: r}
+		a := &asking{w: w, slot: len(w.p.Workers) + i, name: name, number: n, Request: r}
 		if !a.ask() {
 			break
 		}
@@ -28,7 +28,7 @@ func (w *world) client(i int) {
 	w.clients--
 }
 
-// asking is one request of a client, over all the components that it is made
+// asking is one request of a client, over all the workers that it is made
 // from: a client outlives them.
 type asking struct {
 	Request
@@ -76,9 +76,9 @@ func (a *asking) ask() bool {
 		if c == nil {
 			return false
 		}
-		p := sim.Point{Kind: acts, Component: c.name, Session: c.Session().Number(), Client: a.name}
+		p := sim.Point{Kind: acts, Worker: c.name, Session: c.Session().Number(), Client: a.name}
 		if c.life.at(p) == nil {
-			o, err := a.try(sim.AsClient(context.Background(), a.name), c.Component)
+			o, err := a.try(sim.AsClient(context.Background(), a.name), c.Worker)
 			if a.ended(c, o, err) {
 				return true
 			}
@@ -96,7 +96,7 @@ func (a *asking) ask() bool {
 }
 
 // try sends the request, or attaches to it if it was sent before.
-func (a *asking) try(ctx context.Context, c *dispatch.Component) (*engine.Outcome, error) {
+func (a *asking) try(ctx context.Context, c *dispatch.Worker) (*engine.Outcome, error) {
 	call := dispatch.Call{To: a.w.actorOf(a.Script), Method: a.w.p.methodOf(a.Script), Payload: payload(a.Script, ""), Key: a.Key, Within: a.Within}
 	if call.Method == engine.WorkflowMethod { // its id is its key
 		call.Key = ""
@@ -126,8 +126,8 @@ func (a *asking) try(ctx context.Context, c *dispatch.Component) (*engine.Outcom
 	return c.Call(ctx, call)
 }
 
-// ended notes the end of a try, and reports whether the request is over.
-func (a *asking) ended(c *component, o *engine.Outcome, err error) bool {
+// ended notes the end of an attempt, and reports whether the request is over.
+func (a *asking) ended(c *worker, o *engine.Outcome, err error) bool {
 	w := a.w
 	switch {
 	case err == nil && a.Verb == Tell:
@@ -179,8 +179,8 @@ func (a *asking) answer(o *engine.Outcome) {
 	w.answers[fmt.Sprintf("%s, request %d", a.name, a.number+1)] = ans
 }
 
-// living waits for a component of a slot; nil when the world has ended.
-func (w *world) living(slot int) *component {
+// living waits for a worker of a slot; nil when the world has ended.
+func (w *world) living(slot int) *worker {
 	for {
 		w.mu.Lock()
 		changed := w.changed
@@ -232,9 +232,9 @@ func (w *world) room() bool {
 	}
 }
 
-// lost waits until a component is known to be gone; false when the world has
+// lost waits until a worker is known to be gone; false when the world has
 // ended.
-func (w *world) lost(c *component) bool {
+func (w *world) lost(c *worker) bool {
 	for {
 		w.mu.Lock()
 		changed, wrong := w.changed, w.wrong
@@ -249,8 +249,8 @@ func (w *world) lost(c *component) bool {
 	}
 }
 
-// isGone marks a component as failed.
-func (w *world) isGone(c *component) {
+// isGone marks a worker as failed.
+func (w *world) isGone(c *worker) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c.gone.Store(true)

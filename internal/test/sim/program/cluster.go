@@ -14,14 +14,14 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/devtools/sim"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/shelf/memshelf"
 	"github.com/pawl-go/pawl/internal/engine/tape/memtape"
 	"github.com/pawl-go/pawl/internal/test/kit/memnet"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// cluster runs a program with Keepers: every component has a process of its own, and five
+// cluster runs a program with Leaders: every worker has a process of its own, and five
 // more can keep the engine. Messages, appends, the shelf and methods take random times, and these
 // decide the order of events.
 type cluster struct {
@@ -35,13 +35,13 @@ type cluster struct {
 
 	processes sync.Map      // its keys
 	started   atomic.Int32  // counts them
-	operator  *component    // never fails
-	busy      atomic.Int32  // failures and starts of components that are not over
+	operator  *worker       // never fails
+	busy      atomic.Int32  // failures and starts of workers that are not over
 	restores  chan struct{} // has a value if a restore is due
 
 	mu     sync.Mutex
 	random *rand.Rand
-	keeper *process  // the last that has opened the engine
+	leader *process  // the last that has opened the engine
 	acts   []string  // the ids of those whose outcomes the audit trail has acknowledged
 	due    []Failure // still to come; nil until the clients begin
 
@@ -80,13 +80,13 @@ func (w *world) newCluster(life context.Context) *cluster {
 	return c
 }
 
-// candidates is the number of processes that can keep the engine: two more than the keeper and its standbys.
+// candidates is the number of processes that can keep the engine: two more than the leader and its standbys.
 const candidates = 5
 
 // clusterTime bounds the virtual time of a run.
 const clusterTime = 15 * time.Minute
 
-// runCluster is run for a program with Keepers.
+// runCluster is run for a program with Leaders.
 func (w *world) runCluster() (err error) {
 	ctx, end := context.WithCancel(context.Background())
 	c := w.newCluster(ctx)
@@ -113,16 +113,16 @@ func (w *world) runCluster() (err error) {
 	return c.finish()
 }
 
-// startAll starts all processes. When the components have joined, the failures begin.
+// startAll starts all processes. When the workers have joined, the failures begin.
 func (c *cluster) startAll(due []Failure) error {
 	w := c.w
 	c.operator = nil
 	for range candidates {
 		c.candidate()
 	}
-	slots := len(w.p.Components) + len(w.p.Clients)
+	slots := len(w.p.Workers) + len(w.p.Clients)
 	for slot := range slots + 1 {
-		c.component(slot)
+		c.worker(slot)
 	}
 	if err := c.until(func() (bool, error) { return true, nil }); err != nil {
 		return err
@@ -222,21 +222,21 @@ func (c *cluster) latency() time.Duration {
 }
 
 func (c *cluster) candidate() {
-	c.start(keeper.Yes, func(p *process, eng engine.Engine) error {
+	c.start(leader.Yes, func(p *process, eng engine.Engine) error {
 		c.mayHost(p, eng)
 		p.joined.Store(&eng)
 		return nil
 	})
 }
 
-// component starts the component of a slot. The slot after those of the clients is the
+// worker starts the worker of a slot. The slot after those of the clients is the
 // operator's.
-func (c *cluster) component(slot int) { c.startComponent(slot, make(chan *component, 1)) }
+func (c *cluster) worker(slot int) { c.startWorker(slot, make(chan *worker, 1)) }
 
-// startComponent is component, and sends the component to a channel with room once it has joined.
-func (c *cluster) startComponent(slot int, joined chan<- *component) {
+// startWorker is worker, and sends the worker to a channel with room once it has joined.
+func (c *cluster) startWorker(slot int, joined chan<- *worker) {
 	c.busy.Add(1)
-	c.start(keeper.No, func(p *process, eng engine.Engine) error {
+	c.start(leader.No, func(p *process, eng engine.Engine) error {
 		x, err := c.w.life.joinAt(p.life, eng, slot, p)
 		if c.busy.Add(-1); err != nil {
 			return err
@@ -248,15 +248,15 @@ func (c *cluster) startComponent(slot int, joined chan<- *component) {
 	})
 }
 
-// undisturbed checks that the components which have not failed still have their sessions,
+// undisturbed checks that the workers which have not failed still have their sessions,
 // and have run no step more often than its script asks for.
 func (w *world) undisturbed() error {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	early := w.p.beginsEarly() && w.p.Shards <= 1
-	rejoined := map[*component]bool{}
+	rejoined := map[*worker]bool{}
 	for _, c := range w.life.comps {
-		// All components are in the keeper's process here, so a lost request that has begun early may end their sessions.
+		// All workers are in the leader's process here, so a lost request that has begun early may end their sessions.
 		rejoined[c] = !c.gone.Load() && c.Session().Number() != c.session
 		if rejoined[c] && !w.exempt(lostEarlyBegin, c.name, early) {
 			return fmt.Errorf("%s has not failed, and has lost its session", c.name)
@@ -284,7 +284,7 @@ func (w *world) undisturbed() error {
 // isTriedByEachRelease reports whether r belongs to a firing that panics, and in which another attempt repeats nothing
 // (docs/guides/schedules.md, "A chain of reminders").
 func (r *run) isTriedByEachRelease() bool {
-	isFailingFiring := r.try.Request().Reminder != "" && r.script.End == Panic
+	isFailingFiring := r.attempt.Request().Reminder != "" && r.script.End == Panic
 	repeats := func(a Act) bool { return slices.Contains([]Verb{Call, Go, TellNow}, a.Verb) }
 	return isFailingFiring && !r.typ().Opaque && !slices.ContainsFunc(r.script.Acts, repeats)
 }
@@ -299,10 +299,10 @@ func (w *world) operatedOn(a engine.Actor) bool {
 	return w.edited[a]
 }
 
-// probed is an actor that only an operator writes, and that every component can read.
+// probed is an actor that only an operator writes, and that every worker can read.
 var probed = engine.Actor{Type: "Probe", ID: "p"}
 
-func (c *component) hostProbe() *dispatch.Type {
+func (c *worker) hostProbe() *dispatch.Type {
 	t := c.host(Type{Name: probed.Type})
 	t.Methods = map[string]*dispatch.Method{"read": {Name: "read", ReadOnly: true}}
 	return t

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/audit"
 )
 
-// recordAct writes an act and then its outcome into the audit trail, while a keeper fails.
+// recordAct writes an act and then its outcome into the audit trail, while a leader fails.
 func (c *cluster) recordAct() error {
 	var trail audit.Writer
 	act, s := audit.New("probe", time.Now()), c.operator.Session()

@@ -3,19 +3,19 @@ package program
 import (
 	"time"
 
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 )
 
-// RollKeeper is a Roll of a component in the keeper's process. That process may hand the engine over while its methods run on.
-const RollKeeper Trouble = "roll keeper"
+// RollLeader is a Roll of a worker in the leader's process. That process may hand the engine over while its methods run on.
+const RollLeader Trouble = "roll keeper"
 
-// roll replaces the component of a slot by a process that is no candidate.
-func (c *cluster) roll(old *component) {
+// roll replaces the worker of a slot by a process that is no candidate.
+func (c *cluster) roll(old *worker) {
 	if old == nil || old.drains.Swap(true) {
 		return
 	}
-	joined := make(chan *component, 1)
-	c.startComponent(old.slot, joined)
+	joined := make(chan *worker, 1)
+	c.startWorker(old.slot, joined)
 	select {
 	case <-joined:
 		c.drain(old)
@@ -23,15 +23,15 @@ func (c *cluster) roll(old *component) {
 	}
 }
 
-// drain ends the process of a component as SIGTERM does.
-func (c *cluster) drain(x *component) {
+// drain ends the process of a worker as SIGTERM does.
+func (c *cluster) drain(x *worker) {
 	failures := c.failuresSoFar()
 	x.closesLate = c.draw(3) > 0
 	isCalm := func() bool { return c.busy.Load() == 1 && c.failuresSoFar() == failures && c.w.p.Shards <= 1 }
 	if err := c.w.drainWatched(x, isCalm); err != nil {
 		c.w.cutOffInCluster()
 	}
-	if x.process.role == keeper.Yes && isCalm() && !x.gone.Load() && x.Session().Number() != x.session {
+	if x.process.role == leader.Yes && isCalm() && !x.gone.Load() && x.Session().Number() != x.session {
 		c.w.fail("a drain: %s has lost its session when its process handed the engine over", x.name)
 	}
 	c.w.isGone(x)
@@ -45,14 +45,14 @@ func (c *cluster) failuresSoFar() int {
 	return c.w.res.Failures
 }
 
-// rollKeeper moves the component of a slot into the process of a keeper, lets it work there for a moment, and replaces it again.
-func (c *cluster) rollKeeper(k *process) {
-	old, eng := c.w.living(c.draw(len(c.w.p.Components))), k.joined.Load()
+// rollLeader moves the worker of a slot into the process of a leader, lets it work there for a moment, and replaces it again.
+func (c *cluster) rollLeader(k *process) {
+	old, eng := c.w.living(c.draw(len(c.w.p.Workers))), k.joined.Load()
 	if old == nil || old.drains.Load() || eng == nil || k.hosts.Swap(true) {
 		return
 	}
 	guest, err := c.w.life.joinAt(k.life, *eng, old.slot, k)
-	if err != nil { // the keeper has failed meanwhile
+	if err != nil { // the leader has failed meanwhile
 		return
 	}
 	c.owned.Go(func() {

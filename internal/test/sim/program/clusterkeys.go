@@ -53,7 +53,7 @@ func (s *servers) rotate(ctx context.Context) {
 	}
 }
 
-// checkSecrecy looks for the keeper's secret in the log and on the shelf. It must be there exactly if the servers are not encrypted.
+// checkSecrecy looks for the leader's secret in the log and on the shelf. It must be there exactly if the servers are not encrypted.
 func (w *world) checkSecrecy(ctx context.Context) error {
 	for shard, s := range w.servers {
 		stored, err := s.dump(ctx)

@@ -11,7 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 )
 
-// Shelf implements keeper.System.
+// Shelf implements leader.System.
 func (p place) Shelf(context.Context) (shelf.Shelf, error) {
 	return &mortalShelf{Shelf: p.servers[p.shard].shelf.Open(), p: p.process}, nil
 }

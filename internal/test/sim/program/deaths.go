@@ -16,7 +16,7 @@ func (w *world) checkDeaths() error {
 	}
 	w.mu.Unlock()
 	for _, r := range progressed {
-		if in, err := w.life.checker.Operator().Invocation(context.Background(), r.try.ID()); err == nil && in.Lost > 0 && r.counts() {
+		if in, err := w.life.checker.Operator().Invocation(context.Background(), r.attempt.ID()); err == nil && in.Lost > 0 && r.counts() {
 			return fmt.Errorf("%s has made progress, and %d deaths count against it", r.text(), in.Lost)
 		}
 	}

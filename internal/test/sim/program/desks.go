@@ -36,21 +36,21 @@ const (
 type desk struct {
 	*rand.Rand // of the present round
 	w          *world
-	try        *dispatch.Attempt
+	attempt    *dispatch.Attempt
 	release    int
 	seed       uint64 // is the input of the run, and decides what the run does
 }
 
 // runDesk is the code of the desks and of their parcels.
-func (w *world) runDesk(try *dispatch.Attempt, release int) dispatch.Result {
-	if try.Self().Type == parcelType {
-		return w.runParcel(try)
+func (w *world) runDesk(attempt *dispatch.Attempt, release int) dispatch.Result {
+	if attempt.Self().Type == parcelType {
+		return w.runParcel(attempt)
 	}
-	if strings.HasPrefix(try.Self().ID, withdrawnDesk) && !try.Rehearsed() {
-		w.fail("events: the code of %v has begun, although a cancel has waited for it", try.Self())
+	if strings.HasPrefix(attempt.Self().ID, withdrawnDesk) && !attempt.Rehearsed() {
+		w.fail("events: the code of %v has begun, although a cancel has waited for it", attempt.Self())
 	}
-	seed, _ := strconv.ParseUint(string(try.Request().Payload), 10, 64)
-	d := &desk{w: w, try: try, release: release, seed: seed}
+	seed, _ := strconv.ParseUint(string(attempt.Request().Payload), 10, 64)
+	d := &desk{w: w, attempt: attempt, release: release, seed: seed}
 	switch err := d.withParcel(d.rounds); {
 	case errors.Is(err, errRefused):
 		return failed(scriptFails)
@@ -59,7 +59,7 @@ func (w *world) runDesk(try *dispatch.Attempt, release int) dispatch.Result {
 		res.Retry.Unasked = true
 		return res
 	case err == nil && seed%4 == 3:
-		return dispatch.Result{Tail: &dispatch.Tail{To: try.Self(), Method: engine.WorkflowMethod, Payload: fmt.Append(nil, seed+1)}}
+		return dispatch.Result{Tail: &dispatch.Tail{To: attempt.Self(), Method: engine.WorkflowMethod, Payload: fmt.Append(nil, seed+1)}}
 	}
 	return dispatch.Result{}
 }
@@ -72,7 +72,7 @@ func (d *desk) rounds() (err error) {
 			panic(scripted("the bug of a desk"))
 		}
 		if greets && d.hasGreeting() {
-			err = d.act(d.try, stepGreet, fmt.Sprint(round), dispatch.RepeatStep, func(string) error { return nil })
+			err = d.act(d.attempt, stepGreet, fmt.Sprint(round), dispatch.RepeatStep, func(string) error { return nil })
 		}
 		if err == nil {
 			err = d.serve()
@@ -81,7 +81,7 @@ func (d *desk) rounds() (err error) {
 			err = d.sleep(stepWork, d.seconds(4))
 		}
 		if audits && d.w.p.DeskRepairs && err == nil {
-			err = d.act(d.try, stepAudit, fmt.Sprint(round), dispatch.RepeatStep, func(string) error { return d.w.audit(d.seed, round) })
+			err = d.act(d.attempt, stepAudit, fmt.Sprint(round), dispatch.RepeatStep, func(string) error { return d.w.audit(d.seed, round) })
 		}
 	}
 	return err
@@ -89,7 +89,7 @@ func (d *desk) rounds() (err error) {
 
 // hasGreeting is true under the releases after the first one.
 func (d *desk) hasGreeting() bool {
-	return d.release > 0 && d.try.Run().Patched(stepGreet, "")
+	return d.release > 0 && d.attempt.Run().Patched(stepGreet, "")
 }
 
 // serve waits for events for some time, serves them, and mostly replies to them.
@@ -100,13 +100,13 @@ func (d *desk) serve() error {
 	}
 	wait := &dispatch.Join{All: true, Parts: []*dispatch.Question{q}}
 	if d.IntN(3) == 0 {
-		timer, err := d.try.Run().Sleep(d.try, stepPatience, time.Now().Add(d.seconds(4)))
+		timer, err := d.attempt.Run().Sleep(d.attempt, stepPatience, time.Now().Add(d.seconds(4)))
 		if err != nil {
 			return err
 		}
 		wait = &dispatch.Join{Parts: []*dispatch.Question{q, timer}}
 	}
-	answers, first, err := d.try.Run().Await(d.try, wait)
+	answers, first, err := d.attempt.Run().Await(d.attempt, wait)
 	if err != nil || first != 0 || answers[0].Failure != nil {
 		return err
 	}
@@ -115,7 +115,7 @@ func (d *desk) serve() error {
 		events = append(events, string(a.Value))
 	}
 	d.w.deskReceives(events)
-	err = d.act(dispatch.Shield(d.try), stepServe, strings.Join(events, " "), dispatch.CallbackStep, func(key string) error {
+	err = d.act(dispatch.Shield(d.attempt), stepServe, strings.Join(events, " "), dispatch.CallbackStep, func(key string) error {
 		d.w.deskServes(key, events)
 		return nil
 	})
@@ -129,15 +129,15 @@ func (d *desk) serve() error {
 func (d *desk) ask() (*dispatch.Question, error) {
 	single, within := d.IntN(2) == 0, d.seconds(12)
 	batch := engine.Batch{Most: 1 + d.IntN(4), Quiet: time.Duration(d.IntN(2)) * d.seconds(3), Longest: time.Duration(d.IntN(2)) * d.seconds(6)}
-	if single && (d.release == 0 || !d.try.Run().Patched("batches", "")) {
-		return d.try.Ask(d.try, deskEvent, nil, nil, within)
+	if single && (d.release == 0 || !d.attempt.Run().Patched("batches", "")) {
+		return d.attempt.Ask(d.attempt, deskEvent, nil, nil, within)
 	}
-	return d.try.AskBatch(d.try, deskEvent, nil, nil, within, batch)
+	return d.attempt.AskBatch(d.attempt, deskEvent, nil, nil, within, batch)
 }
 
-// act runs an action with one try. An error of its code is a refusal, for which act returns errRefused.
+// act runs an action with one attempt. An error of its code is a refusal, for which act returns errRefused.
 func (d *desk) act(ctx context.Context, name, input string, declared dispatch.Declaration, code func(key string) error) error {
-	action, err := d.try.NewAction(name, []byte(input), nil)
+	action, err := d.attempt.NewAction(name, []byte(input), nil)
 	if err != nil {
 		return err
 	}
@@ -161,11 +161,11 @@ func (d *desk) act(ctx context.Context, name, input string, declared dispatch.De
 }
 
 func (d *desk) sleep(name string, span time.Duration) error {
-	q, err := d.try.Run().Sleep(d.try, name, time.Now().Add(span))
+	q, err := d.attempt.Run().Sleep(d.attempt, name, time.Now().Add(span))
 	if err != nil {
 		return err
 	}
-	_, err = q.Wait(d.try)
+	_, err = q.Wait(d.attempt)
 	return err
 }
 

@@ -29,7 +29,7 @@ func (a *asking) sendNotes() bool {
 		run, waits := engine.Actor{Type: digestType, ID: []string{"a", "b"}[r.IntN(5)/4]}, r.IntN(3) == 0
 		if r.IntN(6) == 0 {
 			a.w.withdraws(run, func() bool {
-				alive = a.insist(func(ctx context.Context, c *dispatch.Component) error {
+				alive = a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 					_, err := dispatch.CancelActor(ctx, c, run, "unsubscribed", waits)
 					return err
 				})
@@ -87,7 +87,7 @@ type digestOperator struct {
 func (a *asking) attend() bool {
 	o := &digestOperator{Rand: rand.New(rand.NewPCG(a.w.p.Seed, 0xa77e)), w: a.w}
 	for quiet, began := 0, time.Now(); quiet < 2; { // a run may end, and return a note, between two looks
-		if !a.w.delay(attendEvery) || !a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		if !a.w.delay(attendEvery) || !a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			busy, err := o.lookAround(ctx, c.Session())
 			if quiet++; busy || err != nil {
 				quiet = 0
@@ -100,7 +100,7 @@ func (a *asking) attend() bool {
 			a.w.fail("digests: they do not end: %s", a.w.life.pending())
 		}
 	}
-	return a.insist(func(context.Context, *dispatch.Component) error { return nil }) // a look may have waited for the sweep, and only a point wakes the schedule
+	return a.insist(func(context.Context, *dispatch.Worker) error { return nil }) // a look may have waited for the sweep, and only a point wakes the schedule
 }
 
 // lookAround acts on the invocations that need it, and reports whether a digest has work, or may get some.

@@ -42,17 +42,17 @@ func isOfDigests(actorType string) bool { return strings.HasPrefix(actorType, di
 // digest is an attempt of a digest, of its child, or of one of their undos.
 type digest struct {
 	*desk
-	counts func() bool // reports whether its component is alive
+	counts func() bool // reports whether its worker is alive
 	name   string      // is the id of the digest, and the name of its lock
 }
 
 // runDigest is the code of all four types. The input of a run is the name of its lock, and a seed.
-func (w *world) runDigest(try *dispatch.Attempt, counts func() bool) dispatch.Result {
-	name, input, _ := strings.Cut(string(try.Request().Payload), " ")
+func (w *world) runDigest(attempt *dispatch.Attempt, counts func() bool) dispatch.Result {
+	name, input, _ := strings.Cut(string(attempt.Request().Payload), " ")
 	seed, _ := strconv.ParseUint(input, 10, 64)
-	d := &digest{desk: &desk{Rand: rand.New(rand.NewPCG(seed, 0)), w: w, try: try, seed: seed}, counts: counts, name: name}
+	d := &digest{desk: &desk{Rand: rand.New(rand.NewPCG(seed, 0)), w: w, attempt: attempt, seed: seed}, counts: counts, name: name}
 	var err error
-	switch try.Self().Type {
+	switch attempt.Self().Type {
 	case digestUndoType:
 		err = d.undo(input)
 	case digestChildType:
@@ -71,8 +71,8 @@ func (w *world) runDigest(try *dispatch.Attempt, counts func() bool) dispatch.Re
 		res := again(-1)
 		res.Retry.Unasked = true
 		return res
-	case try.Self().Type == digestType && seed%5 == 4:
-		return dispatch.Result{Tail: &dispatch.Tail{To: try.Self(), Method: engine.WorkflowMethod, Payload: fmt.Append(nil, name, " ", seed+1)}}
+	case attempt.Self().Type == digestType && seed%5 == 4:
+		return dispatch.Result{Tail: &dispatch.Tail{To: attempt.Self(), Method: engine.WorkflowMethod, Payload: fmt.Append(nil, name, " ", seed+1)}}
 	}
 	return dispatch.Result{}
 }
@@ -85,7 +85,7 @@ func (d *digest) mailNotes() error {
 		return err
 	}
 	audit := func() error {
-		return d.act(d.try, stepAudit, "", dispatch.RepeatStep, func(string) error { return d.w.audit(d.seed, 0) })
+		return d.act(d.attempt, stepAudit, "", dispatch.RepeatStep, func(string) error { return d.w.audit(d.seed, 0) })
 	}
 	if auditsAt == 0 {
 		err = audit()
@@ -100,32 +100,32 @@ func (d *digest) mailNotes() error {
 		err = audit()
 	}
 	if err == nil {
-		err = d.act(d.try, stepMail, strings.Join(notes, " "), dispatch.KeepStep, func(key string) error {
+		err = d.act(d.attempt, stepMail, strings.Join(notes, " "), dispatch.KeepStep, func(key string) error {
 			d.w.mails(d, key, notes)
 			return nil
 		})
 	}
 	if err == nil && drops {
-		err = d.try.Run().DropUndos()
+		err = d.attempt.Run().DropUndos()
 	}
 	return err
 }
 
 // receive returns nil if no note comes in time.
 func (d *digest) receive() (notes []string, _ error) {
-	q, err := d.try.AskBatch(d.try, digestNote, nil, nil, d.seconds(8), engine.Batch{Most: 1 + d.IntN(2)})
+	q, err := d.attempt.AskBatch(d.attempt, digestNote, nil, nil, d.seconds(8), engine.Batch{Most: 1 + d.IntN(2)})
 	if err != nil {
 		return nil, err
 	}
-	o, err := q.Wait(d.try)
+	o, err := q.Wait(d.attempt)
 	if err != nil || o.Failure != nil {
 		return nil, err
 	}
 	for _, a := range eventsIn(q, engine.Answered{Outcome: *o}) {
 		notes = append(notes, string(a.Value))
 	}
-	if !d.try.Rehearsed() {
-		d.w.receivesNotes(d.try.Request(), notes)
+	if !d.attempt.Rehearsed() {
+		d.w.receivesNotes(d.attempt.Request(), notes)
 	}
 	return notes, nil
 }
@@ -133,11 +133,11 @@ func (d *digest) receive() (notes []string, _ error) {
 // delegate waits for a child, which takes the same lock.
 func (d *digest) delegate() error {
 	child := engine.Actor{Type: digestChildType, ID: fmt.Sprint(d.name, d.seed)}
-	q, err := d.try.Delegate(d.try, stepChild, dispatch.Call{To: child, Method: engine.WorkflowMethod, Payload: fmt.Append(nil, d.name, " ", d.Uint32())})
+	q, err := d.attempt.Delegate(d.attempt, stepChild, dispatch.Call{To: child, Method: engine.WorkflowMethod, Payload: fmt.Append(nil, d.name, " ", d.Uint32())})
 	if err != nil {
 		return err
 	}
-	o, err := q.Wait(d.try)
+	o, err := q.Wait(d.attempt)
 	if err == nil && o.Failure != nil {
 		return errRefused
 	}
@@ -154,7 +154,7 @@ func (d *digest) underLock() error {
 	if err == nil && works {
 		err = d.sleep(stepWork, span)
 	}
-	if err == nil && hasBug && !d.try.Rehearsed() && d.w.audit(d.seed, 1) != nil {
+	if err == nil && hasBug && !d.attempt.Rehearsed() && d.w.audit(d.seed, 1) != nil {
 		panic(scripted("the bug of a digest"))
 	}
 	if err == nil && exports {
@@ -166,9 +166,9 @@ func (d *digest) underLock() error {
 // withUndo runs an action that has an undo function. Its code records the outcome.
 func (d *digest) withUndo(name string, finally bool, code func(*dispatch.Action) error) error {
 	undo := &dispatch.Call{To: engine.Actor{Type: digestUndoType}, Method: engine.UndoMethod, Finally: finally}
-	action, err := d.try.NewAction(name, []byte(d.name+" "+name), undo)
+	action, err := d.attempt.NewAction(name, []byte(d.name+" "+name), undo)
 	if err == nil {
-		err = action.Begin(d.try)
+		err = action.Begin(d.attempt)
 	}
 	if err != nil || action.Kept != nil {
 		return err
@@ -180,7 +180,7 @@ func (d *digest) withUndo(name string, finally bool, code func(*dispatch.Action)
 // export submits a job unless it has one, commits the job's id, and polls the job until it is done. The error for a
 // lost job parks some runs.
 func (d *digest) export(action *dispatch.Action) error {
-	ctx, cancel := context.WithCancel(d.try)
+	ctx, cancel := context.WithCancel(d.attempt)
 	defer cancel()
 	action.OnCancel(cancel)
 	for {
@@ -201,9 +201,9 @@ func (d *digest) export(action *dispatch.Action) error {
 		case err != nil:
 		case errors.Is(answer, errJobIsLost) && d.seed%2 == 0:
 			action.Backoff.Attempts = 1
-			_, err = action.Failed(d.try, fate.Ending{Kind: fate.Unknown}, f)
+			_, err = action.Failed(d.attempt, fate.Ending{Kind: fate.Unknown}, f)
 		default:
-			err = action.Again(d.try, f, time.Second+time.Duration(d.seed%1000)*time.Microsecond)
+			err = action.Again(d.attempt, f, time.Second+time.Duration(d.seed%1000)*time.Microsecond)
 		}
 		if err != nil {
 			return err
@@ -213,10 +213,10 @@ func (d *digest) export(action *dispatch.Action) error {
 
 // undo frees the lock, or stops the job. It takes up to six seconds, and some undos are refused once.
 func (d *digest) undo(step string) error {
-	u := d.try.Request().Undo
+	u := d.attempt.Request().Undo
 	luck := uint64(crc32.ChecksumIEEE([]byte(u.Of.String())))
-	return d.act(d.try, "undo", "", dispatch.Undeclared, func(string) error {
-		if d.w.linger(d.try, time.Duration(1+luck%6_000_000)*time.Microsecond) != nil {
+	return d.act(d.attempt, "undo", "", dispatch.Undeclared, func(string) error {
+		if d.w.linger(d.attempt, time.Duration(1+luck%6_000_000)*time.Microsecond) != nil {
 			return errNoAnswer // the attempt has ended, so nothing is recorded
 		}
 		if luck%7 == 0 && d.w.audit(luck, 2) != nil {

@@ -48,7 +48,7 @@ func TestRareNextRuns(t *testing.T) {
 func randomNextRuns(seed uint64) *program.Program {
 	switch seed % 10 {
 	case 0:
-		return program.WithDigests(program.RandomKeepers(seed))
+		return program.WithDigests(program.RandomLeaders(seed))
 	case 1:
 		return program.WithDigests(program.Random(seed))
 	case 2:

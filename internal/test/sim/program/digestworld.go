@@ -16,7 +16,7 @@ import (
 // This file has what the digests act on, and their checks. Each violation begins with "digests:".
 //
 //   - A lock has one holder, and is free at the end. Only its holder works.
-//   - No job runs at the end whose id was committed, and a try finds that id unless an operator has cleared it.
+//   - No job runs at the end whose id was committed, and an attempt finds that id unless an operator has cleared it.
 //   - Each acknowledged note is mailed once, is in a report, or was received by a run that is canceled or can still be redone.
 //   - No run that starts after a cancel receives a note from before that cancel.
 
@@ -97,15 +97,15 @@ func (w *world) takesLock(d *digest, key string) {
 	switch holder := x.holders[d.name]; {
 	case x.closed[key], holder == key:
 	case holder != "":
-		w.fail("digests: %v takes the lock %s, which the key %s still holds", d.try.Self(), d.name, holder)
+		w.fail("digests: %v takes the lock %s, which the key %s still holds", d.attempt.Self(), d.name, holder)
 	default:
-		w.note("%v takes the lock %s with the key %s", d.try.Self(), d.name, key)
+		w.note("%v takes the lock %s with the key %s", d.attempt.Self(), d.name, key)
 		x.holders[d.name] = key
 		w.res.DigestLocks++
 	}
 }
 
-// freesLock closes a key, so that a late try takes no lock.
+// freesLock closes a key, so that a late attempt takes no lock.
 func (w *world) freesLock(name, key string) {
 	x := w.digests
 	x.Lock()
@@ -120,9 +120,9 @@ func (w *world) mails(d *digest, key string, notes []string) {
 	x := w.digests
 	x.Lock()
 	defer x.Unlock()
-	w.note("%v mails %v with the key %s", d.try.Self(), notes, key)
+	w.note("%v mails %v with the key %s", d.attempt.Self(), notes, key)
 	if x.holders[d.name] == "" && d.counts() {
-		w.fail("digests: %v mails without its lock", d.try.Self())
+		w.fail("digests: %v mails without its lock", d.attempt.Self())
 	}
 	for _, value := range notes {
 		if n := x.notes[value]; n.mailKey == "" {
@@ -144,9 +144,9 @@ func (w *world) submitsJob(d *digest, key string) string {
 	}
 	if luck := crc32.ChecksumIEEE([]byte(id)); x.jobs[id] == nil {
 		x.jobs[id] = &job{key: key, polls: 2 + int(luck%4), lost: id == key && luck%3 == 0}
-		w.note("%v submits the job %s: %+v", d.try.Self(), id, *x.jobs[id])
+		w.note("%v submits the job %s: %+v", d.attempt.Self(), id, *x.jobs[id])
 	} else if x.jobs[id].committed && d.counts() {
-		w.fail("digests: %v does not find the job %s, which it has committed", d.try.Self(), id)
+		w.fail("digests: %v does not find the job %s, which it has committed", d.attempt.Self(), id)
 	}
 	if id != key {
 		w.res.Clears++

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/test/sim/program"
 )
 
-// TestDrains replaces components while programs of all kinds run. It takes the flags of TestPrograms.
+// TestDrains replaces workers while programs of all kinds run. It takes the flags of TestPrograms.
 func TestDrains(t *testing.T) {
 	n := *programs / 3
 	if testing.Short() {
@@ -40,17 +40,17 @@ func TestDrainsAtEveryPoint(t *testing.T) {
 	}
 }
 
-// TestDrainsOfKeepers replaces processes, the keeper's among them, while keepers fail. It takes the flags of TestKeepers, and runs a quarter
+// TestDrainsOfLeaders replaces processes, the leader's among them, while leaders fail. It takes the flags of TestLeaders, and runs a quarter
 // as many programs.
-func TestDrainsOfKeepers(t *testing.T) {
+func TestDrainsOfLeaders(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
 	c := runAll(t, max(*clusters/4, 1), func(seed uint64) *program.Program {
-		p := program.WithEvents(program.RandomWorkflowKeepers(seed))
+		p := program.WithEvents(program.RandomWorkflowLeaders(seed))
 		switch seed % 4 {
 		case 0:
-			p = program.RandomKeepers(seed + 1)
+			p = program.RandomLeaders(seed + 1)
 		case 1:
 			p = program.WithShards(p, 3)
 		case 2:

@@ -77,7 +77,7 @@ func WithReleases(p *Program) *Program {
 	p.SideBySide = p.Versions == ByBuild && r.IntN(4) > 0
 	reads := r.IntN(4) > 0 // without such steps, dry passes get further
 	workflow := slices.IndexFunc(p.Types, func(t Type) bool { return t.Workflow })
-	p.Components = append(p.Components, []int{workflow})
+	p.Workers = append(p.Workers, []int{workflow})
 	for n := range p.Scripts {
 		if p.inWorkflow(n) {
 			p.addStretches(n, r, reads)

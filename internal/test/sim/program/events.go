@@ -87,7 +87,7 @@ func (w *world) answer(op engine.Operator, q *engine.Ask, value string) error {
 }
 
 // tell makes the tell of a client.
-func (a *asking) tell(ctx context.Context, c *dispatch.Component, call dispatch.Call) (engine.ID, error) {
+func (a *asking) tell(ctx context.Context, c *dispatch.Worker, call dispatch.Call) (engine.ID, error) {
 	if !a.Offers {
 		return c.Tell(ctx, call)
 	}

@@ -16,7 +16,7 @@ func TestDesks(t *testing.T) {
 	}
 	c := runAll(t, *programs/6, func(seed uint64) *program.Program {
 		if seed%10 == 0 {
-			return program.WithDesks(program.RandomKeepers(seed))
+			return program.WithDesks(program.RandomLeaders(seed))
 		}
 		return program.WithDesks(program.Random(seed))
 	}, program.Record)

@@ -34,7 +34,7 @@ var exemptions = []Exemption{
 	redonePastKept, redoneReport, refusedRepetition, lostEarlyBegin, untracedRestore,
 }
 
-// exemptedSubject is an invocation, a step or a component that has needed an exemption.
+// exemptedSubject is an invocation, a step or a worker that has needed an exemption.
 type exemptedSubject struct {
 	Exemption
 	id string

@@ -31,7 +31,7 @@ func WithFees(p *Program) *Program {
 // WithQuickReleases lets a program without a bank meet three releases in its first minute, and returns the program. Each build then comes once more.
 func WithQuickReleases(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0xfee5))
-	p.Walk, p.Versions, p.SideBySide = []int{0, 1 + r.IntN(builds-1), r.IntN(builds), r.IntN(builds)}, ByBuild, len(p.Components) > 1
+	p.Walk, p.Versions, p.SideBySide = []int{0, 1 + r.IntN(builds-1), r.IntN(builds), r.IntN(builds)}, ByBuild, len(p.Workers) > 1
 	for range p.Walk[1:] {
 		p.Moments = append(p.Moments, Moment{At: someSeconds(r, 60), Trouble: Deploy})
 	}
@@ -51,7 +51,7 @@ func (a *asking) chargeFees() bool {
 		}
 	}
 	for quiet, began := 0, time.Now(); quiet < 2; quiet++ {
-		if !a.w.delay(10*time.Second) || !a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		if !a.w.delay(10*time.Second) || !a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			busy, err := a.attendToFees(ctx, c)
 			if busy {
 				quiet = -1
@@ -64,12 +64,12 @@ func (a *asking) chargeFees() bool {
 			a.w.fail("fees: they do not end: %s", a.w.life.pending())
 		}
 	}
-	return a.insist(func(context.Context, *dispatch.Component) error { return nil }) // only a point wakes the schedule
+	return a.insist(func(context.Context, *dispatch.Worker) error { return nil }) // only a point wakes the schedule
 }
 
 func (a *asking) chargeFee(f *fee) bool {
 	var earlier dispatch.Started
-	awaitEarlier := func(ctx context.Context, c *dispatch.Component) error {
+	awaitEarlier := func(ctx context.Context, c *dispatch.Worker) error {
 		o, err := c.AwaitRun(ctx, earlier.ID, earlier.Token)
 		if err == nil && len(o.Value) > 0 {
 			a.w.fail("fees: the handle of the earlier run gives the result of %v", f)
@@ -79,18 +79,18 @@ func (a *asking) chargeFee(f *fee) bool {
 		}
 		return err
 	}
-	send := func(ctx context.Context, c *dispatch.Component) error { return a.sendFee(ctx, c, f) }
+	send := func(ctx context.Context, c *dispatch.Worker) error { return a.sendFee(ctx, c, f) }
 	if !f.hasEarlierRun {
 		return a.insist(send)
 	}
-	return a.insist(func(ctx context.Context, c *dispatch.Component) (err error) {
+	return a.insist(func(ctx context.Context, c *dispatch.Worker) (err error) {
 		earlier, err = c.Start(ctx, dispatch.Call{To: f.start().To, Method: engine.WorkflowMethod})
 		return err
 	}) && a.insist(awaitEarlier) && a.insist(send) && a.w.delay(time.Second) && a.insist(awaitEarlier)
 }
 
 // sendFee makes the start of a fee, or starts its starter.
-func (a *asking) sendFee(ctx context.Context, c *dispatch.Component, f *fee) error {
+func (a *asking) sendFee(ctx context.Context, c *dispatch.Worker, f *fee) error {
 	ctx, call := dispatch.WithLabels(ctx, engine.Labels("").With(feeLabel, string(f.input()))), f.start()
 	switch f.kind {
 	case byClient, byClientAgain:
@@ -110,7 +110,7 @@ func (a *asking) sendFee(ctx context.Context, c *dispatch.Component, f *fee) err
 }
 
 // attendToFees resumes the fees with a bug, and removes the schedules that have fired. It reports whether a fee or a starter is open.
-func (a *asking) attendToFees(ctx context.Context, c *dispatch.Component) (busy bool, _ error) {
+func (a *asking) attendToFees(ctx context.Context, c *dispatch.Worker) (busy bool, _ error) {
 	op := c.Session().Operator()
 	var open []engine.Info
 	for in, err := range op.Invocations(ctx, engine.Query{}) {

@@ -57,13 +57,13 @@ type feeAttempt struct {
 }
 
 // runFee is the code of all three types. Each input is the number of a fee, and is empty for the earlier run with its id.
-func (w *world) runFee(try *dispatch.Attempt, build int) dispatch.Result {
-	number, err := strconv.Atoi(string(try.Request().Payload))
+func (w *world) runFee(attempt *dispatch.Attempt, build int) dispatch.Result {
+	number, err := strconv.Atoi(string(attempt.Request().Payload))
 	if err != nil {
 		return dispatch.Result{}
 	}
-	a := feeAttempt{&desk{w: w, try: try, release: build}, w.fees.find(number)}
-	if try.Self().Type == feeType {
+	a := feeAttempt{&desk{w: w, attempt: attempt, release: build}, w.fees.find(number)}
+	if attempt.Self().Type == feeType {
 		err = a.book()
 	} else {
 		err = a.startFee()
@@ -80,7 +80,7 @@ func (w *world) runFee(try *dispatch.Attempt, build int) dispatch.Result {
 }
 
 func (a feeAttempt) book() error {
-	run, fits := a.try.Run(), a.w.fees.fits(a.fee, a.release)
+	run, fits := a.attempt.Run(), a.w.fees.fits(a.fee, a.release)
 	if fits {
 		run.Decoded(nil, nil, false)
 	} else {
@@ -89,18 +89,18 @@ func (a feeAttempt) book() error {
 	if err := a.sleep(stepWork, a.takes); err != nil {
 		return err
 	}
-	if !a.try.Rehearsed() && a.w.fees.meetsBug(a.fee) {
+	if !a.attempt.Rehearsed() && a.w.fees.meetsBug(a.fee) {
 		return errBugOfFee
 	}
-	return a.act(a.try, "book", "", dispatch.KeepStep, func(key string) error {
-		a.w.booksFee(a.fee, key, fits, a.try.Request())
+	return a.act(a.attempt, "book", "", dispatch.KeepStep, func(key string) error {
+		a.w.booksFee(a.fee, key, fits, a.attempt.Request())
 		return nil
 	})
 }
 
 func (a feeAttempt) startFee() error {
 	call := a.start()
-	if !a.try.Rehearsed() {
+	if !a.attempt.Rehearsed() {
 		a.w.fees.sends(a.fee, a.release)
 	}
 	switch a.kind {
@@ -109,17 +109,17 @@ func (a feeAttempt) startFee() error {
 		if a.kind == byFiring {
 			r.Every, r.Overlap = never, engine.OverlapSkip
 		}
-		return a.try.Remind(a.try, engine.ReminderChange{Reminder: r})
+		return a.attempt.Remind(a.attempt, engine.ReminderChange{Reminder: r})
 	case byParent:
 		call.Key = ""
-		child, err := a.try.Delegate(a.try, stepChild, call)
+		child, err := a.attempt.Delegate(a.attempt, stepChild, call)
 		if err != nil {
 			return err
 		}
 		return a.expect(string(a.input()), child.Wait)
 	}
 	call.AtOnce = a.kind == byMethod && a.number%2 == 0 // each retry then repeats the start
-	id, err := a.try.Tell(a.try, call)
+	id, err := a.attempt.Tell(a.attempt, call)
 	switch {
 	case err != nil:
 		return err
@@ -134,10 +134,10 @@ func (a feeAttempt) awaitInMethod(id engine.ID) error {
 	if a.hasEarlierRun || a.number%3 == 0 {
 		return nil
 	}
-	if err := a.try.SendHeldStart(id); err != nil {
+	if err := a.attempt.SendHeldStart(id); err != nil {
 		return err
 	}
-	o, err := a.try.Component().Await(a.try, id)
+	o, err := a.attempt.Worker().Await(a.attempt, id)
 	isParked := err == nil && o.Failure != nil && o.Failure.Is(engine.ErrParked)
 	switch {
 	case errors.Is(err, engine.ErrNotFound):
@@ -150,7 +150,7 @@ func (a feeAttempt) awaitInMethod(id engine.ID) error {
 
 // followStart asks about a start, perhaps after the time of its report, and waits for its result.
 func (a feeAttempt) followStart(id engine.ID) error {
-	run := a.try.Run()
+	run := a.attempt.Run()
 	start := run.LastStart(id)
 	err := a.sleep(stepWork, a.asksAfter)
 	if err == nil && a.asks {
@@ -170,8 +170,8 @@ func (a feeAttempt) followStart(id engine.ID) error {
 }
 
 func (a feeAttempt) expect(want string, wait func(context.Context) (*engine.Outcome, error)) error {
-	o, err := wait(a.try)
-	if err == nil && !a.try.Rehearsed() && (o.Failure != nil || string(o.Value) != want) {
+	o, err := wait(a.attempt)
+	if err == nil && !a.attempt.Rehearsed() && (o.Failure != nil || string(o.Value) != want) {
 		a.w.fail("fees: the starter of %v gets %q, %v; want %s", a.fee, o.Value, o.Failure, want)
 	}
 	return err

@@ -38,7 +38,7 @@ func randomFees(seed uint64) *program.Program {
 	p := program.RandomDigests(seed)
 	switch seed % 4 {
 	case 0:
-		return program.WithFees(program.WithShards(program.RandomKeepers(seed), 3))
+		return program.WithFees(program.WithShards(program.RandomLeaders(seed), 3))
 	case 1:
 		p = program.Random(seed)
 	case 2:

@@ -60,14 +60,14 @@ func (r *run) undoFunction(finally bool) *dispatch.Call {
 // hold does the act Hold.
 func (r *run) hold(index int, a Act) *dispatch.Result {
 	name := fmt.Sprintf("hold%d.%d", r.stamp.Script, index)
-	action, err := r.try.NewAction(name, []byte(holdInput+r.counted(name)), r.undoFunction(true))
+	action, err := r.attempt.NewAction(name, []byte(holdInput+r.counted(name)), r.undoFunction(true))
 	if err == nil {
 		err = action.Begin(r.scope(a))
 	}
 	if err == nil && action.Kept == nil {
-		r.w.tryBegins(r, action, a)
+		r.w.actionAttemptBegins(r, action, a)
 		r.w.takeHold(r, action.Key(), holdInput+r.counted(name))
-		if err = r.inst.c.pass(r.try); err == nil {
+		if err = r.inst.c.pass(r.attempt); err == nil {
 			err = action.End(&engine.Outcome{Value: []byte(action.Key())})
 		}
 		action.Close()
@@ -98,7 +98,7 @@ func (w *world) takeHold(r *run, key, input string) {
 	l := &hold{key: key, input: input, by: r.invocation}
 	w.holds[key] = l
 	w.res.Holds++
-	if r.try.Run() != nil && r.counts() {
+	if r.attempt.Run() != nil && r.counts() {
 		for _, outer := range r.held {
 			outer.inside = append(outer.inside, l)
 		}
@@ -107,7 +107,7 @@ func (w *world) takeHold(r *run, key, input string) {
 
 // checkHolds checks that a run which begins an action has the locks of its present round, and none of an earlier round. mu is held.
 func (w *world) checkHolds(r *run) {
-	if r.try.Run() == nil {
+	if r.attempt.Run() == nil {
 		return
 	}
 	for _, l := range r.held {

@@ -19,9 +19,9 @@ func TestGrowth(t *testing.T) {
 		if *seed != 0 {
 			s = *seed
 		}
-		p := program.RandomKeepers(s / 2)
+		p := program.RandomLeaders(s / 2)
 		if s%2 == 1 || *workflows {
-			p = program.WithEvents(program.RandomWorkflowKeepers(s))
+			p = program.WithEvents(program.RandomWorkflowLeaders(s))
 		}
 		r := program.Record(t, program.WithGrowth(p))
 		if restores += r.Restores; r.Err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// An inbox is a busy actor that drops duplicates by a map, so that its component answers some reads of that map from memory. Each id is
-// written both to the map and to a flat cell, by the actor or by an operator. A read of the map must find each id that has such a cell.
+// An inbox is a busy actor that drops duplicates by a map, so that its worker answers some reads of that map from memory. Each id is
+// written both to the map and to a flat durable field, by the actor or by an operator. A read of the map must find each id that has such a field.
 
 // FillInbox is the verb of the client that sends bursts of ids to the inbox, and adds others as an operator.
 const FillInbox Verb = "fill the inbox"
@@ -26,7 +26,7 @@ const (
 
 var inboxActor = engine.Actor{Type: inboxType, ID: "i"}
 
-// WithInbox adds an inbox and its client to a program with Keepers and without a bank, and returns the program.
+// WithInbox adds an inbox and its client to a program with Leaders and without a bank, and returns the program.
 func WithInbox(p *Program) *Program {
 	p.hostEverywhere(Type{Name: inboxType})
 	p.Clients = append(p.Clients, []Request{{Verb: FillInbox}})
@@ -36,12 +36,12 @@ func WithInbox(p *Program) *Program {
 	return p
 }
 
-func markOf(id string) engine.Key { return engine.Key{Cell: cellMarks, Entry: id, InMap: true} }
+func markOf(id string) engine.Key { return engine.Key{Field: fieldMarks, Entry: id, InMap: true} }
 
 // runInbox takes one id.
-func (i *instance) runInbox(try *dispatch.Attempt, id string) dispatch.Result {
+func (i *instance) runInbox(attempt *dispatch.Attempt, id string) dispatch.Result {
 	w, began := i.c.life.w, time.Now()
-	_, isSeen, err := try.Lookup(try, markOf(id))
+	_, isSeen, err := attempt.Lookup(attempt, markOf(id))
 	if err != nil {
 		return again(-1)
 	}
@@ -70,7 +70,7 @@ func (a *asking) fillInbox() bool {
 			ids = append(ids, draw())
 		}
 		edits := r.IntN(3) == 0
-		if !a.insist(func(ctx context.Context, c *dispatch.Component) error { return sendBurst(ctx, c, ids, edits) }) {
+		if !a.insist(func(ctx context.Context, c *dispatch.Worker) error { return sendBurst(ctx, c, ids, edits) }) {
 			return false
 		}
 	}
@@ -78,13 +78,13 @@ func (a *asking) fillInbox() bool {
 }
 
 // sendBurst sends ids side by side. If it edits, an operator adds the last of them before that is sent.
-func sendBurst(ctx context.Context, c *dispatch.Component, ids []string, edits bool) error {
+func sendBurst(ctx context.Context, c *dispatch.Worker, ids []string, edits bool) error {
 	errs := make([]error, len(ids))
 	var calls sync.WaitGroup
 	for n, id := range ids {
 		calls.Go(func() {
 			if edits && n == len(ids)-1 {
-				writes := []engine.Write{{Key: engine.Key{Cell: id}, Value: []byte("1")}, {Key: markOf(id), Value: []byte("1")}}
+				writes := []engine.Write{{Key: engine.Key{Field: id}, Value: []byte("1")}, {Key: markOf(id), Value: []byte("1")}}
 				if errs[n] = c.Session().Operator().Write(ctx, inboxActor, writes); errs[n] != nil {
 					return
 				}

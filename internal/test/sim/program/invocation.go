@@ -27,7 +27,7 @@ type invocation struct {
 
 	began      bool        // code of it has run
 	step       uint32      // the step of its newest attempt
-	lateStep   uint32      // the step that has arrived between a drain and the close of its component
+	lateStep   uint32      // the step that has arrived between a drain and the close of its worker
 	late       bool        // such a step has counted as begun
 	yields     bool        // it may give its actor up, for a retry or since it is parked
 	retries    bool        // its last attempt has asked for another one, which has not begun
@@ -35,13 +35,13 @@ type invocation struct {
 	dropped    bool        // that cancel has found it before its first attempt or between two
 	overruled  bool        // an operator has cancelled it
 	forced     bool        // and by force
-	cut        bool        // a component has failed that held it
+	cut        bool        // a worker has failed that held it
 	returnedAt time.Time   // when its newest attempt has returned an outcome; zero if it has not
 	tails      bool        // the script of that attempt ends with a tail call
 	undone     bool        // the bank has received the undo of this call or delegate
 	parked     bool        // it was given up once
-	doubted    bool        // a try of an action of it has ended without an answer
-	open       []string    // the keys of such tries that have had no answer since
+	doubted    bool        // an attempt of an action of it has ended without an answer
+	open       []string    // the keys of such attempts that have had no answer since
 	failures   map[int]int // counts the failed attempts of each script
 
 	isRun   bool              // of a workflow
@@ -53,8 +53,8 @@ type invocation struct {
 	hasUndo bool              // it is a delegate with an undo
 	repeats []string          // the steps that an operator has chosen to repeat
 
-	build int        // of its newest attempt
-	host  *component // likewise
+	build int     // of its newest attempt
+	host  *worker // likewise
 	edited
 
 	shielded    bool              // it has begun in a scope for clean-up
@@ -156,8 +156,8 @@ func (w *world) earlierRepetition(v *invocation, req *engine.Request) (earlier *
 }
 
 // meet returns the entry of the invocation whose attempt begins. mu is held.
-func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
-	req := try.Request()
+func (w *world) meet(attempt *dispatch.Attempt, script int) *invocation {
+	req := attempt.Request()
 	v := w.place(req)
 	w.noteRenewal(v, req)
 	if v.above != nil && req.Caller == nil && req.Delegation == nil { // it has answered that it is parked, and continues without an operator: see resumeOrSkip
@@ -170,7 +170,7 @@ func (w *world) meet(try *dispatch.Attempt, script int) *invocation {
 		return v
 	}
 	v.deadline = req.Deadline() // a crash may have lost the request that place has seen
-	v.script, v.isRun, v.wasCall = script, try.Run() != nil, v.nested
+	v.script, v.isRun, v.wasCall = script, attempt.Run() != nil, v.nested
 	if earlier := w.earlierRepetition(v, req); earlier != nil { // it continues at the last link of that repetition
 		v.name, v.script, v.sentAt = earlier.name, earlier.script, earlier.sentAt
 		return v

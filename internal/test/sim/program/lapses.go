@@ -68,7 +68,7 @@ func (w *world) runAfterKeep() error {
 func (w *world) tidy() error {
 	return w.alone(func(eng engine.Engine, _ engine.Archive) error {
 		ctx := context.Background()
-		s, err := eng.Join(ctx, engine.Component{Name: "operator"}, nil)
+		s, err := eng.Join(ctx, engine.Worker{Name: "operator"}, nil)
 		if err != nil {
 			return err
 		}
@@ -84,11 +84,11 @@ func (w *world) tidy() error {
 			err = errors.Join(err, op.Skip(ctx, id))
 		}
 		var writes []engine.Write
-		for _, cell := range []string{cellLog, cellCount, cellEarly} {
-			writes = append(writes, engine.Write{Op: engine.Delete, Key: engine.Key{Cell: cell}})
+		for _, field := range []string{fieldLog, fieldCount, fieldEarly} {
+			writes = append(writes, engine.Write{Op: engine.Delete, Key: engine.Key{Field: field}})
 		}
-		for _, cell := range []string{cellMarks, cellJournal} {
-			writes = append(writes, engine.Write{Op: engine.Clear, Key: engine.Key{Cell: cell}})
+		for _, field := range []string{fieldMarks, fieldJournal} {
+			writes = append(writes, engine.Write{Op: engine.Clear, Key: engine.Key{Field: field}})
 		}
 		for _, a := range w.p.Actors {
 			err = errors.Join(err, op.Write(ctx, a, writes))
@@ -100,7 +100,7 @@ func (w *world) tidy() error {
 // passKeep lets the ids of all runs lapse: one by one while an engine is open, or else all at its opening.
 func (w *world) passKeep(open bool) error {
 	var watched time.Duration
-	if open && !w.p.Keepers { // the heartbeats of a keeper would take too long
+	if open && !w.p.Leaders { // the heartbeats of a leader would take too long
 		watched = min(time.Since(w.began), time.Hour)
 	}
 	time.Sleep(engine.DefaultKeep - watched)
@@ -110,7 +110,7 @@ func (w *world) passKeep(open bool) error {
 // sweep keeps an engine open for some time, and then until it has done the work that is due.
 func (w *world) sweep(d time.Duration) error {
 	return w.alone(func(eng engine.Engine, _ engine.Archive) error {
-		s, err := eng.Join(context.Background(), engine.Component{Name: "operator"}, nil)
+		s, err := eng.Join(context.Background(), engine.Worker{Name: "operator"}, nil)
 		if err != nil {
 			return err
 		}

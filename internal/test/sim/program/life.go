@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// life is one life of the process: an engine, and components that have joined.
+// life is one life of the process: an engine, and workers that have joined.
 type life struct {
 	w       *world
 	inner   engine.Engine
@@ -23,13 +23,13 @@ type life struct {
 	gates   *sim.Gates
 	at      func(sim.Point) error // waits at a point
 	checker engine.Session        // looks, and hosts nothing
-	comps   []*component
+	comps   []*worker
 }
 
-// component is one that has joined, for its slot: a row of Program.Components,
+// worker is one that has joined, for its slot: a row of Program.Workers,
 // or behind those a client.
-type component struct {
-	*dispatch.Component
+type worker struct {
+	*dispatch.Worker
 	life       *life
 	name       string
 	slot       int
@@ -37,7 +37,7 @@ type component struct {
 	version    string
 	joinedAt   time.Time
 	session    uint64      // its first
-	process    *process    // nil without Keepers
+	process    *process    // nil without Leaders
 	gone       atomic.Bool // it has died or was declared failed
 	drains     atomic.Bool
 	closesLate bool        // its process has other work between the drain and the close, such as open HTTP requests
@@ -48,34 +48,34 @@ type component struct {
 	fieldReports sync.Map // a *dispatch.FieldReports for each type
 }
 
-// join has a component join for a slot. The caller makes room first.
+// join has a worker join for a slot. The caller makes room first.
 func (l *life) join(slot int) error {
 	l.w.setFull(false)
 	_, err := l.joinAt(context.Background(), l.eng, slot, nil)
 	return err
 }
 
-// joinAt has a component join an engine, from a process of its own unless p is nil.
-func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *process) (*component, error) {
+// joinAt has a worker join an engine, from a process of its own unless p is nil.
+func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *process) (*worker, error) {
 	w := l.w
 	w.mu.Lock()
 	w.names++
 	number := w.names
 	w.hostsChangedAt = time.Now()
 	w.mu.Unlock()
-	c := &component{life: l, slot: slot, process: p, joinedAt: time.Now(), name: fmt.Sprintf("c%d-%d", slot+1, number)}
+	c := &worker{life: l, slot: slot, process: p, joinedAt: time.Now(), name: fmt.Sprintf("c%d-%d", slot+1, number)}
 	var types []*dispatch.Type
 	if p != nil {
 		types = append(types, c.hostProbe())
 	}
-	if slot < len(w.p.Components) {
+	if slot < len(w.p.Workers) {
 		c.build = w.buildOf(slot)
 		c.version = w.versionOf(c.build)
-		for _, t := range w.p.Components[slot] {
+		for _, t := range w.p.Workers[slot] {
 			types = append(types, c.host(w.p.Types[t]))
 		}
 	} else {
-		c.name = fmt.Sprintf("client%d-%d", slot-len(w.p.Components)+1, number)
+		c.name = fmt.Sprintf("client%d-%d", slot-len(w.p.Workers)+1, number)
 		if w.p.ClientsHaveVersion {
 			c.version = w.versionOf(0)
 		}
@@ -94,7 +94,7 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	if err != nil {
 		return nil, err
 	}
-	c.Component = rc
+	c.Worker = rc
 	if err := rc.Join(ctx, eng); err != nil {
 		return nil, fmt.Errorf("join of %s: %w", c.name, err)
 	}
@@ -106,7 +106,7 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	return c, nil
 }
 
-func (c *component) host(t Type) *dispatch.Type {
+func (c *worker) host(t Type) *dispatch.Type {
 	hosted := &dispatch.Type{
 		Name:              t.Name,
 		Methods:           map[string]*dispatch.Method{"run": {Name: "run"}},
@@ -148,13 +148,13 @@ func (c *component) host(t Type) *dispatch.Type {
 	return hosted
 }
 
-// triesOnRelease reports whether a change of the hosts may have ended the wait of a patient action since its last try. The engine does
+// triesOnRelease reports whether a change of the hosts may have ended the wait of a patient action since its last attempt. The engine does
 // that within two rounds of 5 s. world.mu is held.
 func (r *run) triesOnRelease(last time.Time) bool {
 	return !r.typ().Opaque && last.Sub(r.w.hostsChangedAt) < 11*time.Second
 }
 
-// jitter draws the backoffs of a component.
+// jitter draws the backoffs of a worker.
 func jitter(seed uint64, name int) func(time.Duration) time.Duration {
 	var mu sync.Mutex
 	r := rand.New(rand.NewPCG(seed, uint64(name)<<8|2))
@@ -165,8 +165,8 @@ func jitter(seed uint64, name int) func(time.Duration) time.Duration {
 	}
 }
 
-// find gives the component of a session.
-func (l *life) find(session uint64) *component {
+// find gives the worker of a session.
+func (l *life) find(session uint64) *worker {
 	for _, c := range l.comps {
 		if c.Session().Number() == session {
 			return c
@@ -175,9 +175,9 @@ func (l *life) find(session uint64) *component {
 	return nil
 }
 
-// fail declares a component failed. That is a record: it waits for room, which here
+// fail declares a worker failed. That is a record: it waits for room, which here
 // it makes.
-func (l *life) fail(c *component) error {
+func (l *life) fail(c *worker) error {
 	l.w.setFull(false)
 	l.w.cutOff(c)
 	if err := sim.Fail(l.eng, c.Session()); err != nil {
@@ -211,7 +211,7 @@ func (l *life) pending() string {
 		}
 		if !i.Status.Over() && (i.Status != engine.StatusParked || i.GivenUp) {
 			fmt.Fprintf(&b, "\n  %v %v.%s step %d: %s at %q, attempts %d, callees %v, waits for %v: %s",
-				i.Request.ID, i.Request.Actor, i.Request.Method, i.Request.Step, i.Status, i.Component, i.Attempts, i.Callees, i.WaitsFor, i.Why)
+				i.Request.ID, i.Request.Actor, i.Request.Method, i.Request.Step, i.Status, i.Worker, i.Attempts, i.Callees, i.WaitsFor, i.Why)
 		}
 	}
 	return b.String()

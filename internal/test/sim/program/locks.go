@@ -37,7 +37,7 @@ func (r *run) underLock(body func() *dispatch.Result) *dispatch.Result {
 	if !r.script.Locks {
 		return body()
 	}
-	if err := r.turnLock(r.try, "lock", true); err != nil {
+	if err := r.turnLock(r.attempt, "lock", true); err != nil {
 		f, res := r.interrupted(err)
 		if res == nil {
 			res = &dispatch.Result{Failure: f}
@@ -45,10 +45,10 @@ func (r *run) underLock(body func() *dispatch.Result) *dispatch.Result {
 		return res
 	}
 	res := body()
-	if r.try.Check() != nil || r.inst.c.diedInCode.Load() {
+	if r.attempt.Check() != nil || r.inst.c.diedInCode.Load() {
 		return res
 	}
-	if err := r.turnLock(dispatch.Shield(r.try), "unlock", false); err != nil {
+	if err := r.turnLock(dispatch.Shield(r.attempt), "unlock", false); err != nil {
 		return r.broken(err)
 	}
 	return res
@@ -56,7 +56,7 @@ func (r *run) underLock(body func() *dispatch.Result) *dispatch.Result {
 
 // turnLock takes or frees the lock by an action. The lock honours keys.
 func (r *run) turnLock(ctx context.Context, name string, held bool) error {
-	action, err := r.try.NewAction(name, []byte("door"), nil)
+	action, err := r.attempt.NewAction(name, []byte("door"), nil)
 	if err != nil {
 		return err
 	}

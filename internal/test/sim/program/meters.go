@@ -28,8 +28,8 @@ const (
 	metersOfProgram = 4
 	ticksOfMeter    = 4
 
-	cellTicks   = "ticks"
-	cellStopped = "stopped"
+	fieldTicks   = "ticks"
+	fieldStopped = "stopped"
 )
 
 // meterWorld knows which release has the bug of each meter.
@@ -47,8 +47,8 @@ func WithMeters(p *Program) *Program {
 
 func meterOf(n int) engine.Actor { return engine.Actor{Type: meterType, ID: strconv.Itoa(n)} }
 
-// release names the code of a component. Without a version each session counts as a release.
-func (c *component) release() string {
+// release names the code of a worker. Without a version each session counts as a release.
+func (c *worker) release() string {
 	if c.version != "" {
 		return c.version
 	}
@@ -72,24 +72,24 @@ func (m *meterWorld) hasBug(meter engine.Actor, tick int, release string) bool {
 }
 
 // runMeter runs a method of a meter. Its argument is "start", "read", "stop", or the number of a tick.
-func (i *instance) runMeter(try *dispatch.Attempt, arg string) dispatch.Result {
+func (i *instance) runMeter(attempt *dispatch.Attempt, arg string) dispatch.Result {
 	w, change := i.c.life.w, engine.ReminderChange{Reminder: engine.Reminder{Actor: i.id, Name: "tick", Method: "run"}}
 	tick, _ := strconv.Atoi(arg) // 0 for the start
 	switch {
 	case arg == "read":
 		return dispatch.Result{}
 	case arg == "stop":
-		i.dirty[cellStopped], change.Remove = strconv.Itoa(len(i.get(cellTicks))), true
+		i.dirty[fieldStopped], change.Remove = strconv.Itoa(len(i.get(fieldTicks))), true
 	case tick > 0 && w.meters.hasBug(i.id, tick, i.c.release()):
 		panic(scripted("a typo in tick " + arg))
 	case tick > 0:
-		i.dirty[cellTicks] = i.get(cellTicks) + arg
+		i.dirty[fieldTicks] = i.get(fieldTicks) + arg
 	}
 	if tick == ticksOfMeter {
 		return dispatch.Result{}
 	}
 	change.Payload, change.Due = []byte(strconv.Itoa(tick+1)), time.Now().Add(time.Duration(1+tick)*3*time.Second)
-	if err := try.Remind(try, change); err != nil {
+	if err := attempt.Remind(attempt, change); err != nil {
 		return again(-1)
 	}
 	return dispatch.Result{}
@@ -99,7 +99,7 @@ func (i *instance) runMeter(try *dispatch.Attempt, arg string) dispatch.Result {
 func (a *asking) tendMeters() bool {
 	r := rand.New(rand.NewPCG(a.w.p.Seed, 0x3e7e))
 	call := func(number, meter int, arg string) bool {
-		return a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		return a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			_, err := c.Call(ctx, dispatch.Call{To: meterOf(meter), Method: "run", Payload: []byte(arg), Key: fmt.Sprint(arg, number)})
 			return err
 		})
@@ -115,7 +115,7 @@ func (a *asking) tendMeters() bool {
 		}
 	}
 	// A firing whose actor was busy with these calls moves a little later. Only a point wakes the schedule.
-	return a.w.delay(time.Minute) && a.insist(func(context.Context, *dispatch.Component) error { return nil })
+	return a.w.delay(time.Minute) && a.insist(func(context.Context, *dispatch.Worker) error { return nil })
 }
 
 func (c *checker) checkMeters() error {
@@ -130,17 +130,17 @@ func (c *checker) checkMeters() error {
 }
 
 func (c *checker) checkMeter(meter engine.Actor) error {
-	cells, err := c.life.checker.Load(context.Background(), meter)
+	fields, err := c.life.checker.Load(context.Background(), meter)
 	if err != nil {
 		return err
 	}
 	state := newInstance(nil, meter)
-	_ = state.Load(cells) // never fails
-	ticks, faulty := state.get(cellTicks), c.meters.faulty[meter]
-	isFixUp := slices.ContainsFunc(c.life.comps, func(host *component) bool {
-		return host.slot < len(c.p.Components) && !host.gone.Load() && host.release() != faulty
+	_ = state.Load(fields) // never fails
+	ticks, faulty := state.get(fieldTicks), c.meters.faulty[meter]
+	isFixUp := slices.ContainsFunc(c.life.comps, func(host *worker) bool {
+		return host.slot < len(c.p.Workers) && !host.gone.Load() && host.release() != faulty
 	})
-	switch stoppedAt := state.get(cellStopped); {
+	switch stoppedAt := state.get(fieldStopped); {
 	case len(ticks) > ticksOfMeter || ticks != "1234"[:len(ticks)]:
 		return fmt.Errorf("meters: %v has the ticks %s", meter, ticks)
 	case stoppedAt != "" && stoppedAt != strconv.Itoa(len(ticks)):

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/test/sim/program"
 )
 
-// TestChains runs programs with chains of reminders that meet a bug: with releases and rollbacks, with restarts, with keepers and on
+// TestChains runs programs with chains of reminders that meet a bug: with releases and rollbacks, with restarts, with leaders and on
 // shards. It takes the flags of TestPrograms.
 func TestChains(t *testing.T) {
 	n := *programs / 10
@@ -34,9 +34,9 @@ func TestChains(t *testing.T) {
 func randomMeters(seed uint64) *program.Program {
 	switch seed % 8 {
 	case 0:
-		return program.WithMeters(program.WithShards(program.RandomKeepers(seed), 3))
+		return program.WithMeters(program.WithShards(program.RandomLeaders(seed), 3))
 	case 1:
-		return program.WithMeters(program.RandomKeepers(seed))
+		return program.WithMeters(program.RandomLeaders(seed))
 	case 2, 3, 4:
 		return program.WithMeters(program.Random(seed))
 	}

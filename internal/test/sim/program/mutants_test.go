@@ -45,16 +45,16 @@ func TestMutantsOfDrains(t *testing.T) {
 	catch(t, mutant.OfDrains(), func(seed uint64) *program.Program { return program.WithDrains(randomBooks(seed)) }, program.Run)
 }
 
-// TestMutantsOfSessions: the programs with keepers catch the faults that need no rare moment.
+// TestMutantsOfSessions: the programs with leaders catch the faults that need no rare moment.
 // The scenes of package remote refute all.
 func TestMutantsOfSessions(t *testing.T) {
 	catch(t, []mutant.Fault{
 		mutant.PlaceAtOnce, mutant.ListIgnored, mutant.LostNotCounted, mutant.NoAwait, mutant.AnswersFirst,
 		mutant.WaitsForgotten, mutant.NotFoundAtOnce, mutant.AgainUnordered, mutant.NoNumbers,
-	}, program.RandomKeepers, program.Run)
+	}, program.RandomLeaders, program.Run)
 }
 
-// TestMutantsOfShards: the programs on shards catch the faults against the order of causes. The tests of package keeper refute the others.
+// TestMutantsOfShards: the programs on shards catch the faults against the order of causes. The tests of package leader refute the others.
 func TestMutantsOfShards(t *testing.T) {
 	catch(t, []mutant.Fault{mutant.ShownUnconfirmed, mutant.ShownUncleared}, program.RandomCauses, program.Run)
 }

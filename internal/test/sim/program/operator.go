@@ -17,8 +17,8 @@ import (
 
 // The troubles of programs with a bank, beside those of all programs.
 const (
-	Drain      Trouble = "drain"       // the component whose turn it is drains and leaves, and another takes its place
-	Restart    Trouble = "restart"     // all components drain and leave, and the engine is opened again
+	Drain      Trouble = "drain"       // the worker whose turn it is drains and leaves, and another takes its place
+	Restart    Trouble = "restart"     // all workers drain and leave, and the engine is opened again
 	Restore    Trouble = "restore"     // the process dies, and the next one opens a restored backup
 	Stop       Trouble = "stop"        // the application cancels an invocation, twice
 	StopActor  Trouble = "stop actor"  // the application cancels an actor, twice
@@ -26,24 +26,24 @@ const (
 	PauseLimit Trouble = "pause limit" // an operator pauses the limits for longWait
 	Webhook    Trouble = "webhook"     // an offer comes for each question in the scripts of runs
 	Reply      Trouble = "reply"       // an operator answers the open questions of runs
-	TryNow     Trouble = "try now"     // an operator ends the sleep of a run, or its wait for a try
+	TryNow     Trouble = "try now"     // an operator ends the sleep of a run, or its wait for an attempt
 )
 
 // drainTime is the time that a drain may take.
 const drainTime = 30 * time.Second
 
-// intervene lets a trouble of programs with a bank happen. c is the component whose turn it is, or nil.
-func (w *world) intervene(f Failure, c *component) error {
+// intervene lets a trouble of programs with a bank happen. c is the worker whose turn it is, or nil.
+func (w *world) intervene(f Failure, c *worker) error {
 	switch f.Trouble {
 	case Drain:
-		w.drain([]*component{c}, func() error { return w.life.join(c.slot) })
+		w.drain([]*worker{c}, func() error { return w.life.join(c.slot) })
 	case Roll:
 		return w.roll(c, f.Back)
 	case Restart:
-		hosts := slices.DeleteFunc(slices.Clone(w.life.comps), func(c *component) bool { return c.gone.Load() || c.slot >= len(w.p.Components) })
+		hosts := slices.DeleteFunc(slices.Clone(w.life.comps), func(c *worker) bool { return c.gone.Load() || c.slot >= len(w.p.Workers) })
 		w.drain(hosts, func() error {
 			for _, c := range w.life.comps {
-				if !c.gone.Load() && c.slot < len(w.p.Components) { // it has taken the place of a failed component meanwhile
+				if !c.gone.Load() && c.slot < len(w.p.Workers) { // it has taken the place of a failed worker meanwhile
 					w.cutOff(c)
 				}
 			}
@@ -71,8 +71,8 @@ func (w *world) intervene(f Failure, c *component) error {
 	return nil
 }
 
-// drain has components drain and leave, while the others continue. Then the schedule calls next.
-func (w *world) drain(leaving []*component, next func() error) {
+// drain has workers drain and leave, while the others continue. Then the schedule calls next.
+func (w *world) drain(leaving []*worker, next func() error) {
 	l, left := w.life, len(leaving)
 	for _, c := range leaving {
 		if c.drains.Swap(true) {
@@ -84,7 +84,7 @@ func (w *world) drain(leaving []*component, next func() error) {
 		w.aside(func() {
 			err := w.drainWatched(c, func() bool { return len(l.gates.Held()) == 0 && !w.isFull() })
 			closed := w.noteLateCalls(c)
-			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil {
+			if l.at(sim.Point{Kind: acts, Worker: c.name, Client: "operator"}) != nil {
 				return
 			}
 			if c.gone.Load() { // another takes its place, and a restart continues without it
@@ -103,7 +103,7 @@ func (w *world) drain(leaving []*component, next func() error) {
 			if cut {
 				w.cutOff(c)
 			}
-			if l.at(sim.Point{Kind: acts, Component: c.name, Client: "operator"}) != nil {
+			if l.at(sim.Point{Kind: acts, Worker: c.name, Client: "operator"}) != nil {
 				return
 			}
 			if left--; left == 0 {
@@ -113,9 +113,9 @@ func (w *world) drain(leaving []*component, next func() error) {
 	}
 }
 
-// noteLateCalls is called when the drain of a component has ended, and done when the component has closed. It marks
+// noteLateCalls is called when the drain of a worker has ended, and done when the worker has closed. It marks
 // the calls that are about to begin there, and the requests that arrive meanwhile. The engine has to presume that they have begun.
-func (w *world) noteLateCalls(c *component) (done func()) {
+func (w *world) noteLateCalls(c *worker) (done func()) {
 	s, ok := c.Session().(*sim.Session)
 	if !ok {
 		return func() {}
@@ -254,7 +254,7 @@ func (w *world) cancel(ids []engine.ID) error {
 	if err == nil {
 		err = w.life.checker.Wait(context.Background(), at)
 	}
-	if w.p.Keepers { // an invocation may have ended before the cancel, which then has no effect
+	if w.p.Leaders { // an invocation may have ended before the cancel, which then has no effect
 		ids = slices.DeleteFunc(ids, func(id engine.ID) bool {
 			in, err := w.life.checker.Operator().Invocation(context.Background(), id)
 			return err != nil || in.Status != engine.StatusCanceled && (in.Status.Over() || in.Status == engine.StatusParked)
@@ -274,8 +274,8 @@ func (w *world) checkHolders(a engine.Actor, ids []engine.ID, open []engine.Info
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	cleans := false
-	for try, c := range w.cleaning {
-		cleans = cleans || try.Self() == a && !try.Request().Nested() && try.Check() == nil && !c.gone.Load()
+	for attempt, c := range w.cleaning {
+		cleans = cleans || attempt.Self() == a && !attempt.Request().Nested() && attempt.Check() == nil && !c.gone.Load()
 	}
 	for _, in := range open {
 		switch {
@@ -450,7 +450,7 @@ func (w *world) tryNow() error {
 	w.mu.Unlock()
 	err = w.life.checker.Operator().TryNow(context.Background(), id)
 	w.note("an operator ends the wait of %v: %v", id, err)  // it is refused if the run waits for no time
-	if errors.Is(err, engine.ErrNotFound) && !w.p.Keepers { // another keeper may refuse the repetition of an act that has succeeded
+	if errors.Is(err, engine.ErrNotFound) && !w.p.Leaders { // another leader may refuse the repetition of an act that has succeeded
 		w.mu.Lock()
 		defer w.mu.Unlock()
 		w.invocation(id).hurried--

@@ -36,15 +36,15 @@ func isOfOrders(actorType string) bool {
 }
 
 // runOfOrders is the code of these types.
-func (w *world) runOfOrders(try *dispatch.Attempt) dispatch.Result {
-	input := string(try.Request().Payload)
-	if try.Self().Type == clerkType {
-		w.revoke(try.ID().String(), input, try.Self().ID)
+func (w *world) runOfOrders(attempt *dispatch.Attempt) dispatch.Result {
+	input := string(attempt.Request().Payload)
+	if attempt.Self().Type == clerkType {
+		w.revoke(attempt.ID().String(), input, attempt.Self().ID)
 		return dispatch.Result{}
 	}
 	seed, _ := strconv.ParseUint(input, 10, 64)
-	t := &trader{desk: desk{Rand: rand.New(rand.NewPCG(seed, 0x02de)), w: w, try: try, seed: seed}}
-	if try.Self().Type == stockType {
+	t := &trader{desk: desk{Rand: rand.New(rand.NewPCG(seed, 0x02de)), w: w, attempt: attempt, seed: seed}}
+	if attempt.Self().Type == stockType {
 		return t.stock()
 	}
 	return t.resultOf(t.order())
@@ -69,9 +69,9 @@ func (t *trader) resultOf(f *engine.Failure, err error) dispatch.Result {
 }
 
 func (t *trader) order() (*engine.Failure, error) {
-	id := t.try.Self().ID
+	id := t.attempt.Self().ID
 	request, inAction, hasBug, packs, ships := t.request(), t.IntN(2) == 0, t.IntN(5) == 0, t.seconds(4), t.IntN(5) > 0
-	if err := t.effect(t.try, stepPay, t.undoOf(stepPay), func(key string) { t.w.grant(key, stepPay, id) }); err != nil {
+	if err := t.effect(t.attempt, stepPay, t.undoOf(stepPay), func(key string) { t.w.grant(key, stepPay, id) }); err != nil {
 		return nil, err
 	}
 	reserve := t.reserveInAction
@@ -92,13 +92,13 @@ func (t *trader) order() (*engine.Failure, error) {
 	if err := t.sleep(stepPack, packs); err != nil {
 		return nil, err
 	}
-	return nil, t.effect(t.try, stepShip, nil, func(string) {})
+	return nil, t.effect(t.attempt, stepShip, nil, func(string) {})
 }
 
 // request draws the request of an order. Some have a name that the stocks refuse, and some have the wrong shape.
 func (t *trader) request() dispatch.Offer {
 	o := dispatch.Offer{
-		Offer:  engine.Offer{Actor: stockOf(t.IntN(4) / 3), Name: stepReserve, Value: strconv.AppendQuote(nil, t.try.Self().ID)},
+		Offer:  engine.Offer{Actor: stockOf(t.IntN(4) / 3), Name: stepReserve, Value: strconv.AppendQuote(nil, t.attempt.Self().ID)},
 		Starts: true, StartsNext: true, Input: fmt.Append(nil, t.Uint32()),
 	}
 	if t.IntN(6) == 0 {
@@ -111,19 +111,19 @@ func (t *trader) request() dispatch.Offer {
 }
 
 func (t *trader) undoOf(step string) *dispatch.Call {
-	return &dispatch.Call{To: engine.Actor{Type: clerkType, ID: t.try.Self().ID}, Method: "run", Payload: []byte(step)}
+	return &dispatch.Call{To: engine.Actor{Type: clerkType, ID: t.attempt.Self().ID}, Method: "run", Payload: []byte(step)}
 }
 
 // meetBug panics if the run has a bug here, until an operator has resumed the run or a client has canceled it.
 func (t *trader) meetBug(hasBug bool) {
-	if hasBug && t.try.Canceled() == nil && !t.try.Rehearsed() && !t.w.isCorrected(t.try.Self(), t.seed) {
-		panic(scripted("the bug of " + t.try.Self().String()))
+	if hasBug && t.attempt.Canceled() == nil && !t.attempt.Rehearsed() && !t.w.isCorrected(t.attempt.Self(), t.seed) {
+		panic(scripted("the bug of " + t.attempt.Self().String()))
 	}
 }
 
 // effect runs an action that always succeeds.
 func (t *trader) effect(ctx context.Context, name string, undo *dispatch.Call, code func(key string)) error {
-	action, err := t.try.NewAction(name, []byte(name), undo)
+	action, err := t.attempt.NewAction(name, []byte(name), undo)
 	if err != nil {
 		return err
 	}
@@ -140,30 +140,30 @@ func (t *trader) effect(ctx context.Context, name string, undo *dispatch.Call, c
 
 // reserveAsStep makes the request as a step, which a third of the orders withdraw after some seconds.
 func (t *trader) reserveAsStep(request dispatch.Offer) (*engine.Outcome, error) {
-	step, err := t.try.Run().NewRequest(request, t.undoOf(stepReserve), time.Duration(t.IntN(3)/2)*t.seconds(8))
+	step, err := t.attempt.Run().NewRequest(request, t.undoOf(stepReserve), time.Duration(t.IntN(3)/2)*t.seconds(8))
 	if err != nil {
 		return nil, err
 	}
-	return step.Outcome(t.try)
+	return step.Outcome(t.attempt)
 }
 
-// reserveInAction makes the request inside an action, which passes its error on. A third of the actions give up after their second try.
+// reserveInAction makes the request inside an action, which passes its error on. A third of the actions give up after their second attempt.
 func (t *trader) reserveInAction(request dispatch.Offer) (*engine.Outcome, error) {
 	backoff := dispatch.Backoff{First: time.Second, Attempts: t.IntN(3) / 2 * 2}
-	action, err := t.try.NewAction(stepReserve, request.Value, t.undoOf(stepReserve))
+	action, err := t.attempt.NewAction(stepReserve, request.Value, t.undoOf(stepReserve))
 	if err != nil {
 		return nil, err
 	}
-	if err := action.Begin(t.try); err != nil || action.Kept != nil {
+	if err := action.Begin(t.attempt); err != nil || action.Kept != nil {
 		return action.Kept, err
 	}
 	defer action.Close()
 	request.Key, action.Backoff = action.Key(), backoff
 	for {
 		var reply *engine.Outcome
-		wait, err := action.SendRequest(t.try, request)
+		wait, err := action.SendRequest(t.attempt, request)
 		if err == nil {
-			reply, err = wait(t.try)
+			reply, err = wait(t.attempt)
 		}
 		if err != nil || reply.Failure != nil {
 			err = cmp.Or(action.Interrupted(), err)
@@ -174,7 +174,7 @@ func (t *trader) reserveInAction(request dispatch.Offer) (*engine.Outcome, error
 		if reply = new(*reply); !action.MetParkedRun() {
 			return reply, action.End(reply)
 		}
-		if last, err := action.Failed(t.try, fate.Ending{Kind: fate.Retry}, &engine.Failure{Message: "the stock waits for an operator"}); last != nil || err != nil {
+		if last, err := action.Failed(t.attempt, fate.Ending{Kind: fate.Retry}, &engine.Failure{Message: "the stock waits for an operator"}); last != nil || err != nil {
 			return last, err
 		}
 	}

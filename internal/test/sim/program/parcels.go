@@ -29,16 +29,16 @@ type parcels struct {
 	redone   []time.Time // when the desks were started that an operator has begun to redo
 }
 
-func (w *world) runParcel(try *dispatch.Attempt) dispatch.Result {
+func (w *world) runParcel(attempt *dispatch.Attempt) dispatch.Result {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	if w.parcels.sent == nil {
 		w.parcels.sent = map[string]int{}
 	}
-	if !try.Rehearsed() {
-		w.parcels.sent[try.Self().ID]++
+	if !attempt.Rehearsed() {
+		w.parcels.sent[attempt.Self().ID]++
 	}
-	return dispatch.Result{Value: try.Request().Payload}
+	return dispatch.Result{Value: attempt.Request().Payload}
 }
 
 // parcelStartOf returns the name of the step with which a desk has started a parcel, or "".
@@ -98,8 +98,8 @@ func (d *desk) withParcel(work func() error) error {
 	if d.seed%3 == 0 {
 		return work()
 	}
-	parcel := engine.Actor{Type: parcelType, ID: fmt.Sprint(d.try.Self().ID, d.seed%3)}
-	id, err := d.try.Tell(d.try, dispatch.Call{To: parcel, Method: engine.WorkflowMethod, Payload: []byte(parcel.ID), Tracked: true})
+	parcel := engine.Actor{Type: parcelType, ID: fmt.Sprint(d.attempt.Self().ID, d.seed%3)}
+	id, err := d.attempt.Tell(d.attempt, dispatch.Call{To: parcel, Method: engine.WorkflowMethod, Payload: []byte(parcel.ID), Tracked: true})
 	if err == nil {
 		err = work()
 	}
@@ -109,15 +109,15 @@ func (d *desk) withParcel(work func() error) error {
 	if err != nil {
 		return err
 	}
-	step, err := d.try.Run().Observe("attach " + id.String())
+	step, err := d.attempt.Run().Observe("attach " + id.String())
 	if err != nil {
 		return err
 	}
-	o, err := step.Await(func(ctx context.Context) (*engine.Outcome, error) { return d.awaitParcel(ctx, id) }).Outcome(d.try)
+	o, err := step.Await(func(ctx context.Context) (*engine.Outcome, error) { return d.awaitParcel(ctx, id) }).Outcome(d.attempt)
 	if engine.CodeOf(err) == engine.ErrNotFound || err == nil && string(o.Value) != parcel.ID {
-		d.w.fail("events: %v gets %+v, %v for the run %v, which it has started", d.try.Self(), o, err, parcel)
+		d.w.fail("events: %v gets %+v, %v for the run %v, which it has started", d.attempt.Self(), o, err, parcel)
 	}
-	if err == nil && !d.try.Rehearsed() {
+	if err == nil && !d.attempt.Rehearsed() {
 		d.w.checkPromise(parcel.ID)
 	}
 	return err
@@ -125,9 +125,9 @@ func (d *desk) withParcel(work func() error) error {
 
 // awaitParcel returns the outcome of a parcel, and counts it if the parcel has lapsed.
 func (d *desk) awaitParcel(ctx context.Context, id engine.ID) (*engine.Outcome, error) {
-	c := d.try.Component()
+	c := d.attempt.Worker()
 	o, err := c.Await(ctx, id)
-	if err != nil || d.try.Rehearsed() {
+	if err != nil || d.attempt.Rehearsed() {
 		return o, err
 	}
 	if _, unlisted := c.Session().Operator().Invocation(ctx, id); engine.CodeOf(unlisted) == engine.ErrNotFound {

@@ -13,15 +13,15 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/trace"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/engine/tape"
 	"github.com/pawl-go/pawl/internal/engine/tape/memtape"
 	"github.com/pawl-go/pawl/internal/test/kit/membus"
 	"github.com/pawl-go/pawl/internal/test/kit/memnet"
 )
 
-// process is a process of a cluster: a candidate for the keeper, or that of a component. It
-// is its own trace.Recorder, and has its own keeper.System for each shard, so that its death ends all its effects.
+// process is a process of a cluster: a candidate for the leader, or that of a worker. It
+// is its own trace.Recorder, and has its own leader.System for each shard, so that its death ends all its effects.
 type process struct {
 	c       *cluster
 	servers []*servers
@@ -31,12 +31,12 @@ type process struct {
 	life    context.Context // ends when the process is to close its engine
 	end     context.CancelFunc
 	dead    atomic.Bool
-	engine  atomic.Pointer[keeper.Shards] // nil with one log
+	engine  atomic.Pointer[leader.Shards] // nil with one log
 
-	joined atomic.Pointer[engine.Engine] // of a candidate, once it has found the keeper
-	hosts  atomic.Bool                   // a component has joined from this candidate: see RollKeeper
+	joined atomic.Pointer[engine.Engine] // of a candidate, once it has found the leader
+	hosts  atomic.Bool                   // a worker has joined from this candidate: see RollLeader
 
-	role    keeper.Role
+	role    leader.Role
 	reading atomic.Int32 // its open tapes
 	opened  atomic.Bool  // its engine, since it last took the shelf
 
@@ -45,7 +45,7 @@ type process struct {
 	cut   bool // from the log
 }
 
-func (c *cluster) newProcess(role keeper.Role) *process {
+func (c *cluster) newProcess(role leader.Role) *process {
 	p := &process{c: c, servers: c.w.servers, host: c.net.Host(), bus: c.walls.bus.Host(), role: role}
 	for shard := range p.servers {
 		p.buses = append(p.buses, p.bus.Bus(fmt.Sprint("shard", shard)))
@@ -56,8 +56,8 @@ func (c *cluster) newProcess(role keeper.Role) *process {
 	return p
 }
 
-func (p place) config() keeper.Config {
-	cfg := keeper.Config{Role: p.role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
+func (p place) config() leader.Config {
+	cfg := leader.Config{Role: p.role, Network: p.host, Engine: url.Values{"checkpoint": {"4KiB"}, "in_memory": {"2"}}}
 	if p.c.walls.kind != NoBus {
 		cfg.Bus = p.buses[p.shard]
 	}
@@ -76,8 +76,8 @@ func (p place) config() keeper.Config {
 	return cfg
 }
 
-// start starts a process, and calls opened when it has found the keeper.
-func (c *cluster) start(role keeper.Role, opened func(*process, engine.Engine) error) {
+// start starts a process, and calls opened when it has found the leader.
+func (c *cluster) start(role leader.Role, opened func(*process, engine.Engine) error) {
 	p, o := c.newProcess(role), programOptions
 	o.Trace, o.Logger = p, c.log.With("process", c.started.Add(1))
 	c.owned.Go(func() {
@@ -114,7 +114,7 @@ func (p *process) cutOff(cut bool) {
 
 func (place) String() string { return "the simulated log" }
 
-// Tape implements keeper.System.
+// Tape implements leader.System.
 func (p place) Tape(context.Context) (tape.Tape, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -164,13 +164,13 @@ func (t *slowTape) Close() error {
 }
 
 // Seen implements trace.Recorder. An engine calls it when it opens, and so takes the trace
-// from the last keeper, as it does with a file.
+// from the last leader, as it does with a file.
 func (p *process) Seen() uint64 {
 	c := p.c
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if !p.dead.Load() {
-		c.keeper = p
+		c.leader = p
 	}
 	if c.untraced { // the engine need not trace the past, and its new events only count as steps
 		return math.MaxUint64
@@ -183,7 +183,7 @@ func (p *process) Record(events ...trace.Event) {
 	c := p.c
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.keeper != p && len(p.servers) == 1 || p.dead.Load() {
+	if c.leader != p && len(p.servers) == 1 || p.dead.Load() {
 		return
 	}
 	if !c.untraced {

@@ -6,7 +6,7 @@
 //	p = program.Shrink(t, p)       // the smallest program found that still fails
 //
 // A [Program] is a value: actors of some types, scripts for their methods,
-// components that host the types, clients that call, and failures at numbered
+// workers that host the types, clients that call, and failures at numbered
 // steps. It runs in virtual time, on a simulated disk; every goroutine stops
 // before and after each step that can fail ([sim.Watch], [sim.Gates]), and the
 // program's seed picks which continues. So a run repeats exactly, and a failing
@@ -68,15 +68,15 @@
 //
 // # Several processes
 //
-// A program of [RandomKeepers] runs on package keeper, with a log, a shelf and a network in
-// memory. Keepers die, hang and resign at random events, all processes move to a restored backup, and the checks are the same. In
-// addition a component that has not failed keeps its session and repeats no step, and a read
+// A program of [RandomLeaders] runs on package leader, with a log, a shelf and a network in
+// memory. Leaders die, hang and resign at random events, all processes move to a restored backup, and the checks are the same. In
+// addition a worker that has not failed keeps its session and repeats no step, and a read
 // finds every write before it. Goroutines do not stop at gates there, so a seed repeats the
 // program and its failures, but not every detail of a run.
 //
 // With [WithInbox] a busy actor drops duplicates by a map, and no read misses a key of that actor or of an operator.
 //
-// [WithShards] gives such a program groups and several logs, whose keepers also lose the lines between them. [RunShardTwins] compares
+// [WithShards] gives such a program groups and several logs, whose leaders also lose the lines between them. [RunShardTwins] compares
 // it with the same program on one log, and [RandomCauses] checks that tells come before all that their step has caused. A restore
 // divides the logs, and [WithGrowth] lets a program go from one log to six shards.
 package program
@@ -96,19 +96,19 @@ type Program struct {
 	Durability queue.Durability
 	// Ordered: actors call only those behind them, or their callers: there are no
 	// deadlocks.
-	Ordered    bool
-	Types      []Type
-	Components [][]int // the indexes of the types that each hosts
-	Actors     []engine.Actor
-	Scripts    []Script // children stand behind their parents
-	Clients    [][]Request
-	Failures   []Failure // by step
-	Keepers    bool      // it runs on several processes: see RandomKeepers
-	Shards     int       // with Keepers: the number of logs; 0 for one log without groups. See WithShards
-	Causes     bool      // the order of its tells is checked: see RandomCauses
-	SlowShelf  bool      // with Keepers: the shelf takes time, and the cache is tiny
-	LastCrash  bool      // the process dies once more when all has drained
-	MostSteps  int       // bounds the schedule; 0 for the default. A smaller program that never ends would slow down Shrink
+	Ordered   bool
+	Types     []Type
+	Workers   [][]int // the indexes of the types that each hosts
+	Actors    []engine.Actor
+	Scripts   []Script // children stand behind their parents
+	Clients   [][]Request
+	Failures  []Failure // by step
+	Leaders   bool      // it runs on several processes: see RandomLeaders
+	Shards    int       // with Leaders: the number of logs; 0 for one log without groups. See WithShards
+	Causes    bool      // the order of its tells is checked: see RandomCauses
+	SlowShelf bool      // with Leaders: the shelf takes time, and the cache is tiny
+	LastCrash bool      // the process dies once more when all has drained
+	MostSteps int       // bounds the schedule; 0 for the default. A smaller program that never ends would slow down Shrink
 
 	Lapses bool // it runs again after the end of Keep, and after a restore: see WithLapses
 
@@ -239,9 +239,9 @@ type Act struct {
 	Unchanged bool            // an error that the script passes on is the error that it has received
 	Undo      bool            // the action, call or delegate has an undo
 	Function  bool            // that undo is a function
-	Saves     bool            // each try of the action saves its progress
+	Saves     bool            // each attempt of the action saves its progress
 	Limit     bool            // the action is under actionLimit
-	Tries     int             // bounds the tries of the action; 0 for no bound
+	Attempts  int             // bounds the attempts of the action; 0 for no bound
 	Within    time.Duration   // the deadline of the request, or the time after which the question expires
 	Offered   bool            // an offer is made before the question is asked
 	Shared    bool            // the question of a run has the name sharedName
@@ -283,7 +283,7 @@ type Trouble string
 
 // The kinds of failures.
 const (
-	Death     Trouble = "death"     // the component whose turn it is dies at its point
+	Death     Trouble = "death"     // the worker whose turn it is dies at its point
 	Suspicion Trouble = "suspicion" // it is declared failed, and continues as a zombie
 	Crash     Trouble = "crash"     // the process dies
 	Full      Trouble = "full"      // the disk takes no record until there is room again
@@ -298,13 +298,13 @@ type Failure struct {
 	Step int
 	Trouble
 	Notice int // steps until a death is noticed
-	Back   int // steps until the component is there again, the disk has room, the actor continues
+	Back   int // steps until the worker is there again, the disk has room, the actor continues
 
 	Down time.Duration // see Moment
 }
 
-// ofComponent reports whether a failure is one of the component whose turn it is.
-func (f Failure) ofComponent() bool {
+// ofWorker reports whether a failure is one of the worker whose turn it is.
+func (f Failure) ofWorker() bool {
 	return f.Trouble == Death || f.Trouble == Suspicion || f.Trouble == Drain || f.Trouble == Roll
 }
 

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// WithProgress lets a quarter of the charges of a program save their progress at each try, and returns the program.
+// WithProgress lets a quarter of the charges of a program save their progress at each attempt, and returns the program.
 func WithProgress(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0x9409))
 	for _, s := range p.Scripts {
@@ -18,10 +18,10 @@ func WithProgress(p *Program) *Program {
 	return p
 }
 
-// progress is what the tries of one action have saved under one key, also in the repetitions of a call. Each try saves the number that it has found, plus one.
+// progress is what the attempts of one action have saved under one key, also in the repetitions of a call. Each attempt saves the number that it has found, plus one.
 type progress struct{ highest, committed int }
 
-// saveProgress checks that a try finds progress of its own key, and none older than the last committed value. It then saves the next
+// saveProgress checks that an attempt finds progress of its own key, and none older than the last committed value. It then saves the next
 // value, and commits every second one.
 func (r *run) saveProgress(action *dispatch.Action, a Act) error {
 	if !a.Saves {
@@ -35,7 +35,7 @@ func (r *run) saveProgress(action *dispatch.Action, a Act) error {
 	}
 	p := r.w.progressFound(r, key, found)
 	commits := found%2 == 0
-	if err := action.Save(r.try, action.Turn(), fmt.Appendf(nil, "%s %d", key, found+1), commits); err != nil || !commits {
+	if err := action.Save(r.attempt, action.Turn(), fmt.Appendf(nil, "%s %d", key, found+1), commits); err != nil || !commits {
 		return err
 	}
 	r.w.mu.Lock()

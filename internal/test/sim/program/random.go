@@ -38,7 +38,7 @@ type generator struct {
 
 func (g *generator) chance(percent int) bool { return g.IntN(100) < percent }
 
-// world makes types, actors and components. Every type is hosted somewhere.
+// world makes types, actors and workers. Every type is hosted somewhere.
 func (g *generator) world() {
 	p := g.p
 	p.Ordered = g.chance(70)
@@ -52,11 +52,11 @@ func (g *generator) world() {
 	for i := range 3 + g.IntN(3) {
 		p.Actors = append(p.Actors, actorOfType(p.Types[i%len(p.Types)], i))
 	}
-	p.Components = make([][]int, 1+g.IntN(3))
+	p.Workers = make([][]int, 1+g.IntN(3))
 	for t := range p.Types {
-		for c := range p.Components {
-			if c == t%len(p.Components) || g.chance(30) {
-				p.Components[c] = append(p.Components[c], t)
+		for c := range p.Workers {
+			if c == t%len(p.Workers) || g.chance(30) {
+				p.Workers[c] = append(p.Workers[c], t)
 			}
 		}
 	}

@@ -140,7 +140,7 @@ func (g *booksGenerator) act(actor int, nested bool) []Act {
 func (g *booksGenerator) complete(a Act, actor int, nested, inRun bool) []Act {
 	switch a.Verb {
 	case Charge:
-		a.Undo, a.Limit, a.Tries, a.After = g.chance(60), g.chance(25), []int{0, 1, 1, 2}[g.IntN(4)], g.wait()
+		a.Undo, a.Limit, a.Attempts, a.After = g.chance(60), g.chance(25), []int{0, 1, 1, 2}[g.IntN(4)], g.wait()
 		g.reaction(&a, SecondCard, SecondCard, Retry)
 	case Await:
 		a.Within, a.Offered = g.wait(), g.chance(40)

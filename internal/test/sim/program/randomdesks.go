@@ -17,8 +17,8 @@ func WithDesks(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0xde5c))
 	p.LateSweeps = r.IntN(2) == 0
 	p.Types = append(p.Types, Type{Name: deskType, Workflow: true}, Type{Name: parcelType, Workflow: true})
-	for i := range p.Components {
-		p.Components[i] = append(p.Components[i], len(p.Types)-2, len(p.Types)-1)
+	for i := range p.Workers {
+		p.Workers[i] = append(p.Workers[i], len(p.Types)-2, len(p.Types)-1)
 	}
 	for range 1 + r.IntN(3) {
 		p.Clients = append(p.Clients, []Request{{Verb: Visit}})
@@ -30,9 +30,9 @@ func WithDesks(p *Program) *Program {
 	return p
 }
 
-// onlyDesks makes a program that has nothing but desks, on two components. It has restarts, crashes and restores while all wait.
+// onlyDesks makes a program that has nothing but desks, on two workers. It has restarts, crashes and restores while all wait.
 func onlyDesks(seed uint64, r *rand.Rand) *Program {
-	p := WithDesks(&Program{Seed: seed, Durability: Random(seed).Durability, Components: make([][]int, 2), Ordered: true, Forgets: true})
+	p := WithDesks(&Program{Seed: seed, Durability: Random(seed).Durability, Workers: make([][]int, 2), Ordered: true, Forgets: true})
 	for range 1 + r.IntN(3) {
 		p.Moments = append(p.Moments, Moment{At: someSeconds(r, visitTime), Trouble: invisible[r.IntN(len(invisible))]})
 	}

@@ -13,8 +13,8 @@ func WithDigests(p *Program) *Program {
 	first := len(p.Types)
 	p.Types = append(p.Types,
 		Type{Name: digestType, Workflow: true}, Type{Name: digestChildType, Workflow: true}, Type{Name: digestUndoType})
-	for i := range p.Components {
-		p.Components[i] = append(p.Components[i], first, first+1, first+2)
+	for i := range p.Workers {
+		p.Workers[i] = append(p.Workers[i], first, first+1, first+2)
 	}
 	for range 1 + r.IntN(2) {
 		p.Clients = append(p.Clients, []Request{{Verb: SendNotes}})
@@ -29,8 +29,8 @@ func WithDigests(p *Program) *Program {
 
 // WithSubscriptions lets the clients of the digests start and cancel subscriptions in place of their notes. It returns the program.
 func WithSubscriptions(p *Program) *Program {
-	for i := range p.Components {
-		p.Components[i] = append(p.Components[i], len(p.Types))
+	for i := range p.Workers {
+		p.Workers[i] = append(p.Workers[i], len(p.Types))
 	}
 	p.Types = append(p.Types, Type{Name: digestAgentType, Workflow: true})
 	for _, requests := range p.Clients {
@@ -41,10 +41,10 @@ func WithSubscriptions(p *Program) *Program {
 	return p
 }
 
-// RandomDigests makes a program that has nothing but digests, on two components. It has failures, restarts and restores.
+// RandomDigests makes a program that has nothing but digests, on two workers. It has failures, restarts and restores.
 func RandomDigests(seed uint64) *Program {
 	r := rand.New(rand.NewPCG(seed, 0xd19e))
-	p := &Program{Seed: seed, Durability: Random(seed).Durability, Components: make([][]int, 2), Ordered: true, Forgets: r.IntN(2) == 0}
+	p := &Program{Seed: seed, Durability: Random(seed).Durability, Workers: make([][]int, 2), Ordered: true, Forgets: r.IntN(2) == 0}
 	for range r.IntN(4) {
 		p.Moments = append(p.Moments, Moment{At: someSeconds(r, 2*visitTime), Trouble: invisible[r.IntN(len(invisible))]})
 	}

@@ -43,7 +43,7 @@ func WithTurns(p *Program) *Program {
 // RandomTurns makes a program that has nothing but claims. It has failures, outages and restores, and a third have releases.
 func RandomTurns(seed uint64) *Program {
 	r := rand.New(rand.NewPCG(seed, 0x7a23))
-	p := &Program{Seed: seed, Durability: Random(seed).Durability, Components: make([][]int, 1+r.IntN(2)), Ordered: true, LastCrash: r.IntN(2) == 0, Ahead: r.IntN(3) == 0}
+	p := &Program{Seed: seed, Durability: Random(seed).Durability, Workers: make([][]int, 1+r.IntN(2)), Ordered: true, LastCrash: r.IntN(2) == 0, Ahead: r.IntN(3) == 0}
 	for range r.IntN(4) {
 		p.Moments = append(p.Moments, Moment{At: someSeconds(r, 60), Trouble: invisible[r.IntN(len(invisible))], Down: time.Duration(r.IntN(2)) * someSeconds(r, 20)})
 	}
@@ -75,8 +75,8 @@ func randomLimit(r *rand.Rand, name string) *engine.Limit {
 }
 
 func (p *Program) hostEverywhere(t Type) {
-	for i := range p.Components {
-		p.Components[i] = append(p.Components[i], len(p.Types))
+	for i := range p.Workers {
+		p.Workers[i] = append(p.Workers[i], len(p.Types))
 	}
 	p.Types = append(p.Types, t)
 }

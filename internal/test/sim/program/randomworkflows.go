@@ -18,7 +18,7 @@ func RandomWorkflowTwin(seed uint64) *Program { return withInvisible(randomBooks
 // workflowType names the only workflow of a program. Each run has a script of its own.
 const workflowType = "W"
 
-// addWorkflowType adds the workflow to some components, and decides when its runs are suspended.
+// addWorkflowType adds the workflow to some workers, and decides when its runs are suspended.
 func (g *booksGenerator) addWorkflowType() {
 	p := g.p
 	p.Linger = []time.Duration{dispatch.LingerInTests, dispatch.LingerInTests, time.Second, never}[g.IntN(4)]
@@ -27,10 +27,10 @@ func (g *booksGenerator) addWorkflowType() {
 	}
 	t := Type{Name: workflowType, Workflow: true, Impatient: g.chance(30), Early: g.chance(25)}
 	t.Limit = g.chance(20) && !p.Calm && p.Linger != never // a run in memory keeps its permit
-	home := g.IntN(len(p.Components))
-	for c := range p.Components {
+	home := g.IntN(len(p.Workers))
+	for c := range p.Workers {
 		if c == home || g.chance(30) {
-			p.Components[c] = append(p.Components[c], len(p.Types))
+			p.Workers[c] = append(p.Workers[c], len(p.Types))
 		}
 	}
 	p.Types = append(p.Types, t)

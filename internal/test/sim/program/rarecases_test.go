@@ -74,8 +74,8 @@ func undoneKeyIsSpent(t *testing.T, seed uint64) error {
 	return r.Err
 }
 
-// A delegate loses a method's wait for any while it waits for its next try. The method is canceled before the sweep has reached the loser.
-// The program begins late, since the join of a component would end the wait of the action.
+// A delegate loses a method's wait for any while it waits for its next attempt. The method is canceled before the sweep has reached the loser.
+// The program begins late, since the join of a worker would end the wait of the action.
 func loserStopsAtACancel(t *testing.T, seed uint64) error {
 	const winnerEnds, cancelComes = 5 * time.Second, 8500 * time.Millisecond // the sweep needs sweepDelay to see the winner
 	p := calm([]Request{{Verb: Tell, After: time.Minute}}, []Moment{{At: time.Minute + cancelComes, Trouble: Stop}},
@@ -113,7 +113,7 @@ func callAfterACancelAndARestore(t *testing.T, seed uint64) error {
 		Script{Acts: []Act{{Verb: Call, Script: 2}}, End: Value},
 		Script{End: Value}, Script{End: Value}, Script{End: Value})
 	p.Types = append(p.Types, Type{Name: "B", Limit: true})
-	p.Seed, p.Components[0], p.Actors[1].Type = seed, []int{0, 1}, "B"
+	p.Seed, p.Workers[0], p.Actors[1].Type = seed, []int{0, 1}, "B"
 	r := RunTwins(t, p)
 	if r.Err != nil || !slices.Contains(r.seen, "listed: A/c.run, script 2, done") {
 		return errors.Join(r.Err, errors.New(strings.Join(r.seen, "\n")))

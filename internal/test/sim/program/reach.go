@@ -17,8 +17,8 @@ const (
 	recoveredWithin = 30 * time.Second
 )
 
-// cutOff marks the invocations that failing components hold.
-func (w *world) cutOff(failing ...*component) {
+// cutOff marks the invocations that failing workers hold.
+func (w *world) cutOff(failing ...*worker) {
 	for _, c := range failing {
 		s, ok := c.Session().(*sim.Session)
 		if !ok {
@@ -33,7 +33,7 @@ func (w *world) cutOff(failing ...*component) {
 	}
 }
 
-// cutOffProcess marks the invocations that the components of a dead process have held, or whose last records it may have lost.
+// cutOffProcess marks the invocations that the workers of a dead process have held, or whose last records it may have lost.
 func (w *world) cutOffProcess(l *life, diedAt time.Time) {
 	w.cutOff(l.comps...)
 	w.mu.Lock()

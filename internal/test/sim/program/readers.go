@@ -20,7 +20,7 @@ import (
 // Browse is the verb of the client of WithReader.
 const Browse Verb = "browse"
 
-// extremeType is the workflow of the reader's own runs. They never begin, so no component hosts it.
+// extremeType is the workflow of the reader's own runs. They never begin, so no worker hosts it.
 const extremeType = "extreme"
 
 // WithReader adds a client to a program, and returns the program. That client starts runs whose values and times are at their limits, and then asks
@@ -46,7 +46,7 @@ type extreme struct {
 func (a *asking) browse() bool {
 	r := reader{a, rand.New(rand.NewPCG(a.w.p.Seed, 0x4ead))}
 	size := 4 << 20
-	if a.w.p.Keepers && a.w.p.Bank { // such a program lists all invocations thousands of times
+	if a.w.p.Leaders && a.w.p.Bank { // such a program lists all invocations thousands of times
 		size = 16 << 10
 	}
 	runs := []*extreme{
@@ -63,15 +63,15 @@ func (a *asking) browse() bool {
 	}
 	goesOn = goesOn && r.askAll()
 	for _, x := range runs {
-		goesOn = goesOn && r.insist(x.readBack) && r.insist(func(ctx context.Context, c *component) error { return c.Session().Operator().Purge(ctx, x.To) })
+		goesOn = goesOn && r.insist(x.readBack) && r.insist(func(ctx context.Context, c *worker) error { return c.Session().Operator().Purge(ctx, x.To) })
 	}
 	return goesOn
 }
 
 // insist repeats a function while it fails by a trouble of the program. Any other error is a violation.
-func (r reader) insist(do func(context.Context, *component) error) bool {
+func (r reader) insist(do func(context.Context, *worker) error) bool {
 	for c := r.w.living(r.slot); c != nil; c = r.w.living(r.slot) {
-		if c.life.at(sim.Point{Kind: acts, Component: c.name, Session: c.Session().Number(), Client: r.name}) == nil {
+		if c.life.at(sim.Point{Kind: acts, Worker: c.name, Session: c.Session().Number(), Client: r.name}) == nil {
 			err := do(sim.AsClient(context.Background(), r.name), c)
 			if err == nil {
 				return true
@@ -92,7 +92,7 @@ func isFaultOfQuery(err error) bool {
 }
 
 // start halves the input until the journal of the program takes it.
-func (x *extreme) start(ctx context.Context, c *component) error {
+func (x *extreme) start(ctx context.Context, c *worker) error {
 	for {
 		_, err := c.Tell(dispatch.WithLabels(ctx, x.labels), x.Call)
 		if !errors.Is(err, engine.ErrTooLarge) || len(x.Payload) == 0 {
@@ -103,7 +103,7 @@ func (x *extreme) start(ctx context.Context, c *component) error {
 }
 
 // readBack requires that a list has the run with its values, and with the same time after each restart.
-func (x *extreme) readBack(ctx context.Context, c *component) error {
+func (x *extreme) readBack(ctx context.Context, c *worker) error {
 	for in, err := range c.Session().Operator().Invocations(ctx, engine.Query{Type: extremeType, OnlyRuns: true, Labels: x.labels}) {
 		if err != nil {
 			return err
@@ -130,7 +130,7 @@ func (r reader) askAll() bool {
 		if i%8 == 7 && !r.w.delay(time.Duration(r.IntN(i))*time.Second/4) {
 			return false
 		}
-		if !r.insist(func(ctx context.Context, c *component) error { return r.askOne(ctx, c.Session(), kind) }) {
+		if !r.insist(func(ctx context.Context, c *worker) error { return r.askOne(ctx, c.Session(), kind) }) {
 			return false
 		}
 	}
@@ -148,7 +148,7 @@ func (r reader) askOne(ctx context.Context, s engine.Session, kind int) error {
 		}
 	}
 	q := queries.About(s, about.ID, about.Actor)[kind]
-	if panics, read := r.IntN(3) == 0, r.IntN(6); panics && !r.w.p.Keepers {
+	if panics, read := r.IntN(3) == 0, r.IntN(6); panics && !r.w.p.Leaders {
 		if err := r.askWithPanic(ctx, q, read); err != nil {
 			return err
 		}

@@ -26,8 +26,8 @@ func TestReads(t *testing.T) {
 func randomReads(seed uint64) *program.Program {
 	kinds := []func(uint64) *program.Program{
 		program.Random, randomBooks, randomLives, randomReleases, randomRollBacks, randomTurns, randomOrders, randomNextRuns, randomSubscriptions,
-		func(seed uint64) *program.Program { return program.WithEvents(program.RandomWorkflowKeepers(seed)) },
-		func(seed uint64) *program.Program { return program.WithShards(program.RandomKeepers(seed), 2) },
+		func(seed uint64) *program.Program { return program.WithEvents(program.RandomWorkflowLeaders(seed)) },
+		func(seed uint64) *program.Program { return program.WithShards(program.RandomLeaders(seed), 2) },
 	}
 	return program.WithReader(kinds[seed%uint64(len(kinds))](seed))
 }

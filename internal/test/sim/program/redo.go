@@ -75,7 +75,7 @@ func (w *world) redo() error {
 	return nil
 }
 
-// redoAsPlanned reports whether the redo is accepted. It is refused if a component has the run.
+// redoAsPlanned reports whether the redo is accepted. It is refused if a worker has the run.
 func (w *world) redoAsPlanned(ctx context.Context, id engine.ID, from string, plan *engine.RedoPlan) bool {
 	w.setFull(false)
 	if w.p.OpenRuns != nil {
@@ -137,7 +137,7 @@ func (w *world) noteRedo(plan *engine.RedoPlan, repeats []string) {
 		}
 	}
 	v.step = 0 // its step arrives anew: see noteLateCalls
-	v.late = v.late || slices.ContainsFunc(w.life.comps, func(c *component) bool { return c.drains.Load() && !c.gone.Load() })
+	v.late = v.late || slices.ContainsFunc(w.life.comps, func(c *worker) bool { return c.drains.Load() && !c.gone.Load() })
 	w.res.Redos++
 	for i := range plan.Children {
 		w.noteRedo(&plan.Children[i], repeats)

@@ -30,7 +30,7 @@ func (w *world) rehearse() error {
 	}
 	var code dispatch.Config
 	for _, t := range w.p.Types {
-		hosted := (&component{life: w.life}).host(t)
+		hosted := (&worker{life: w.life}).host(t)
 		hosted.New = func(id string) dispatch.Instance {
 			return rehearsed{newInstance(nil, engine.Actor{Type: t.Name, ID: id}), w, 0}
 		}
@@ -78,27 +78,27 @@ type rehearsed struct {
 }
 
 // Invoke implements dispatch.Instance.
-func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) dispatch.Result {
+func (i rehearsed) Invoke(attempt *dispatch.Attempt, _ *dispatch.Method, _ []byte) dispatch.Result {
 	if isOfOrders(i.id.Type) {
-		return i.real.runOfOrders(try)
+		return i.real.runOfOrders(attempt)
 	}
 	if isOfClaims(i.id.Type) {
-		return i.real.runClaim(try, nil, i.build)
+		return i.real.runClaim(attempt, nil, i.build)
 	}
 	if isOfFees(i.id.Type) {
-		return i.real.runFee(try, i.build)
+		return i.real.runFee(attempt, i.build)
 	}
 	if isOfDesks(i.id.Type) {
-		return i.real.runDesk(try, i.build)
+		return i.real.runDesk(attempt, i.build)
 	}
 	if isOfDigests(i.id.Type) {
-		return i.real.runDigest(try, func() bool { return false })
+		return i.real.runDigest(attempt, func() bool { return false })
 	}
 	w := newWorld(i.real.p, &Result{Exempted: map[Exemption]int{}})
-	i.c = &component{Component: try.Component(), build: i.build, life: &life{w: w, at: func(sim.Point) error { return nil }}}
+	i.c = &worker{Worker: attempt.Worker(), build: i.build, life: &life{w: w, at: func(sim.Point) error { return nil }}}
 	i.c.gone.Store(true)
-	n := scriptOf(try.Request())
-	r := &run{try: try, inst: i.instance, w: w, script: &w.p.Scripts[n], stamp: stamp{Key: stepKey(try.ID(), try.Step()), Script: n}}
+	n := scriptOf(attempt.Request())
+	r := &run{attempt: attempt, inst: i.instance, w: w, script: &w.p.Scripts[n], stamp: stamp{Key: stepKey(attempt.ID(), attempt.Step()), Script: n}}
 	w.begins(r)
 	i.real.mu.Lock()
 	if v := i.real.invocations[r.invocation.id]; v != nil {
@@ -109,7 +109,7 @@ func (i rehearsed) Invoke(try *dispatch.Attempt, _ *dispatch.Method, _ []byte) d
 	switch {
 	case len(w.bank.requests) > 0:
 		i.real.fail("a rehearsal: %s has begun an action", r.text())
-	case res != nil && (res.Failure != nil || r.retryFor != nil && try.Canceled() != nil): // a canceled run gets no retry
+	case res != nil && (res.Failure != nil || r.retryFor != nil && attempt.Canceled() != nil): // a canceled run gets no retry
 		return failed(scriptFails)
 	case res != nil:
 		return *res

@@ -30,7 +30,7 @@ const (
 // settled is the time within which a run has gone to another release, or has committed a step, unless something fails.
 const settled = time.Minute
 
-// buildOf returns the build with which a component joins now.
+// buildOf returns the build with which a worker joins now.
 func (w *world) buildOf(slot int) int {
 	if w.p.Walk == nil {
 		return 0
@@ -59,8 +59,8 @@ func (w *world) deploy() error {
 		}
 	}
 	for _, c := range w.life.comps {
-		if c.slot < len(w.p.Components) && !c.gone.Load() && (c.build != w.buildOf(c.slot) || w.p.Versions == ByRelease) {
-			w.drain([]*component{c}, func() error { return w.life.join(c.slot) })
+		if c.slot < len(w.p.Workers) && !c.gone.Load() && (c.build != w.buildOf(c.slot) || w.p.Versions == ByRelease) {
+			w.drain([]*worker{c}, func() error { return w.life.join(c.slot) })
 		}
 	}
 	return nil
@@ -116,7 +116,7 @@ func (w *world) passesKeptStep(v *invocation, why string) bool {
 // settledBuilds says for each build whether it has hosted the workflow for some time. mu is held.
 func (w *world) settledBuilds() (up [builds]bool) {
 	for _, c := range w.life.comps {
-		hosts := c.slot < len(w.p.Components) && slices.ContainsFunc(w.p.Components[c.slot], func(t int) bool { return w.p.Types[t].Name == workflowType })
+		hosts := c.slot < len(w.p.Workers) && slices.ContainsFunc(w.p.Workers[c.slot], func(t int) bool { return w.p.Types[t].Name == workflowType })
 		up[c.build] = up[c.build] || hosts && !c.gone.Load() && !c.drains.Load() && time.Since(c.joinedAt) > settled
 	}
 	return up

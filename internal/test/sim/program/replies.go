@@ -34,7 +34,7 @@ func WithReplies(p *Program) *Program {
 // askBatch returns the function that asks the question of an act with a batch.
 func (r *run) askBatch(a Act) func(context.Context, string, []byte, []byte, time.Duration) (*dispatch.Question, error) {
 	return func(ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error) {
-		return r.try.AskBatch(ctx, name, subject, example, within, a.Batch)
+		return r.attempt.AskBatch(ctx, name, subject, example, within, a.Batch)
 	}
 }
 
@@ -88,7 +88,7 @@ func (w *world) fetchReplies(drain func() error) error {
 	}
 	w.events.Unlock()
 	w.aside(func() {
-		client := &asking{w: w, slot: len(w.p.Components), name: "webhook"}
+		client := &asking{w: w, slot: len(w.p.Workers), name: "webhook"}
 		for _, t := range w.events.hooks {
 			client.request(t)
 		}

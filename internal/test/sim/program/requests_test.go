@@ -36,9 +36,9 @@ func TestRequests(t *testing.T) {
 func randomOrders(seed uint64) *program.Program {
 	switch seed % 20 {
 	case 0:
-		return program.WithOrders(program.WithShards(program.RandomKeepers(seed), 2))
+		return program.WithOrders(program.WithShards(program.RandomLeaders(seed), 2))
 	case 10:
-		return program.WithOrders(program.RandomKeepers(seed))
+		return program.WithOrders(program.RandomLeaders(seed))
 	}
 	return program.WithOrders(program.Random(seed))
 }

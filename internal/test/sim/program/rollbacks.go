@@ -42,7 +42,7 @@ type rollBack struct {
 // keepsFormerBuild reports whether a slot has the build of the previous rollout. The last rollouts leave each build alone.
 func (w *world) keepsFormerBuild(slot int) bool {
 	isMixed := w.rollout == 1 && w.p.SideBySide || w.p.RollsBack && w.rollout > 1 && w.rollout < len(w.p.Walk)-builds
-	return isMixed && slot == len(w.p.Components)-1
+	return isMixed && slot == len(w.p.Workers)-1
 }
 
 // useRelease makes the release of the present rollout current, unless that release is yet to join for the first time.
@@ -73,7 +73,7 @@ func (w *world) useRelease() error {
 
 // checkRollBack checks that a run which was started after a roll-back has its first attempt on no release that is rolled back. mu is held.
 func (w *world) checkRollBack(r *run) {
-	if v := r.invocation; !v.isRun || v.builds != [builds]bool{} || len(w.rollBack.from) == 0 || !r.try.Request().Created.After(w.rollBack.at) {
+	if v := r.invocation; !v.isRun || v.builds != [builds]bool{} || len(w.rollBack.from) == 0 || !r.attempt.Request().Created.After(w.rollBack.at) {
 		return
 	}
 	w.res.AfterRollBack++
@@ -96,7 +96,7 @@ func (w *world) mustMove(r *run) bool {
 // checkMoved checks that none of these attempts still waits in memory for a time or an answer, unless another rollout has begun.
 func (w *world) checkMoved(attempts []*run, rollout int) error {
 	for _, r := range attempts {
-		in, err := w.life.checker.Operator().Invocation(context.Background(), r.try.ID())
+		in, err := w.life.checker.Operator().Invocation(context.Background(), r.attempt.ID())
 		if err == nil && len(in.Waits) > 0 && w.rollout == rollout && r.counts() {
 			return fmt.Errorf("a release: %s waits on a release that is rolled back", r.text())
 		}

@@ -9,12 +9,12 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// This file has the checks made while a program runs. Attempts of components that are gone,
+// This file has the checks made while a program runs. Attempts of workers that are gone,
 // and those that an operator has ended by force, are not held to it: they are zombies.
 
 // counts reports whether the attempt's effects can still be recorded, as far as the world
 // knows.
-func (r *run) counts() bool { return !r.inst.c.gone.Load() && r.try.Check() == nil }
+func (r *run) counts() bool { return !r.inst.c.gone.Load() && r.attempt.Check() == nil }
 
 func (r *run) text() string {
 	return fmt.Sprintf("attempt %d of %s (script %d) on %v at %s", r.stamp.Attempt, r.stamp.Key, r.stamp.Script, r.inst.id, r.inst.c.name)
@@ -24,7 +24,7 @@ func (r *run) text() string {
 func (w *world) begins(r *run) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if r.invocation = w.meet(r.try, r.stamp.Script); !r.counts() {
+	if r.invocation = w.meet(r.attempt, r.stamp.Script); !r.counts() {
 		return
 	}
 	if w.noteMove(r); w.p.Bank {
@@ -36,13 +36,13 @@ func (w *world) begins(r *run) {
 	for o := range w.running {
 		switch {
 		case !o.counts():
-		case o.try.ID() == r.try.ID():
+		case o.attempt.ID() == r.attempt.ID():
 			w.failLocked("%s begins, and %s has not ended", r.text(), o.text())
-		case o.try.Request().NestedIn(r.try.ID()) && !w.exempt(cancelOnItsWay, o.invocation.id, w.p.Keepers && o.invocation.isForced()):
+		case o.attempt.Request().NestedIn(r.attempt.ID()) && !w.exempt(cancelOnItsWay, o.invocation.id, w.p.Leaders && o.invocation.isForced()):
 			w.failLocked("%s begins, and %s, which is nested in it, has not ended", r.text(), o.text())
 		}
 	}
-	if strings.Contains(r.inst.get(cellLog), `{"key":"`+r.stamp.Key+`"`) && !w.exempt(calledBack, r.stamp.Key, w.p.loose(r.stamp.Script)) {
+	if strings.Contains(r.inst.get(fieldLog), `{"key":"`+r.stamp.Key+`"`) && !w.exempt(calledBack, r.stamp.Key, w.p.loose(r.stamp.Script)) {
 		w.failLocked("%s begins after its outcome", r.text())
 	}
 	w.running[r], w.begun = struct{}{}, append(w.begun, r)
@@ -96,22 +96,22 @@ func (w *world) over(r *run) {
 
 // brokenOff is called when an error of the runtime ends an attempt.
 func (w *world) brokenOff(r *run, err error) {
-	if w.p.Keepers && errors.Is(err, engine.ErrFenced) { // a call may hear of the end of its session before the component does
+	if w.p.Leaders && errors.Is(err, engine.ErrFenced) { // a call may hear of the end of its session before the worker does
 		select {
-		case <-r.try.Done():
+		case <-r.attempt.Done():
 		case <-time.After(time.Nanosecond): // virtual time passes only when all goroutines wait
 		}
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if !r.invocation.isRun || !r.try.Resting() { // a suspension is no failure
+	if !r.invocation.isRun || !r.attempt.Resting() { // a suspension is no failure
 		r.invocation.failures[r.stamp.Script]++
 	}
-	canceled := errors.Is(err, engine.ErrCanceled) && (w.isOverruled(r.stamp.Script) || r.try.Canceled() != nil)
+	canceled := errors.Is(err, engine.ErrCanceled) && (w.isOverruled(r.stamp.Script) || r.attempt.Canceled() != nil)
 	switch {
 	case !r.counts(), canceled, w.filled && errors.Is(err, engine.ErrUnavailable):
-	case w.exempt(lostEarlyBegin, r.inst.c.name, w.p.Keepers && w.p.beginsEarly() && errors.Is(err, engine.ErrFenced)): // see undisturbed
-	case w.exempt(ranAhead, r.stamp.Key, w.p.Keepers && errors.Is(err, engine.ErrEnded) && w.operatedOn(r.inst.id)):
+	case w.exempt(lostEarlyBegin, r.inst.c.name, w.p.Leaders && w.p.beginsEarly() && errors.Is(err, engine.ErrFenced)): // see undisturbed
+	case w.exempt(ranAhead, r.stamp.Key, w.p.Leaders && errors.Is(err, engine.ErrEnded) && w.operatedOn(r.inst.id)):
 	default:
 		w.failLocked("%s: %w, although its component has not failed", r.text(), err)
 	}

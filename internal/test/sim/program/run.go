@@ -18,20 +18,20 @@ import (
 
 // run is one attempt of one step.
 type run struct {
-	w      *world
-	try    *dispatch.Attempt
-	inst   *instance
-	script *Script
-	stamp  stamp
-	out    []beside
+	w       *world
+	attempt *dispatch.Attempt
+	inst    *instance
+	script  *Script
+	stamp   stamp
+	out     []beside
 
 	invocation *invocation
 	sights     []*sight             // all that it has received so far
 	endedAt    time.Time            // when its code has ended
-	actedLate  bool                 // it has begun a try after its cancel
+	actedLate  bool                 // it has begun an attempt after its cancel
 	parts      []*dispatch.Question // the questions and delegates for which its end, or the next wait of a run, waits
 
-	// hasSuccess is true once a try has succeeded. The announcement of the next try records that at the latest.
+	// hasSuccess is true once an attempt has succeeded. The announcement of the next attempt records that at the latest.
 	hasSuccess, hasRecordedSuccess bool
 
 	// The rest is for the runs of workflows.
@@ -63,7 +63,7 @@ func failed(message string, steps ...engine.ID) dispatch.Result {
 	return dispatch.Result{Failure: (&engine.Failure{Message: message}).From(steps...)}
 }
 
-// again is how an attempt ends that cannot continue: its component has failed, or
+// again is how an attempt ends that cannot continue: its worker has failed, or
 // the call did not leave.
 func again(after time.Duration) dispatch.Result {
 	return dispatch.Result{Retry: &dispatch.Retry{After: after, Cause: fmt.Errorf("asked for")}}
@@ -91,9 +91,9 @@ func (r *run) do() dispatch.Result {
 	case Panic:
 		panic(scripted("panicked " + r.stamp.Key))
 	}
-	if r.try.Run() != nil { // the dispatcher loads no state for a workflow, and the stamp joins those of earlier steps
-		cells, err := r.try.Load(r.try)
-		if err = errors.Join(err, r.inst.Load(cells)); err != nil {
+	if r.attempt.Run() != nil { // the dispatcher loads no state for a workflow, and the stamp joins those of earlier steps
+		fields, err := r.attempt.Load(r.attempt)
+		if err = errors.Join(err, r.inst.Load(fields)); err != nil {
 			return *r.broken(err)
 		}
 	}
@@ -107,8 +107,8 @@ func (r *run) do() dispatch.Result {
 }
 
 func (r *run) doActs() (res *dispatch.Result) {
-	if r.try.Run() != nil {
-		r.try.Run().Main(func() {
+	if r.attempt.Run() != nil {
+		r.attempt.Run().Main(func() {
 			defer r.reportPanic()
 			res = r.loop()
 		})
@@ -158,8 +158,8 @@ func (r *run) sign() error {
 		return err
 	}
 	i := r.inst
-	i.add(cellLog, string(b))
-	i.dirty[cellCount] = strconv.Itoa(strings.Count(i.get(cellLog), "\n"))
+	i.add(fieldLog, string(b))
+	i.dirty[fieldCount] = strconv.Itoa(strings.Count(i.get(fieldLog), "\n"))
 	i.marks = append(i.marks, r.stamp.Key)
 	return nil
 }
@@ -179,7 +179,7 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 	case Delegate:
 		return r.delegate(a)
 	case Defer:
-		if err := r.try.Defer(r.try, methodEnded); err != nil {
+		if err := r.attempt.Defer(r.attempt, methodEnded); err != nil {
 			return r.broken(err)
 		}
 		r.w.deferred(r)
@@ -187,11 +187,11 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 		r.inst.entries = append(r.inst.entries, r.stamp.Key)
 	case Write:
 		r.stamp.Early++
-		r.inst.add(cellEarly, fmt.Sprintf("%s#%d", r.stamp.Key, r.stamp.Attempt))
+		r.inst.add(fieldEarly, fmt.Sprintf("%s#%d", r.stamp.Key, r.stamp.Attempt))
 	case Call, Once:
 		return r.callUntilPaid(a)
 	case Go:
-		p, err := r.try.Go(r.try, r.request(a))
+		p, err := r.attempt.Go(r.attempt, r.request(a))
 		if err != nil {
 			return r.broken(err)
 		}
@@ -201,11 +201,11 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 	case Tell, TellNow:
 		c := r.request(a)
 		c.AtOnce = a.Verb == TellNow
-		id, err := r.try.Tell(r.try, c)
+		id, err := r.attempt.Tell(r.attempt, c)
 		if err != nil {
 			return r.broken(err)
 		}
-		if r.try.Run() != nil && !r.w.p.inWorkflow(a.Script) {
+		if r.attempt.Run() != nil && !r.w.p.inWorkflow(a.Script) {
 			r.w.seals(r)
 			r.w.passes(r, "tell "+strconv.Itoa(a.Script), id.String(), false)
 		}
@@ -213,7 +213,7 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 	case Deposit, Retract:
 		return r.cross(a)
 	case Remind:
-		err := r.try.Remind(r.try, engine.ReminderChange{Reminder: engine.Reminder{
+		err := r.attempt.Remind(r.attempt, engine.ReminderChange{Reminder: engine.Reminder{
 			Actor: r.w.actorOf(a.Script), Name: fmt.Sprintf("%s-%d-%d", r.stamp.Key, a.Script, index), Method: r.w.p.methodOf(a.Script),
 			Payload: payload(a.Script, r.stamp.Key), Due: time.Now().Add(a.After),
 		}})
@@ -228,10 +228,10 @@ func (r *run) act(index int, a Act) *dispatch.Result {
 // request returns the request of an act. A run leaves the name to Pawl, and passes its step and round as the cause.
 func (r *run) request(a Act) dispatch.Call {
 	c := dispatch.Call{To: r.w.actorOf(a.Script), Method: r.w.p.methodOf(a.Script), Payload: payload(a.Script, "")}
-	if r.try.Run() != nil {
+	if r.attempt.Run() != nil {
 		c.Payload = payload(a.Script, r.counted(r.stamp.Key))
 	}
-	if a.Verb == Once && (a.Beside || r.try.Run() == nil) {
+	if a.Verb == Once && (a.Beside || r.attempt.Run() == nil) {
 		c.Once = fmt.Sprint(a.Script)
 	}
 	// A method that fails with an error of its own is parked at an undeclared call when its caller repeats it (docs/guides/going-back.md).
@@ -249,7 +249,7 @@ func (r *run) request(a Act) dispatch.Call {
 // call makes a nested call and waits for it.
 func (r *run) call(a Act) (o *engine.Outcome, res *dispatch.Result) {
 	res = r.wait(func() (err error) {
-		if o, err = r.try.Call(r.scope(a), r.request(a)); errors.Is(err, engine.ErrParked) { // the earlier call is resumed, and still runs
+		if o, err = r.attempt.Call(r.scope(a), r.request(a)); errors.Is(err, engine.ErrParked) { // the earlier call is resumed, and still runs
 			o, err = &engine.Outcome{Failure: engine.Fail(engine.ErrParked, err.Error())}, nil
 		}
 		return err
@@ -263,7 +263,7 @@ func (r *run) join() *dispatch.Result {
 	r.out = nil
 	for _, b := range out {
 		var o *engine.Outcome
-		if res := r.wait(func() (err error) { o, err = b.Outcome(r.try); return err }); res != nil {
+		if res := r.wait(func() (err error) { o, err = b.Outcome(r.attempt); return err }); res != nil {
 			return res
 		}
 		r.noteAnswer(Act{Script: b.script}, o, "")
@@ -300,7 +300,7 @@ func failureText(f *engine.Failure) string {
 func (r *run) wait(do func() error) *dispatch.Result {
 	r.w.leaves(r)
 	err := do()
-	if stop := r.inst.c.pass(r.try); stop != nil {
+	if stop := r.inst.c.pass(r.attempt); stop != nil {
 		err = stop
 	}
 	r.w.enters(r)
@@ -323,10 +323,10 @@ func (r *run) broken(err error) *dispatch.Result {
 const returned sim.Kind = "return"
 
 // pass stops at the point returned.
-func (c *component) pass(try *dispatch.Attempt) error {
+func (c *worker) pass(attempt *dispatch.Attempt) error {
 	err := c.life.at(sim.Point{
-		Kind: returned, Component: c.name, Session: c.Session().Number(), Actor: try.Self(), Method: try.Method(),
-		Attempt: engine.Attempt{ID: try.ID(), Step: try.Step(), N: uint32(try.Number())},
+		Kind: returned, Worker: c.name, Session: c.Session().Number(), Actor: attempt.Self(), Method: attempt.Method(),
+		Attempt: engine.Attempt{ID: attempt.ID(), Step: attempt.Step(), N: uint32(attempt.Number())},
 	})
 	if errors.Is(err, errDied) {
 		c.diedInCode.Store(true)

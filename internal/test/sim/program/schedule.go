@@ -98,7 +98,7 @@ func (w *world) step(h *sim.Held) error {
 	if len(w.failures) > 0 && w.failures[0].Step <= w.res.Steps {
 		c := w.life.find(h.Session)
 		f := w.failures[0]
-		if !f.ofComponent() || c != nil && !c.gone.Load() {
+		if !f.ofWorker() || c != nil && !c.gone.Load() {
 			w.failures = w.failures[1:]
 			return w.trouble(f, c, h)
 		}
@@ -221,7 +221,7 @@ func (w *world) isIdle() (bool, error) {
 	return !slices.ContainsFunc(open, func(in engine.Info) bool { return in.Status != engine.StatusParked }), err
 }
 
-// sweepsAreOver reports whether each log gets no record for the time of three sweeps. A keeper also writes records while it is
+// sweepsAreOver reports whether each log gets no record for the time of three sweeps. A leader also writes records while it is
 // idle, so several shards may never be quiet at the same time, and get as many chances as there are shards.
 func (w *world) sweepsAreOver() (bool, error) {
 	busy := []engine.Session{w.life.checker}
@@ -247,7 +247,7 @@ func (w *world) sweepsAreOver() (bool, error) {
 }
 
 // trouble lets a failure happen where a goroutine is held.
-func (w *world) trouble(f Failure, c *component, h *sim.Held) error {
+func (w *world) trouble(f Failure, c *worker, h *sim.Held) error {
 	w.res.Failures++
 	if !w.p.Calm && (f.Trouble == Crash || f.Trouble == Restore) {
 		defer w.cutOffProcess(w.life, time.Now())

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/test/kit/memnet"
 )
 
-// WithShards lets a program with Keepers run on so many logs. Each tree of scripts gets one of six groups, so most tells and reminders
-// cross to another shard. Some failures of the keepers get a Sever before them.
+// WithShards lets a program with Leaders run on so many logs. Each tree of scripts gets one of six groups, so most tells and reminders
+// cross to another shard. Some failures of the leaders get a Sever before them.
 func WithShards(p *Program, shards int) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0x5a4d))
 	p.Shards = shards
@@ -33,7 +33,7 @@ func WithShards(p *Program, shards int) *Program {
 	}
 	p.Actors = actors
 	for i, f := range slices.Backward(slices.Clone(p.Failures)) {
-		if slices.Contains(ofKeepers, f.Trouble) && r.IntN(2) == 0 {
+		if slices.Contains(ofLeaders, f.Trouble) && r.IntN(2) == 0 {
 			p.Failures = slices.Insert(p.Failures, i, Failure{Step: f.Step, Trouble: Sever})
 		}
 	}
@@ -78,15 +78,15 @@ func (p *Program) inGroupOf(a engine.Actor, id string) string {
 	return a.Group() + ":" + id
 }
 
-// RandomShardTwin makes a program on three shards whose results do not depend on the order of events. Only its keepers and their
+// RandomShardTwin makes a program on three shards whose results do not depend on the order of events. Only its leaders and their
 // lines fail.
 func RandomShardTwin(seed uint64) *Program {
 	p := Random(seed)
 	for s := seed + 1<<32; !p.Ordered || slices.ContainsFunc(p.Scripts, Script.repeats); s += 1 << 32 {
 		p = Random(s)
 	}
-	p.Keepers, p.Failures = true, nil
-	p.failKeepers(rand.New(rand.NewPCG(seed, 0xfa11)), []Trouble{Sever}, 2*len(p.Scripts))
+	p.Leaders, p.Failures = true, nil
+	p.failLeaders(rand.New(rand.NewPCG(seed, 0xfa11)), []Trouble{Sever}, 2*len(p.Scripts))
 	p.Failures = slices.DeleteFunc(p.Failures, func(f Failure) bool { return f.Trouble == Machine || f.Trouble == Restore })
 	return WithShards(p, 3)
 }
@@ -110,7 +110,7 @@ func newShards(seed uint64, shards int) (all []*servers) {
 	return all
 }
 
-// place is the keeper.System of a process for one shard.
+// place is the leader.System of a process for one shard.
 type place struct {
 	*process
 	shard int
@@ -124,9 +124,9 @@ type archivedEngine interface {
 // open opens the engine of a process, with all its shards.
 func (p *process) open(ctx context.Context, o engine.Options) (archivedEngine, error) {
 	if len(p.servers) == 1 {
-		return keeper.Open(ctx, place{p, 0}, place{p, 0}.config(), o)
+		return leader.Open(ctx, place{p, 0}, place{p, 0}.config(), o)
 	}
-	eng, err := keeper.OpenShards(ctx, len(p.servers), o, func(_ context.Context, o engine.Options) (keeper.System, keeper.Config, error) {
+	eng, err := leader.OpenShards(ctx, len(p.servers), o, func(_ context.Context, o engine.Options) (leader.System, leader.Config, error) {
 		shard := place{p, o.Shard.Index}
 		return shard, shard.config(), nil
 	})
@@ -142,13 +142,13 @@ func (c *cluster) drawShard() int {
 	return 0
 }
 
-// anyKeeper returns the living keeper of a random shard, or else the last process that has opened an engine.
-func (c *cluster) anyKeeper(last *process) *process {
-	return cmp.Or(c.keeperOf(c.drawShard()), last)
+// anyLeader returns the living leader of a random shard, or else the last process that has opened an engine.
+func (c *cluster) anyLeader(last *process) *process {
+	return cmp.Or(c.leaderOf(c.drawShard()), last)
 }
 
-// keeperOf returns the living keeper of a shard, or nil.
-func (c *cluster) keeperOf(shard int) *process {
+// leaderOf returns the living leader of a shard, or nil.
+func (c *cluster) leaderOf(shard int) *process {
 	for key := range c.processes.Range {
 		p := key.(*process)
 		if eng := p.engine.Load(); eng != nil && !p.dead.Load() && eng.Keeps(shard) {
@@ -162,7 +162,7 @@ func (c *cluster) keeperOf(shard int) *process {
 func (c *cluster) sever() {
 	candidates := map[*memnet.Host]bool{}
 	for key := range c.processes.Range {
-		if p := key.(*process); p.role != keeper.No {
+		if p := key.(*process); p.role != leader.No {
 			candidates[p.host] = true
 		}
 	}

@@ -10,7 +10,7 @@ import (
 
 var sharded = flag.Int("sharded", 16, "how many programs TestShards runs")
 
-// TestShards runs random programs on three shards whose keepers fail, and lose the lines between them. In turns a program has every
+// TestShards runs random programs on three shards whose leaders fail, and lose the lines between them. In turns a program has every
 // kind of failure, has workflows and a bank, has a twin on one log, and checks the order of causes:
 //
 //	go test ./internal/test/sim/program -run TestShards -sharded 1000
@@ -30,13 +30,13 @@ func TestShards(t *testing.T) {
 		var r *program.Result
 		switch {
 		case s%4 == 1 || *workflows:
-			r = program.Record(t, program.WithShards(program.WithEvents(program.RandomWorkflowKeepers(s)), 3))
+			r = program.Record(t, program.WithShards(program.WithEvents(program.RandomWorkflowLeaders(s)), 3))
 		case s%4 == 2:
 			r = program.RunShardTwins(t, program.RandomShardTwin(s))
 		case s%4 == 3:
 			r = program.Record(t, program.RandomCauses(s))
 		default:
-			r = program.Record(t, program.WithShards(program.RandomKeepers(s/4), 3))
+			r = program.Record(t, program.WithShards(program.RandomLeaders(s/4), 3))
 		}
 		if lives += r.Lives; r.Err != nil {
 			t.Errorf("seed %d fails: %v\n%s\n%sAgain: go test ./internal/test/sim/program -run TestShards -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"), r.Log)

@@ -27,8 +27,8 @@ const (
 func WithOrders(p *Program) *Program {
 	r := rand.New(rand.NewPCG(p.Seed, 0x02d5))
 	p.Types = append(p.Types, Type{Name: orderType, Workflow: true}, Type{Name: stockType, Workflow: true}, Type{Name: clerkType})
-	for i := range p.Components {
-		p.Components[i] = append(p.Components[i], len(p.Types)-3, len(p.Types)-2, len(p.Types)-1)
+	for i := range p.Workers {
+		p.Workers[i] = append(p.Workers[i], len(p.Types)-3, len(p.Types)-2, len(p.Types)-1)
 	}
 	p.Clients, p.RehearsesLess = append(p.Clients, []Request{{Verb: Shop}}), true
 	for i := range p.Failures { // the orders make the schedule longer
@@ -66,14 +66,14 @@ func (a *asking) shop() bool {
 }
 
 func (a *asking) startOrder(order engine.Actor, seed uint32) bool {
-	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
+	return a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		_, err := c.Tell(ctx, dispatch.Call{To: order, Method: engine.WorkflowMethod, Payload: fmt.Append(nil, seed), Tracked: true})
 		return err
 	})
 }
 
 func (a *asking) cancelRun(run engine.Actor) bool {
-	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
+	return a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		_, err := dispatch.CancelActor(ctx, c, run, "withdrawn", false)
 		return err
 	})
@@ -81,7 +81,7 @@ func (a *asking) cancelRun(run engine.Actor) bool {
 
 // redoRun tries to redo a run from a step. The run may lack the step, or may have changed since the plan.
 func (a *asking) redoRun(run engine.Actor, from string) bool {
-	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
+	return a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		if run.Type == stockType {
 			ctx = engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: engine.RedoChoices{Keep: []string{"*"}}})
 		}
@@ -102,7 +102,7 @@ func (a *asking) redoRun(run engine.Actor, from string) bool {
 // repairRuns corrects and resumes the parked stocks and the parked ones among some runs. It reports whether one of those runs, or of
 // their undos, is open.
 func (a *asking) repairRuns(runs []engine.Actor) (open, alive bool) {
-	alive = a.insist(func(ctx context.Context, c *dispatch.Component) error {
+	alive = a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		open = false
 		for _, run := range append([]engine.Actor{stockOf(0), stockOf(1)}, runs...) {
 			in, err := c.Session().Operator().Invocation(ctx, c.Session().Origin().RunID(run))

@@ -7,27 +7,27 @@ import (
 )
 
 // Shrink makes a program smaller as long as fails says that it still fails, for at most so
-// many tries, and returns the smallest found. Each smaller program is tried with a few
+// many attempts, and returns the smallest found. Each smaller program is tried with a few
 // schedules: removing a part changes the one that failed.
-func Shrink(p *Program, tries int, fails func(*Program) bool) *Program {
-	s := &shrinker{p: p, tries: tries, fails: fails}
-	for s.tries > 0 && s.pass() {
+func Shrink(p *Program, attempts int, fails func(*Program) bool) *Program {
+	s := &shrinker{p: p, attempts: attempts, fails: fails}
+	for s.attempts > 0 && s.pass() {
 	}
 	return s.p
 }
 
-const schedulesPerTry = 3
+const schedulesPerAttempt = 3
 
 type shrinker struct {
-	p     *Program
-	tries int
-	fails func(*Program) bool
+	p        *Program
+	attempts int
+	fails    func(*Program) bool
 }
 
 // try keeps a change if the program still fails with it.
 func (s *shrinker) try(change func(p *Program)) bool {
-	for i := range uint64(schedulesPerTry) {
-		if s.tries--; s.tries < 0 {
+	for i := range uint64(schedulesPerAttempt) {
+		if s.attempts--; s.attempts < 0 {
 			return false
 		}
 		smaller := s.p.clone()
@@ -136,12 +136,12 @@ func (s *shrinker) world() (did bool) {
 			did = true
 		}
 	}
-	for i := len(s.p.Components) - 1; i > 0; i-- {
+	for i := len(s.p.Workers) - 1; i > 0; i-- {
 		if s.try(func(p *Program) {
-			moved := append(p.Components[0], p.Components[i]...)
+			moved := append(p.Workers[0], p.Workers[i]...)
 			slices.Sort(moved)
-			p.Components[0] = slices.Compact(moved)
-			p.Components = slices.Delete(p.Components, i, i+1)
+			p.Workers[0] = slices.Compact(moved)
+			p.Workers = slices.Delete(p.Workers, i, i+1)
 		}) {
 			did = true
 		}
@@ -183,9 +183,9 @@ func (p *Program) clone() *Program {
 	c.Types = slices.Clone(p.Types)
 	c.Actors = slices.Clone(p.Actors)
 	c.Failures, c.Moments = slices.Clone(p.Failures), slices.Clone(p.Moments)
-	c.Components, c.Clients, c.Scripts = nil, nil, slices.Clone(p.Scripts)
-	for _, hosts := range p.Components {
-		c.Components = append(c.Components, slices.Clone(hosts))
+	c.Workers, c.Clients, c.Scripts = nil, nil, slices.Clone(p.Scripts)
+	for _, hosts := range p.Workers {
+		c.Workers = append(c.Workers, slices.Clone(hosts))
 	}
 	for _, calls := range p.Clients {
 		c.Clients = append(c.Clients, slices.Clone(calls))

@@ -44,7 +44,7 @@ func TestShrink(t *testing.T) {
 
 func endless(s Script) *Program {
 	return &Program{
-		Ordered: true, Types: []Type{{Name: "A"}}, Components: [][]int{{0}}, Actors: []engine.Actor{{Type: "A", ID: "1"}},
+		Ordered: true, Types: []Type{{Name: "A"}}, Workers: [][]int{{0}}, Actors: []engine.Actor{{Type: "A", ID: "1"}},
 		Scripts: []Script{s}, Clients: [][]Request{{{Verb: Call}}},
 	}
 }

@@ -22,8 +22,8 @@ const (
 func stockOf(n int) engine.Actor { return engine.Actor{Type: stockType, ID: fmt.Sprintf("g%d:s", n)} }
 
 func (t *trader) stock() dispatch.Result {
-	if t.try.Step() == 1 {
-		if err := t.try.RefuseRequests(refusedName); err != nil {
+	if t.attempt.Step() == 1 {
+		if err := t.attempt.RefuseRequests(refusedName); err != nil {
 			return t.resultOf(nil, err)
 		}
 	}
@@ -37,7 +37,7 @@ func (t *trader) stock() dispatch.Result {
 	if t.seed%4 == 0 {
 		return dispatch.Result{}
 	}
-	return dispatch.Result{Tail: &dispatch.Tail{To: t.try.Self(), Method: engine.WorkflowMethod, Payload: fmt.Append(nil, t.Uint32())}}
+	return dispatch.Result{Tail: &dispatch.Tail{To: t.attempt.Self(), Method: engine.WorkflowMethod, Payload: fmt.Append(nil, t.Uint32())}}
 }
 
 // serveOrder receives a request, mostly reserves the item, and may reply. A bug may come before each of these steps.
@@ -48,11 +48,11 @@ func (t *trader) serveOrder(replies bool) error {
 		return err
 	}
 	t.meetBug(bug == 0)
-	q, err := t.try.Ask(t.try, stepReserve, nil, []byte(`""`), 0)
+	q, err := t.attempt.Ask(t.attempt, stepReserve, nil, []byte(`""`), 0)
 	if err != nil {
 		return err
 	}
-	answer, err := q.Wait(t.try)
+	answer, err := q.Wait(t.attempt)
 	if err != nil {
 		return err
 	}
@@ -62,7 +62,7 @@ func (t *trader) serveOrder(replies bool) error {
 	}
 	reply := soldOut
 	if order, _ := strconv.Unquote(string(answer.Value)); inStock {
-		reply, err = "reserved", t.effect(dispatch.Shield(t.try), stepServe, nil, func(key string) { t.w.grant(key, stepReserve, order) })
+		reply, err = "reserved", t.effect(dispatch.Shield(t.attempt), stepServe, nil, func(key string) { t.w.grant(key, stepReserve, order) })
 	}
 	if err != nil || !replies {
 		return err

@@ -55,7 +55,7 @@ func (r *run) stretch(index int, a Act) *dispatch.Result {
 
 func (r *run) chargeLine(l Line) *dispatch.Result {
 	debt := r.invocation.name + ":" + r.counted(l.Debt)
-	if l.Patch != "" && r.try.Run().Patched(l.Patch, "") {
+	if l.Patch != "" && r.attempt.Run().Patched(l.Patch, "") {
 		r.w.notePatch(r)
 		if l.Name = l.Patch; l.Fee {
 			r.waives = append(r.waives, debt)
@@ -85,7 +85,7 @@ func (w *world) notePatch(r *run) {
 	}
 }
 
-// checkStretches is called for a try of a charge.
+// checkStretches is called for an attempt of a charge.
 func (w *world) checkStretches(r *run, debt string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()

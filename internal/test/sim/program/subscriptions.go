@@ -29,10 +29,10 @@ func (d *digest) serve() error {
 	if !strings.HasPrefix(d.name, subscriptionPrefix) {
 		return d.mailNotes()
 	}
-	if d.try.Request().Step > 1 {
+	if d.attempt.Request().Step > 1 {
 		return d.sleep(stepWork, d.seconds(4))
 	}
-	err := d.act(d.try, stepEnrol, "", dispatch.KeepStep, func(key string) error {
+	err := d.act(d.attempt, stepEnrol, "", dispatch.KeepStep, func(key string) error {
 		d.w.enrols(d, key)
 		return nil
 	})
@@ -42,12 +42,12 @@ func (d *digest) serve() error {
 	if err != nil {
 		return err
 	}
-	q, err := d.try.AskBatch(d.try, eventPaid, nil, nil, d.seconds(8), engine.Batch{Most: 1})
+	q, err := d.attempt.AskBatch(d.attempt, eventPaid, nil, nil, d.seconds(8), engine.Batch{Most: 1})
 	if err != nil {
 		return err
 	}
-	o, err := q.Wait(d.try)
-	if err == nil && o.Failure == nil && !d.try.Rehearsed() {
+	o, err := q.Wait(d.attempt)
+	if err == nil && o.Failure == nil && !d.attempt.Rehearsed() {
 		payer, _ := strconv.ParseUint(string(eventsIn(q, engine.Answered{Outcome: *o})[0].Value), 10, 64)
 		d.w.receivesPayment(d.seed, payer)
 	}
@@ -63,7 +63,7 @@ func startOfSubscription(id string, seed uint64, newRun bool) dispatch.Call {
 
 // startForClient is the code of an agent, which mostly is in another shard than the subscription. Its sleep leads to a replay.
 func (d *digest) startForClient() error {
-	if _, err := d.try.Tell(d.try, startOfSubscription(d.name, d.seed, true)); err != nil {
+	if _, err := d.attempt.Tell(d.attempt, startOfSubscription(d.name, d.seed, true)); err != nil {
 		return err
 	}
 	return d.sleep(stepWork, 2*time.Second)
@@ -98,7 +98,7 @@ func (a *asking) subscribe() bool {
 
 func (a *asking) unsubscribe(run engine.Actor) (alive bool) {
 	a.w.withdraws(run, func() bool {
-		alive = a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		alive = a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			_, err := dispatch.CancelActor(ctx, c, run, "unsubscribed", false)
 			return err
 		})
@@ -110,7 +110,7 @@ func (a *asking) unsubscribe(run engine.Actor) (alive bool) {
 func (a *asking) startByAgent(s *signup) bool {
 	call := startOfSubscription(s.id, s.seed, false)
 	call.To = engine.Actor{Type: digestAgentType, ID: call.Key}
-	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
+	return a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		_, err := c.Tell(ctx, call)
 		return err
 	}) && a.w.delay(time.Second)
@@ -119,7 +119,7 @@ func (a *asking) startByAgent(s *signup) bool {
 // start repeats a start until it has an answer.
 func (a *asking) start(s *signup) bool {
 	for answered := false; ; {
-		alive := a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		alive := a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			started, err := c.Start(ctx, startOfSubscription(s.id, s.seed, s.newRun))
 			if answered = err == nil || engine.CodeOf(err) == engine.ErrCanceled; answered {
 				a.w.answersStart(s, started.Answer, err != nil)

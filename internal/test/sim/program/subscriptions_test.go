@@ -36,7 +36,7 @@ func TestRareNextRunsOfStarts(t *testing.T) {
 }
 
 func randomSubscriptions(seed uint64) *program.Program {
-	p := program.RandomKeepers(seed)
+	p := program.RandomLeaders(seed)
 	switch seed % 11 {
 	case 0:
 	case 1:

@@ -9,7 +9,7 @@ import (
 func (p *Program) String() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, "durability %v, schedule %d\n", p.Durability, p.Seed)
-	for i, hosts := range p.Components {
+	for i, hosts := range p.Workers {
 		fmt.Fprintf(&b, "component c%d hosts", i+1)
 		for _, t := range hosts {
 			fmt.Fprintf(&b, " %s", p.Types[t].text())
@@ -79,7 +79,7 @@ func (t Type) text() string {
 
 func (a Act) text() string {
 	return string(a.Verb) + when(a.Lines != nil, " %v", a.Lines) + when(a.Beside, " beside") + when(a.CleanUp, " to clean up") + when(a.Declared != 0, " to be kept") +
-		when(a.Undo, " with undo") + when(a.Function, " function") + when(a.Limit, " under the limit") + when(a.Tries > 0, " in %d tries", a.Tries) +
+		when(a.Undo, " with undo") + when(a.Function, " function") + when(a.Limit, " under the limit") + when(a.Attempts > 0, " in %d tries", a.Attempts) +
 		when(a.Saves, " that saves progress") +
 		when(a.After > 0, " after %v", a.After) + when(a.Within > 0, " within %v", a.Within) + when(a.Offered, " offered") +
 		when(a.Batch.Most > 0, " a batch %v", a.Batch) + when(a.Shared, " shared") + when(a.Late, " with late answers") + when(a.Closes, " and close") +

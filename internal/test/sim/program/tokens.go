@@ -5,12 +5,12 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// checkToken plays a store that each actor writes to with the tokens of its tries. The store must accept the write of each try
+// checkToken plays a store that each actor writes to with the tokens of its attempts. The store must accept the write of each attempt
 // that counts.
 func (w *world) checkToken(r *run, action *dispatch.Action) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	actor, token := r.try.Self(), action.NewTryToken().String()
+	actor, token := r.attempt.Self(), action.NewAttemptToken().String()
 	if w.tokens == nil {
 		w.tokens = map[engine.Actor]string{}
 	}

@@ -35,11 +35,11 @@ func (x *turnWorld) newWave(size int) (name string, full <-chan struct{}) {
 }
 
 // joinWave is the action of a probe. It returns when the wave is full, or the attempt has ended.
-func (x *turnWorld) joinWave(try *dispatch.Attempt, name string) error {
+func (x *turnWorld) joinWave(attempt *dispatch.Attempt, name string) error {
 	x.Lock()
 	v := x.waves[name]
-	if !v.begun[try.Self()] {
-		if v.begun[try.Self()] = true; len(v.begun) == v.size {
+	if !v.begun[attempt.Self()] {
+		if v.begun[attempt.Self()] = true; len(v.begun) == v.size {
 			close(v.full)
 		}
 	}
@@ -47,7 +47,7 @@ func (x *turnWorld) joinWave(try *dispatch.Attempt, name string) error {
 	select {
 	case <-v.full:
 		return nil
-	case <-try.Done():
+	case <-attempt.Done():
 		return errNoAnswer
 	}
 }
@@ -58,7 +58,7 @@ func (w *world) probePlaces(drain func() error) error {
 		return nil
 	}
 	w.failures, w.moments = nil, nil // an opening might repair a place that has stayed taken
-	a := &asking{w: w, slot: len(w.p.Components), name: "prober"}
+	a := &asking{w: w, slot: len(w.p.Workers), name: "prober"}
 	w.aside(func() { // once the world has ended, each act of the client returns at once
 		for _, workflow := range []string{claimType, claimPartType} {
 			for _, tenants := range wavesOf(w.p.OpenRuns[workflow]) {
@@ -122,7 +122,7 @@ func (a *asking) awaitWave(full <-chan struct{}, of string) {
 			return
 		}
 	}
-	a.insist(func(context.Context, *dispatch.Component) error { // only a point wakes the schedule
+	a.insist(func(context.Context, *dispatch.Worker) error { // only a point wakes the schedule
 		if !isFull() {
 			a.w.fail("turns: a place stays taken: new runs cannot fill the places of %s: %s", of, a.w.life.pending())
 		}

@@ -51,7 +51,7 @@ type turn struct {
 	forced  bool // by force, so its code may continue as a zombie
 	purged  bool
 	redone  bool // an operator has tried to let its tree go back
-	redoing bool // and that try has not returned
+	redoing bool // and that attempt has not returned
 
 	skipped     bool      // a client has seen that it is a skipped firing
 	unbegun     bool      // a client has seen that it is skipped, or canceled without an attempt
@@ -113,7 +113,7 @@ func (x *turnWorld) each(a engine.Actor, change func(*turn)) {
 }
 
 // sees notes a sign of a run, which a request shows on a host.
-func (w *world) sees(t *turn, s sign, r *engine.Request, host *component) {
+func (w *world) sees(t *turn, s sign, r *engine.Request, host *worker) {
 	x := &w.turns
 	x.Lock()
 	defer x.Unlock()
@@ -145,16 +145,16 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *component) {
 	}
 }
 
-// limitOf returns the limit on open runs that the component declares for a type, or nil.
-func (c *component) limitOf(actorType string) *engine.Limit {
+// limitOf returns the limit on open runs that the worker declares for a type, or nil.
+func (c *worker) limitOf(actorType string) *engine.Limit {
 	if p := c.life.w.p; !p.LateLimits || c.build > 0 {
 		return p.OpenRuns[actorType]
 	}
 	return nil
 }
 
-// binds reports whether the limits have been in force since the start of a run that the component hosts.
-func (c *component) binds(r *engine.Request) bool {
+// binds reports whether the limits have been in force since the start of a run that the worker hosts.
+func (c *worker) binds(r *engine.Request) bool {
 	return !c.life.w.p.LateLimits || c.build > 0 && r.Created.After(c.joinedAt)
 }
 
@@ -168,7 +168,7 @@ func (x *turnWorld) notePause(on bool) {
 	}
 }
 
-func (c *component) shards() int {
+func (c *worker) shards() int {
 	if c.process == nil {
 		return 1
 	}

@@ -17,13 +17,13 @@ func TestTurns(t *testing.T) {
 	runTurns(t, n, randomTurns)
 }
 
-// TestTurnsOfKeepers runs such programs on several processes: on one log, on three shards, and restored into three and then
-// six shards. It takes the flags of TestKeepers, and runs an eighth as many programs.
-func TestTurnsOfKeepers(t *testing.T) {
+// TestTurnsOfLeaders runs such programs on several processes: on one log, on three shards, and restored into three and then
+// six shards. It takes the flags of TestLeaders, and runs an eighth as many programs.
+func TestTurnsOfLeaders(t *testing.T) {
 	if testing.Short() {
 		t.Skip("a further kind of random programs")
 	}
-	c := runTurns(t, max(*clusters/8, 1), randomTurnsOfKeepers)
+	c := runTurns(t, max(*clusters/8, 1), randomTurnsOfLeaders)
 	c.require(t, "a restore", c.restores)
 }
 
@@ -66,10 +66,10 @@ func randomTurns(seed uint64) *program.Program {
 	return program.RandomTurns(seed)
 }
 
-func randomTurnsOfKeepers(seed uint64) *program.Program {
-	p, with := program.RandomKeepers(seed), program.WithTurns
+func randomTurnsOfLeaders(seed uint64) *program.Program {
+	p, with := program.RandomLeaders(seed), program.WithTurns
 	if seed%4 == 3 {
-		p, with = program.WithEvents(program.RandomWorkflowKeepers(seed)), program.WithLimitedRuns
+		p, with = program.WithEvents(program.RandomWorkflowLeaders(seed)), program.WithLimitedRuns
 	}
 	switch seed % 3 {
 	case 1:

@@ -31,7 +31,7 @@ func WithLimitedRuns(p *Program) *Program {
 
 // fillerTime draws the time for which a filler keeps its place.
 func (p *Program) fillerTime(r *rand.Rand) time.Duration {
-	if p.Keepers || r.IntN(2) == 0 {
+	if p.Leaders || r.IntN(2) == 0 {
 		return someSeconds(r, 5)
 	}
 	return someSeconds(r, int(longWait.Seconds()))
@@ -60,16 +60,16 @@ func (r *run) show(s sign) {
 			s = signUndo
 		}
 	}
-	r.w.sees(t, s, r.try.Request(), r.inst.c)
+	r.w.sees(t, s, r.attempt.Request(), r.inst.c)
 }
 
 // showUndo gives the world a sign of the run whose charge with a key is being taken back.
-func (w *world) showUndo(try *dispatch.Attempt, host *component, key string) {
+func (w *world) showUndo(attempt *dispatch.Attempt, host *worker, key string) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if x := w.bank.charges[key]; x != nil && len(x.by) > 0 && !host.gone.Load() && try.Check() == nil {
+	if x := w.bank.charges[key]; x != nil && len(x.by) > 0 && !host.gone.Load() && attempt.Check() == nil {
 		if t := w.turnOf(x.by[0]); t != nil {
-			w.sees(t, signUndo, try.Request(), host)
+			w.sees(t, signUndo, attempt.Request(), host)
 		}
 	}
 }

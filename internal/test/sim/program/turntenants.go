@@ -82,7 +82,7 @@ func (o *claimOperator) cancelBackfill(ids []string) {
 	for _, id := range slices.Backward(ids) {
 		run := engine.Actor{Type: claimTickType, ID: id}
 		o.w.turns.each(run, func(t *turn) { t.stopped = true })
-		o.insist(func(ctx context.Context, c *dispatch.Component) error {
+		o.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			o.w.note("a tenant cancels %v: %v", run, c.Session().Operator().Cancel(ctx, c.Session().Origin().RunID(run), "", false))
 			return nil
 		})
@@ -92,10 +92,10 @@ func (o *claimOperator) cancelBackfill(ids []string) {
 }
 
 // insistOnShards is insist for an act that fails while a shard is away.
-func (o *claimOperator) insistOnShards(act func(context.Context, *dispatch.Component) error) bool {
-	return o.insist(func(ctx context.Context, c *dispatch.Component) error {
+func (o *claimOperator) insistOnShards(act func(context.Context, *dispatch.Worker) error) bool {
+	return o.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		err := act(ctx, c)
-		for tries := 0; tries < 30 && o.w.p.Shards > 0 && engine.CodeOf(err) == engine.ErrUnavailable && o.w.delay(time.Second); tries++ {
+		for attempts := 0; attempts < 30 && o.w.p.Shards > 0 && engine.CodeOf(err) == engine.ErrUnavailable && o.w.delay(time.Second); attempts++ {
 			err = act(ctx, c)
 		}
 		return err
@@ -105,7 +105,7 @@ func (o *claimOperator) insistOnShards(act func(context.Context, *dispatch.Compo
 func (o *claimOperator) pauseSchedule(s *engine.Reminder) {
 	set := func(on bool) (before, after time.Time) {
 		before = time.Now()
-		o.insistOnShards(func(ctx context.Context, c *dispatch.Component) error {
+		o.insistOnShards(func(ctx context.Context, c *dispatch.Worker) error {
 			if err := c.Session().Operator().PauseReminder(ctx, s.Actor, s.Name, on); err != nil {
 				return err
 			}
@@ -131,7 +131,7 @@ func (o *claimOperator) relabel(s *engine.Reminder, key string) {
 	change := engine.ReminderChange{Reminder: o.declared[s.Name]}
 	change.Labels = engine.Labels("").With(key, "yes")
 	o.remind(change)
-	o.insistOnShards(func(ctx context.Context, c *dispatch.Component) error {
+	o.insistOnShards(func(ctx context.Context, c *dispatch.Worker) error {
 		r, err := c.Reminder(ctx, s.Actor, s.Name)
 		switch {
 		case err != nil:
@@ -158,10 +158,10 @@ func (o *claimOperator) checkLabels(r *engine.Request) {
 // trigger sends one trigger twice. Only its first run counts as made by hand, so checkFiringTime finds a second run.
 func (o *claimOperator) trigger(s *engine.Reminder, key string) {
 	hand := handFiring{made: time.Now()}
-	for try := range 2 {
-		o.insistOnShards(func(ctx context.Context, c *dispatch.Component) error {
+	for attempt := range 2 {
+		o.insistOnShards(func(ctx context.Context, c *dispatch.Worker) error {
 			fired, err := c.Trigger(ctx, s.Actor, s.Name, key)
-			if o.w.note("a tenant triggers %s: %s %v", s.Name, fired.Run, err); err == nil && try == 0 {
+			if o.w.note("a tenant triggers %s: %s %v", s.Name, fired.Run, err); err == nil && attempt == 0 {
 				o.noteHandFiring(fired.Run, hand)
 			}
 			return err
@@ -176,7 +176,7 @@ func (o *claimOperator) backfill(s *engine.Reminder, key string, until time.Time
 	order := dispatch.Backfill{Actor: s.Actor, Name: s.Name, From: until.Add(-3 * s.Every), Until: until, Key: key}
 	o.checkPlan(order, before)
 	var done dispatch.Backfilled
-	alive := o.insistOnShards(func(ctx context.Context, c *dispatch.Component) (err error) {
+	alive := o.insistOnShards(func(ctx context.Context, c *dispatch.Worker) (err error) {
 		done, err = c.Backfill(ctx, order)
 		o.w.note("a tenant backfills %s: %+v %v", s.Name, done, err)
 		return err
@@ -200,7 +200,7 @@ func (o *claimOperator) backfill(s *engine.Reminder, key string, until time.Time
 func (o *claimOperator) checkPlan(order dispatch.Backfill, before map[string]turn) {
 	var plan dispatch.Backfilled
 	order.DryRun = true
-	o.insistOnShards(func(ctx context.Context, c *dispatch.Component) (err error) {
+	o.insistOnShards(func(ctx context.Context, c *dispatch.Worker) (err error) {
 		plan, err = c.Backfill(ctx, order)
 		return err
 	})

@@ -16,13 +16,13 @@ func WithUnknownFields(p *Program) *Program {
 }
 
 // reportUnknownField does what an SDK does when it has decoded such a value.
-func (i *instance) reportUnknownField(try *dispatch.Attempt) {
-	if !i.c.life.w.p.LacksField || try.Run() != nil {
+func (i *instance) reportUnknownField(attempt *dispatch.Attempt) {
+	if !i.c.life.w.p.LacksField || attempt.Run() != nil {
 		return
 	}
 	v, _ := i.c.fieldReports.LoadOrStore(i.id.Type, &dispatch.FieldReports{})
 	if reports, ok := v.(*dispatch.FieldReports); ok {
-		reports.Send(try.Component(), dispatch.UnknownField{Actor: i.id, Cell: cellLog, Stored: "secret"})
+		reports.Send(attempt.Worker(), dispatch.UnknownField{Actor: i.id, Field: fieldLog, Stored: "secret"})
 	}
 }
 

@@ -7,7 +7,7 @@ import (
 )
 
 // TestUnknownFields runs programs whose code lacks a stored field: plain ones, with a bank, with releases, and on shards whose
-// keepers fail. It takes the flags of TestPrograms.
+// leaders fail. It takes the flags of TestPrograms.
 func TestUnknownFields(t *testing.T) {
 	random := func(seed uint64) *program.Program {
 		kinds := []func(uint64) *program.Program{program.Random, randomBooks, randomReleases}
@@ -19,7 +19,7 @@ func TestUnknownFields(t *testing.T) {
 	}
 	c := runAll(t, n, random, program.Record)
 	for s := *from; s < *from+clusters && *seed == 0; s++ {
-		r := program.Record(t, program.WithUnknownFields(program.WithShards(program.RandomKeepers(s), 3)))
+		r := program.Record(t, program.WithUnknownFields(program.WithShards(program.RandomLeaders(s), 3)))
 		if onShards += r.FieldReports; r.Err != nil {
 			t.Errorf("seed %d fails on shards: %v\n%s", s, r.Err, r.Log)
 		}

@@ -32,10 +32,10 @@ func (r *run) labelWait(parts []*dispatch.Question) error {
 	for _, q := range parts {
 		names = append(names, q.Name())
 	}
-	return r.try.Run().SetLabel(waitsLabel, strings.Join(names, " "))
+	return r.attempt.Run().SetLabel(waitsLabel, strings.Join(names, " "))
 }
 
-// checkViews is called while nothing moves. If a keeper ends meanwhile, it checks nothing.
+// checkViews is called while nothing moves. If a leader ends meanwhile, it checks nothing.
 func (w *world) checkViews() error {
 	if !slices.ContainsFunc(w.p.Types, func(t Type) bool { return t.Workflow }) {
 		return nil
@@ -51,21 +51,21 @@ func (w *world) checkViews() error {
 			err = w.checkWaitingRun(&in)
 		}
 		if err != nil {
-			return w.unlessKeeperEnds(err)
+			return w.unlessLeaderEnds(err)
 		}
 		if runs[in.Request.ID] = true; in.Action != "" && in.Status == engine.StatusRetrying && in.HeldBy == nil {
 			retrying++
 		}
 	}
 	if err := w.checkKeptRuns(); err != nil || len(runs) == 0 {
-		return w.unlessKeeperEnds(err)
+		return w.unlessLeaderEnds(err)
 	}
 	n, err := engine.Inquire[report.Counts](ctx, op, engine.Inquiry{Subject: engine.SubjectCounts, Query: q})
 	problems, err2 := engine.Inquire[report.Problems](ctx, op, engine.Inquiry{Subject: engine.SubjectProblems})
 	if err = cmp.Or(err, err2); err == nil && (n.Total != len(runs) || problems.Retrying < retrying) {
 		err = fmt.Errorf("a view: the list has %d runs and %d failing, the count %d, and the problems %d failing", len(runs), retrying, n.Total, problems.Retrying)
 	}
-	return w.unlessKeeperEnds(err)
+	return w.unlessLeaderEnds(err)
 }
 
 // viewsAreDue is true for the first, second, fourth, eighth and so on look since the last step of the schedule. A program that waits for
@@ -75,7 +75,7 @@ func (w *world) viewsAreDue() bool {
 		w.viewedAt, w.views = w.res.Steps, 0
 	}
 	w.views++
-	return w.p.Keepers || w.views&(w.views-1) == 0
+	return w.p.Leaders || w.views&(w.views-1) == 0
 }
 
 // checkKeptRuns checks the index of the runs: its counts are those of a list, and a list that reads the records has no further open run.
@@ -111,9 +111,9 @@ func (w *world) checkKeptRuns() error {
 	return err
 }
 
-func (w *world) unlessKeeperEnds(err error) error {
-	if w.p.Keepers && engine.CodeOf(err) != "" {
-		return nil //nolint:nilerr // a view may fail while the keeper changes
+func (w *world) unlessLeaderEnds(err error) error {
+	if w.p.Leaders && engine.CodeOf(err) != "" {
+		return nil //nolint:nilerr // a view may fail while the leader changes
 	}
 	return err
 }

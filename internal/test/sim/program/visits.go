@@ -63,15 +63,15 @@ func (a *asking) pause(r *rand.Rand) bool {
 	return r.IntN(2) == 0 && !a.w.p.Calm || a.w.delay(someSeconds(r, 5))
 }
 
-// insist repeats an act of a client on each of its components, until the act succeeds. It returns false when the world has ended.
-func (a *asking) insist(act func(context.Context, *dispatch.Component) error) bool {
+// insist repeats an act of a client on each of its workers, until the act succeeds. It returns false when the world has ended.
+func (a *asking) insist(act func(context.Context, *dispatch.Worker) error) bool {
 	for {
 		c := a.w.living(a.slot)
 		if c == nil {
 			return false
 		}
-		if c.life.at(sim.Point{Kind: acts, Component: c.name, Session: c.Session().Number(), Client: a.name}) == nil {
-			switch err := act(sim.AsClient(context.Background(), a.name), c.Component); {
+		if c.life.at(sim.Point{Kind: acts, Worker: c.name, Session: c.Session().Number(), Client: a.name}) == nil {
+			switch err := act(sim.AsClient(context.Background(), a.name), c.Worker); {
 			case err == nil:
 				return true
 			case a.refused(err) && a.w.room():
@@ -87,14 +87,14 @@ func (a *asking) insist(act func(context.Context, *dispatch.Component) error) bo
 }
 
 func (a *asking) offer(t *ticket) bool {
-	return a.insist(func(ctx context.Context, c *dispatch.Component) error { return c.Offer(ctx, t.Offer) })
+	return a.insist(func(ctx context.Context, c *dispatch.Worker) error { return c.Offer(ctx, t.Offer) })
 }
 
 func (a *asking) cancelDesk(run engine.Actor, waits bool) bool {
 	a.w.events.Lock()
 	a.w.events.canceled = append(a.w.events.canceled, run)
 	a.w.events.Unlock()
-	return a.insist(func(ctx context.Context, c *dispatch.Component) error {
+	return a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		_, err := dispatch.CancelActor(ctx, c, run, "withdrawn", waits)
 		return err
 	})
@@ -104,7 +104,7 @@ func (a *asking) cancelDesk(run engine.Actor, waits bool) bool {
 func (a *asking) request(t *ticket) bool {
 	got, began := "", time.Now()
 	for got == "" || got == string(engine.ErrParked) {
-		if got != "" && !a.w.delay(time.Second) || !a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		if got != "" && !a.w.delay(time.Second) || !a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			o, err := c.Request(ctx, t.Offer)
 			if err == nil {
 				got = outcomeText(o)
@@ -138,7 +138,7 @@ func outcomeText(o *engine.Outcome) string {
 // awaitDesks returns when no desk has an open run, or an event that may start one.
 func (a *asking) awaitDesks() bool {
 	for quiet := 0; quiet < 2; { // a run may end, and return an event, between the two looks
-		if !a.w.delay(2*sweepDelay) || !a.insist(func(ctx context.Context, c *dispatch.Component) error {
+		if !a.w.delay(2*sweepDelay) || !a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 			waiting, _, err := engine.Offers(ctx, c.Session().Operator(), engine.AskQuery{Type: deskType, Name: deskEvent})
 			busy := len(waiting) > 0
 			for i := 0; i < len(desks) && err == nil; i++ {

@@ -22,9 +22,9 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 	if a.Offered {
 		r.w.offerFrom(r, name)
 	}
-	ask := r.try.Ask
+	ask := r.attempt.Ask
 	if a.Verb == Await && len(r.parts) == 0 {
-		ask = r.try.AskForWait
+		ask = r.attempt.AskForWait
 	}
 	if a.Batch.Most > 0 {
 		ask = r.askBatch(a)
@@ -33,15 +33,15 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 	if err != nil {
 		return r.broken(err)
 	}
-	if a.Verb == Ask || r.try.Run() != nil {
+	if a.Verb == Ask || r.attempt.Run() != nil {
 		r.parts = append(r.parts, q)
 		return nil
 	}
-	if len(r.try.Held()) > 0 { // the wait would be refused
+	if len(r.attempt.Held()) > 0 { // the wait would be refused
 		return nil
 	}
-	o, err := q.Wait(r.try)
-	if stop := r.inst.c.pass(r.try); stop != nil {
+	o, err := q.Wait(r.attempt)
+	if stop := r.inst.c.pass(r.attempt); stop != nil {
 		err = stop
 	}
 	if err != nil {
@@ -60,17 +60,17 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 
 // delegate does the act Delegate.
 func (r *run) delegate(a Act) *dispatch.Result {
-	if !r.script.joins() && r.try.Run() == nil {
+	if !r.script.joins() && r.attempt.Run() == nil {
 		return nil
 	}
-	q, err := r.try.Delegate(r.scope(a), strconv.Itoa(a.Script), r.request(a))
+	q, err := r.attempt.Delegate(r.scope(a), strconv.Itoa(a.Script), r.request(a))
 	if err != nil {
 		return r.broken(err)
 	}
-	if r.try.Run() != nil {
+	if r.attempt.Run() != nil {
 		r.w.seals(r)
 		r.w.mu.Lock()
-		r.invocation.delegatedAt[q.ID().String()] = r.try.Step()
+		r.invocation.delegatedAt[q.ID().String()] = r.attempt.Step()
 		r.w.mu.Unlock()
 	}
 	r.parts, r.stamp.Delegates = append(r.parts, q), append(r.stamp.Delegates, told{q.ID().String(), a.Script})
@@ -96,7 +96,7 @@ func (r *run) tail() *dispatch.Tail {
 
 // hear takes the answers with which a step begins.
 func (r *run) hear() {
-	req := r.try.Request()
+	req := r.attempt.Request()
 	after := req.After
 	switch {
 	case after == nil:
@@ -120,7 +120,7 @@ func (r *run) heard(a engine.Answered) {
 		text = a.Name + ": " + describe(f)
 	} else if _, err := strconv.Atoi(a.Name); err == nil {
 		r.stamp.Won = append(r.stamp.Won, string(a.Value))
-	} else if r.try.Run() != nil && len(a.Value) > 0 {
+	} else if r.attempt.Run() != nil && len(a.Value) > 0 {
 		text += " " + string(a.Value)
 		r.receives(a)
 	}

@@ -9,12 +9,12 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/keeper"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/internal/test/kit/membus"
 	"github.com/pawl-go/pawl/internal/test/kit/memnet"
 )
 
-// Walls says which processes of a program with Keepers cannot connect to each other.
+// Walls says which processes of a program with Leaders cannot connect to each other.
 type Walls string
 
 // The networks. All but NoBus have a bus, as PostgreSQL has.
@@ -55,7 +55,7 @@ func (w *walls) between(from, to int) memnet.Wall {
 }
 
 // mayHost lets some candidates count as processes that host something, so that the others hand the engine over to them. Their join ends
-// before it has begun, since the checks know only the components of the program. An outage must not meet a hand-over: see awaitHandOvers.
+// before it has begun, since the checks know only the workers of the program. An outage must not meet a hand-over: see awaitHandOvers.
 func (c *cluster) mayHost(p *process, eng engine.Engine) {
 	hasOutage := slices.ContainsFunc(c.w.p.Failures, func(f Failure) bool { return f.Trouble == Outage })
 	if c.walls.kind == NoBus || hasOutage || c.draw(3) > 0 {
@@ -63,7 +63,7 @@ func (c *cluster) mayHost(p *process, eng engine.Engine) {
 	}
 	ended, end := context.WithCancel(p.life)
 	end()
-	if _, err := eng.Join(ended, engine.Component{Types: make([]engine.Type, 1)}, nil); err == nil {
+	if _, err := eng.Join(ended, engine.Worker{Types: make([]engine.Type, 1)}, nil); err == nil {
 		c.w.fail("a component without a name has joined")
 	}
 }
@@ -99,7 +99,7 @@ func (c *cluster) outage() {
 	time.Sleep(30 * time.Second)
 	for key := range c.processes.Range {
 		p := key.(*process)
-		if restart && p.role == keeper.No {
+		if restart && p.role == leader.No {
 			time.AfterFunc(time.Duration(c.draw(int(lastReturn))), func() { p.cutOff(false) })
 		} else {
 			p.cutOff(false)

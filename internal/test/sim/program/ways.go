@@ -125,5 +125,5 @@ func (w *world) isBorrowed(r *run, key, debt string) bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	c := w.bank.charges[key]
-	return r.try.Run() != nil && c != nil && c.debt != "" && c.debt != debt
+	return r.attempt.Run() != nil && c != nil && c.debt != "" && c.debt != debt
 }

@@ -71,12 +71,12 @@ func (r *run) doRound() (res *dispatch.Result) {
 
 // branch does an act on a goroutine of its own. Join waits for that, and adds what the act has reached the stamp.
 func (r *run) branch(index int, a Act) (join func() *dispatch.Result) {
-	b := &run{w: r.w, try: r.try, inst: r.inst, script: r.script, invocation: r.invocation, round: r.round, isBranch: true}
+	b := &run{w: r.w, attempt: r.attempt, inst: r.inst, script: r.script, invocation: r.invocation, round: r.round, isBranch: true}
 	b.stamp = stamp{Key: r.stamp.Key, Script: r.stamp.Script, Attempt: r.stamp.Attempt}
 	var res *dispatch.Result
 	var waiter *dispatch.Handover
 	ended := false
-	r.try.Run().Branch(func(err error) {
+	r.attempt.Run().Branch(func(err error) {
 		if err == nil {
 			res = b.actInRun(index, a)
 		}
@@ -86,7 +86,7 @@ func (r *run) branch(index int, a Act) (join func() *dispatch.Result) {
 	})
 	return func() *dispatch.Result {
 		if !ended {
-			waiter = r.try.Run().Rendezvous()
+			waiter = r.attempt.Run().Rendezvous()
 			if err := waiter.Wait(); err != nil {
 				return r.broken(err)
 			}
@@ -113,7 +113,7 @@ func (r *run) actInRun(index int, a Act) *dispatch.Result {
 	case Timer, Sleep:
 		name := fmt.Sprintf("s%d.%d", r.stamp.Script, index)
 		r.w.sleepBegins(r, name, a.After)
-		q, err := r.try.Run().Sleep(r.scope(a), name, time.Now().Add(a.After))
+		q, err := r.attempt.Run().Sleep(r.scope(a), name, time.Now().Add(a.After))
 		if err != nil {
 			return r.broken(err)
 		}
@@ -143,8 +143,8 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 	if err := r.labelWait(join.Parts); err != nil {
 		return r.broken(err)
 	}
-	answers, first, err := r.try.Run().Await(r.try, join)
-	if stop := r.inst.c.pass(r.try); stop != nil {
+	answers, first, err := r.attempt.Run().Await(r.attempt, join)
+	if stop := r.inst.c.pass(r.attempt); stop != nil {
 		err = stop
 	}
 	place := "wait " + strconv.Itoa(index)
@@ -191,9 +191,9 @@ func (r *run) await(index int, a Act) *dispatch.Result {
 func (r *run) read(index int) *dispatch.Result {
 	var o *engine.Outcome
 	call := dispatch.Call{To: r.helper(), Method: methodRead}
-	step, err := r.try.Run().Read(call)
+	step, err := r.attempt.Run().Read(call)
 	if err == nil {
-		o, err = step.Await(func(ctx context.Context) (*engine.Outcome, error) { return r.try.Component().Read(ctx, call) }).Outcome(r.try)
+		o, err = step.Await(func(ctx context.Context) (*engine.Outcome, error) { return r.attempt.Worker().Read(ctx, call) }).Outcome(r.attempt)
 	}
 	if err == nil && o.Failure != nil {
 		err = &dispatch.FailureError{Failure: o.Failure}
@@ -208,7 +208,7 @@ func (r *run) read(index int) *dispatch.Result {
 
 // helper returns the actor for the undos and reads of a script. A workflow has no methods for them.
 func (r *run) helper() engine.Actor {
-	if r.try.Run() != nil {
+	if r.attempt.Run() != nil {
 		return engine.Actor{Type: r.w.p.Types[0].Name, ID: r.w.p.inGroupOf(r.inst.id, "for"+r.inst.id.ID)}
 	}
 	return r.inst.id

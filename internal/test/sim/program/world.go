@@ -22,7 +22,7 @@ import (
 // Result is the result of a run.
 type Result struct {
 	Relocks     int // counts the locks that runs have taken again
-	Resumptions int // counts the tries that have begun with saved progress
+	Resumptions int // counts the attempts that have begun with saved progress
 	Redos       int // counts the runs that an operator has redone
 	Choices     int // counts the questions about undeclared steps that an operator has answered
 	Holds       int // counts the locks that were taken with a Finally
@@ -39,7 +39,7 @@ type Result struct {
 	// steps, and the failures between them, if they were asked for (Record).
 	Points []string
 	Trace  []trace.Event // of all lives
-	// Log has the log of the processes of a program with Keepers that has failed. Go's scheduler orders the events of one instant there,
+	// Log has the log of the processes of a program with Leaders that has failed. Go's scheduler orders the events of one instant there,
 	// so another run of the seed may not fail.
 	Log string
 
@@ -68,7 +68,7 @@ type Result struct {
 	Moves         int            // counts the runs that a roll-back has found in memory
 	AfterRollBack int            // counts the runs that were started after a roll-back
 
-	EarlyMoves       int // counts the attempts that have begun elsewhere while their last component still drained
+	EarlyMoves       int // counts the attempts that have begun elsewhere while their last worker still drained
 	RepeatedByDrains int // counts the actions that a drain has repeated
 
 	Restores int // counts the backups that were restored into new servers, or after a loss
@@ -99,7 +99,7 @@ type world struct {
 
 	p        *Program
 	disk     *sim.Disk
-	servers  []*servers // with Keepers, in place of the disk: those of each shard
+	servers  []*servers // with Leaders, in place of the disk: those of each shard
 	since    time.Time  // older invocations are those of an earlier time of the program
 	life     *life
 	pick     *rand.Rand // draws the schedule
@@ -132,7 +132,7 @@ type world struct {
 	begun     []*run                    // all attempts
 	edited    map[engine.Actor]bool     // an operator has written their state
 	clients   int                       // still at it
-	changed   chan struct{}             // closed when a component has joined, or a life has ended
+	changed   chan struct{}             // closed when a worker has joined, or a life has ended
 	answers   map[string]answer         // by client and number of its request
 	told      []told                    // by clients, acknowledged
 	full      bool                      // the disk
@@ -140,24 +140,24 @@ type world struct {
 	overruled map[int]bool              // see isOverruled
 	purged    map[engine.Actor][]string // by an operator: the steps and firings that were not to come any more
 
-	present    map[*dispatch.Attempt]*presence // the attempts whose code has not returned
-	endedTries map[string]endedTry             // by key
+	present       map[*dispatch.Attempt]*presence // the attempts whose code has not returned
+	endedAttempts map[string]endedAttempt         // by key
 
 	// The rest is for programs with a bank.
 	bank           bank
-	holds          map[string]*hold                 // by key
-	recoversAt     time.Time                        // see cutOffInCluster
-	hostsChangedAt time.Time                        // when a component has last joined or ended
-	invocations    map[string]*invocation           // by id
-	runs           map[int]int                      // counts the invocations of each script that have names of their own
-	happened       map[string]int                   // see run.happens
-	lastTry        map[string]time.Time             // of each key
-	tokens         map[engine.Actor]string          // the greatest token of a try
-	offered        map[string]bool                  // by invocation and question: its offer is committed
-	reported       map[string]bool                  // the keys and delegates that Pawl has reported to operators
-	deferring      map[engine.Actor]*invocation     // the invocation whose deferred method is next on the actor
-	cleaning       map[*dispatch.Attempt]*component // the running attempts that clean up
-	locks          map[string]bool                  // whether a step holds its lock, once it has taken it
+	holds          map[string]*hold              // by key
+	recoversAt     time.Time                     // see cutOffInCluster
+	hostsChangedAt time.Time                     // when a worker has last joined or ended
+	invocations    map[string]*invocation        // by id
+	runs           map[int]int                   // counts the invocations of each script that have names of their own
+	happened       map[string]int                // see run.happens
+	lastAttempt    map[string]time.Time          // of each key
+	tokens         map[engine.Actor]string       // the greatest token of an attempt
+	offered        map[string]bool               // by invocation and question: its offer is committed
+	reported       map[string]bool               // the keys and delegates that Pawl has reported to operators
+	deferring      map[engine.Actor]*invocation  // the invocation whose deferred method is next on the actor
+	cleaning       map[*dispatch.Attempt]*worker // the running attempts that clean up
+	locks          map[string]bool               // whether a step holds its lock, once it has taken it
 	lockKeys       map[string]bool
 	sleeps         map[string]time.Time // the earliest end of each sleep, by place
 	readings       int                  // counts the calls of methodRead
@@ -220,7 +220,7 @@ func inBubble(t *testing.T, p *Program, record bool, res *Result) {
 
 // runToEnd runs the program, checks it, and ends its processes.
 func (w *world) runToEnd() error {
-	if w.p.Keepers {
+	if w.p.Leaders {
 		return w.runCluster()
 	}
 	err := w.run()
@@ -240,14 +240,14 @@ func newWorld(p *Program, res *Result) *world {
 		holds:       map[string]*hold{},
 		digests:     newDigestWorld(),
 		bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
-		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastTry: map[string]time.Time{},
+		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastAttempt: map[string]time.Time{},
 		locks: map[string]bool{}, lockKeys: map[string]bool{},
 		sleeps:  map[string]time.Time{},
-		offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*component{},
+		offered: map[string]bool{}, reported: map[string]bool{}, deferring: map[engine.Actor]*invocation{}, cleaning: map[*dispatch.Attempt]*worker{},
 	}
 	w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}
-	w.present, w.endedTries = map[*dispatch.Attempt]*presence{}, map[string]endedTry{}
-	if w.bank.firstKeys = map[string]string{}; p.Keepers {
+	w.present, w.endedAttempts = map[*dispatch.Attempt]*presence{}, map[string]endedAttempt{}
+	if w.bank.firstKeys = map[string]string{}; p.Leaders {
 		w.servers = newShards(p.Seed, p.Shards)
 	}
 	return w
@@ -329,7 +329,7 @@ func (w *world) failLocked(format string, args ...any) {
 
 func (w *world) giveUp(err error) { w.fail("given up: %w", err) }
 
-// change wakes the clients that wait for a component. mu is held.
+// change wakes the clients that wait for a worker. mu is held.
 func (w *world) change() {
 	close(w.changed)
 	w.changed = make(chan struct{})
@@ -366,7 +366,7 @@ func (w *world) reopen(where string, down time.Duration, die func() *sim.Disk) e
 	return w.begin()
 }
 
-// begin begins a life: it opens the engine, and every component joins.
+// begin begins a life: it opens the engine, and every worker joins.
 func (w *world) begin() error {
 	w.mu.Lock()
 	w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}
@@ -416,10 +416,10 @@ func (w *world) begin() error {
 	if err := w.ageWorkflows(eng); err != nil {
 		return fmt.Errorf("age the workflows in life %d: %w", w.res.Lives, err)
 	}
-	if l.checker, err = eng.Join(context.Background(), engine.Component{Name: "checker"}, nil); err != nil {
+	if l.checker, err = eng.Join(context.Background(), engine.Worker{Name: "checker"}, nil); err != nil {
 		return fmt.Errorf("join in life %d: %w", w.res.Lives, err)
 	}
-	for slot := range len(w.p.Components) + len(w.p.Clients) {
+	for slot := range len(w.p.Workers) + len(w.p.Clients) {
 		if err := l.join(slot); err != nil {
 			return err
 		}

@@ -121,7 +121,7 @@ func (c *claim) deploy(change change) {
 	})
 }
 
-func (c *claim) operator() engine.Operator { return probe.Component(c.host.App()).Session().Operator() }
+func (c *claim) operator() engine.Operator { return probe.Worker(c.host.App()).Session().Operator() }
 
 func (c *claim) info() engine.Info {
 	in, err := c.operator().Invocation(context.Background(), c.id)

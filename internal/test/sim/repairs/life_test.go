@@ -109,7 +109,7 @@ func (l *life) mend() {
 	l.Advance(time.Minute)
 }
 
-func (l *life) operator() engine.Operator { return probe.Component(l.host.App()).Session().Operator() }
+func (l *life) operator() engine.Operator { return probe.Worker(l.host.App()).Session().Operator() }
 
 func (l *life) info(id engine.ID) engine.Info {
 	in, err := l.operator().Invocation(context.Background(), id)
@@ -158,7 +158,7 @@ func (l *life) judgeEffects(b block, isDone, ofOrder bool) {
 		switch n := l.partner.count(x.name()); x.Verb {
 		case debit:
 			var debits int
-			_ = new(sim.Nonces).Unmarshal(pawltest.State(l.World, pawl.Actor[*clerk](x.name()))["Debits"], &debits) // without a debit the cell is absent
+			_ = new(sim.Nonces).Unmarshal(pawltest.State(l.World, pawl.Actor[*clerk](x.name()))["Debits"], &debits) // without a debit the durable field is absent
 			l.expect(debits == 1 || debits == 0 && !isDone, "%s has happened %d times", x.name(), debits)
 		case fallBack:
 			first, second := x.cards()

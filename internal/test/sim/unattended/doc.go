@@ -10,7 +10,7 @@
 //	                operator resumes blindly, and settles by the ledger, often after a mistyped settlement
 //	TestControls    each of the first two finds a fault if the program has a wrong declaration
 //	TestMutants...  they also find deliberate faults of Pawl; these tests need the build tag mutants
-//	TestOutage      the tries, the record, the delay and the notices of many runs in an outage of an hour
+//	TestOutage      the attempts, the record, the delay and the notices of many runs in an outage of an hour
 //
 // Run more programs with make sim-unattended, and one with -from SEED -programs 1.
 package unattended

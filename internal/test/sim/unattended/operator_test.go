@@ -12,7 +12,7 @@ import (
 )
 
 func operatorOf(c *pawltest.Component) engine.Operator {
-	return probe.Component(c.App()).Session().Operator()
+	return probe.Worker(c.App()).Session().Operator()
 }
 
 // operate resumes or settles the stopped invocations. It ignores errors, since a crash may interrupt any command.

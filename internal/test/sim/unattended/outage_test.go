@@ -26,17 +26,17 @@ var runs = flag.Int("runs", 50, "how many runs wait in TestOutage")
 type outage struct {
 	ends time.Time
 
-	mu      sync.Mutex
-	tries   []int           // by run
-	delays  []time.Duration // from the end to each success
-	notices []webhook.Notice
+	mu       sync.Mutex
+	attempts []int           // by run
+	delays   []time.Duration // from the end to each success
+	notices  []webhook.Notice
 }
 
 func (o *outage) charge(_ context.Context, run int) (string, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.tries[run]++; time.Now().Before(o.ends) {
-		return "", []error{errUnavailable, context.DeadlineExceeded}[o.tries[run]%2]
+	if o.attempts[run]++; time.Now().Before(o.ends) {
+		return "", []error{errUnavailable, context.DeadlineExceeded}[o.attempts[run]%2]
 	}
 	o.delays = append(o.delays, time.Since(o.ends))
 	return "paid", nil
@@ -71,13 +71,13 @@ func (o *outage) pass(t *testing.T) (sizes [2]int) {
 	must(t, app.Start(t.Context()))
 	defer webhook.Start(eng, webhook.Config{URL: "http://127.0.0.1/", App: "shop", Logger: quiet})()
 	var last engine.ID
-	for run := range o.tries {
+	for run := range o.attempts {
 		last, err = engine.ParseID(waiting.Start(app.Context(t.Context()), fmt.Sprint(run), run).ID())
 		must(t, err)
 	}
 	for i, wait := range []time.Duration{2 * time.Minute, 57 * time.Minute} {
 		time.Sleep(wait)
-		saved, err := probe.Component(app).Session().Operator().Report(t.Context(), engine.Inquiry{Subject: engine.SubjectSaved, Invocation: last})
+		saved, err := probe.Worker(app).Session().Operator().Report(t.Context(), engine.Inquiry{Subject: engine.SubjectSaved, Invocation: last})
 		must(t, err)
 		sizes[i] = len(saved)
 	}
@@ -89,12 +89,12 @@ func (o *outage) pass(t *testing.T) (sizes [2]int) {
 func TestOutage(t *testing.T) {
 	defer func(usual http.RoundTripper) { http.DefaultTransport = usual }(http.DefaultTransport)
 	synctest.Test(t, func(t *testing.T) {
-		o := &outage{ends: time.Now().Add(time.Hour), tries: make([]int, *runs)}
+		o := &outage{ends: time.Now().Add(time.Hour), attempts: make([]int, *runs)}
 		http.DefaultTransport = o
 		sizes := o.pass(t)
 		t.Logf("%d runs: %d to %d tries each; a saved run has %d and then %d bytes; the last goes on after %v", len(o.delays),
-			slices.Min(o.tries), slices.Max(o.tries), sizes[0], sizes[1], slices.Max(o.delays).Round(time.Second))
-		if len(o.delays) != *runs || slices.Max(o.tries) > 50 || slices.Max(o.delays) > 7*time.Minute || sizes[1] > sizes[0]+64 {
+			slices.Min(o.attempts), slices.Max(o.attempts), sizes[0], sizes[1], slices.Max(o.delays).Round(time.Second))
+		if len(o.delays) != *runs || slices.Max(o.attempts) > 50 || slices.Max(o.delays) > 7*time.Minute || sizes[1] > sizes[0]+64 {
 			t.Error("want all runs, 50 tries, 7 minutes, and a record of constant size")
 		}
 		for _, n := range o.notices {

@@ -17,12 +17,12 @@ var (
 	from     = flag.Uint64("from", 1, "the seed of the first of them")
 )
 
-// withFewTries makes days of virtual time cheap.
-var withFewTries = declarations{pawl.Backoff{Timeout: asTaught.policy.Timeout, First: time.Second, Max: 5 * time.Hour}, true}
+// withFewAttempts makes days of virtual time cheap.
+var withFewAttempts = declarations{pawl.Backoff{Timeout: asTaught.policy.Timeout, First: time.Second, Max: 5 * time.Hour}, true}
 
 var (
 	unattended = days{declarations: asTaught, trouble: 20 * time.Hour}
-	settled    = days{declarations: withFewTries, trouble: 5 * 24 * time.Hour, hasOperator: true}
+	settled    = days{declarations: withFewAttempts, trouble: 5 * 24 * time.Hour, hasOperator: true}
 )
 
 var errPaidTwice, errStopped, errOtherEnd = errors.New("something is paid twice"), errors.New("something is left open"), errors.New("the twins differ")
@@ -89,9 +89,9 @@ func (d days) shows(t *testing.T, want error) {
 }
 
 func TestControls(t *testing.T) {
-	fewTries, plainRefusals, eternalKeys := unattended, unattended, settled
-	fewTries.policy.Attempts = 10
-	fewTries.shows(t, errStopped)
+	fewAttempts, plainRefusals, eternalKeys := unattended, unattended, settled
+	fewAttempts.policy.Attempts = 10
+	fewAttempts.shows(t, errStopped)
 	plainRefusals.holdsForKey = false
 	plainRefusals.shows(t, errOtherEnd)
 	eternalKeys.policy.KeyLife = 1000 * keyMemory

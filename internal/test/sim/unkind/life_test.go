@@ -99,7 +99,7 @@ func (l *life) cancel() {
 	}
 }
 
-func (l *life) operator() engine.Operator { return probe.Component(l.host.App()).Session().Operator() }
+func (l *life) operator() engine.Operator { return probe.Worker(l.host.App()).Session().Operator() }
 
 func (l *life) info(text string) engine.Info {
 	id, _ := engine.ParseID(text)

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// TestMutants shows that the partners notice each fault at the end of a try.
+// TestMutants shows that the partners notice each fault at the end of an attempt.
 func TestMutants(t *testing.T) {
 	for fault, want := range map[mutant.Fault]error{
 		mutant.UndoOvertakes:    errOvertaken,

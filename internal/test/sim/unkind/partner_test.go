@@ -41,7 +41,7 @@ type partners struct {
 	sent    map[string]int  // by key, without the rejected requests
 	known   map[string]bool // the keys whose values the code has received, and the names of the posts that it knows to be unconfirmed
 	checked map[string]bool
-	busy    map[string]int // counts the running tries of each statement in the living process
+	busy    map[string]int // counts the running attempts of each statement in the living process
 	// promised says for each post whether all its keys were first sent by a release that has declared it.
 	promised, seen map[string]bool
 	faults         []error
@@ -133,14 +133,14 @@ func (p *partners) send(ctx context.Context, key string, r request, isDeclared b
 	}
 }
 
-// begin counts a try until its result is called.
+// begin counts an attempt until its result is called.
 func (p *partners) begin(name string) (end func()) {
 	var busy map[string]int
 	p.with(func() { busy = p.busy; busy[name]++ })
 	return func() { p.with(func() { busy[name]-- }) }
 }
 
-// endProcess forgets the running tries, whose goroutines outlive a simulated kill.
+// endProcess forgets the running attempts, whose goroutines outlive a simulated kill.
 func (p *partners) endProcess() { p.with(func() { p.busy = map[string]int{} }) }
 
 func (p *partners) wantIdle(b block) {

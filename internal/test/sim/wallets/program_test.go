@@ -55,7 +55,7 @@ const (
 	deadline       interruption = "deadline"
 )
 
-// payment is the argument of a method. Its name is its entry in the cells and in the bank.
+// payment is the argument of a method. Its name is its entry in the durable fields and in the bank.
 type payment struct {
 	Name         string
 	Payer, Payee string

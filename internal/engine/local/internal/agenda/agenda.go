@@ -54,7 +54,7 @@ func LaneOf(due *ledger.DueEntry) Lane {
 	return Lane{work: lapses}
 }
 
-// hasRoom reports whether the components can take up another run of the lane. The mutex is held.
+// hasRoom reports whether the workers can take up another run of the lane. The mutex is held.
 func (l Lane) hasRoom(f *flow.Flow) bool {
 	switch l.work {
 	case wakes:
@@ -65,7 +65,7 @@ func (l Lane) hasRoom(f *flow.Flow) bool {
 	return true
 }
 
-// review frees the room of the runs that do not wait for their components. The mutex is held.
+// review frees the room of the runs that do not wait for their workers. The mutex is held.
 func (l Lane) review(f *flow.Flow, now time.Time) {
 	if l.work == starts {
 		f.ReviewIntake(l.typ, now)

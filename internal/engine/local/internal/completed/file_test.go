@@ -15,7 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// A keeper that opens reads only the header of an index, however many keys it has.
+// A leader that opens reads only the header of an index, however many keys it has.
 func TestOpeningReadsNoKeys(t *testing.T) {
 	var all []Entry
 	for i := range 1000 {

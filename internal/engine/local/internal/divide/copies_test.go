@@ -109,14 +109,14 @@ type content struct {
 	stated flow.Counts
 }
 
-type cell struct {
+type field struct {
 	engine.Actor
 	engine.Key
 }
 
 func contentOf(t *testing.T, r records) *content {
 	c := &content{map[string]bool{}, map[string]int{}, map[string]int{}, map[engine.Actor]bool{}, flow.NewCounts()}
-	state := map[cell][]byte{}
+	state := map[field][]byte{}
 	for _, b := range r {
 		x, err := flow.DecodeCopyRecord(b)
 		must(t, err, c.stated.Read(x))
@@ -138,24 +138,24 @@ func contentOf(t *testing.T, r records) *content {
 	for at, value := range state {
 		if at.Actor != ledger.Actor {
 			c.facts[fmt.Sprintf("state %v %q", at, value)] = true
-		} else if !c.stated.Ledger().IsStale(record.Entry{Map: at.Cell, Key: at.Entry}) {
-			c.facts[fmt.Sprintf("%s %q %q", at.Cell, at.Entry, value)] = true
-			c.sizes[at.Cell]++
+		} else if !c.stated.Ledger().IsStale(record.Entry{Map: at.Field, Key: at.Entry}) {
+			c.facts[fmt.Sprintf("%s %q %q", at.Field, at.Entry, value)] = true
+			c.sizes[at.Field]++
 		}
 	}
 	return c
 }
 
-func applyWrites(t *testing.T, state map[cell][]byte, a engine.Actor, d *record.Decoder) {
+func applyWrites(t *testing.T, state map[field][]byte, a engine.Actor, d *record.Decoder) {
 	if d.Field == record.OpPurged {
-		maps.DeleteFunc(state, func(at cell, _ []byte) bool { return at.Actor == a })
+		maps.DeleteFunc(state, func(at field, _ []byte) bool { return at.Actor == a })
 		return
 	}
 	var op record.WritesOp
 	must(t, op.Decode(d.Body, nil))
 	for _, w := range op.Writes {
-		if state[cell{a, w.Key}] = w.Value; w.Op == engine.Delete {
-			delete(state, cell{a, w.Key})
+		if state[field{a, w.Key}] = w.Value; w.Op == engine.Delete {
+			delete(state, field{a, w.Key})
 		}
 	}
 }
@@ -229,7 +229,7 @@ func view(t *testing.T, app string, urls ...string) (lines []string) {
 	var sum engine.Stats
 	for _, url := range urls {
 		withEngine(t, url, app, func(e engine.Engine) {
-			s, err := e.Join(t.Context(), engine.Component{Name: "operator"}, struct{ engine.Handler }{})
+			s, err := e.Join(t.Context(), engine.Worker{Name: "operator"}, struct{ engine.Handler }{})
 			must(t, err)
 			op := s.Operator()
 			for _, offers := range []bool{true, false} { // the first waits for the sweep

@@ -191,7 +191,7 @@ func (d *dealer) entry(e record.Entry) error {
 
 // add gives the shard an entry of the ledger.
 func (s *share) add(e record.Entry) error {
-	s.writes = append(s.writes, engine.Write{Op: engine.Put, Key: e.Cell().Key, Value: e.Value})
+	s.writes = append(s.writes, engine.Write{Op: engine.Put, Key: e.Field().Key, Value: e.Value})
 	s.size += len(e.Map) + len(e.Key) + len(e.Value)
 	if err := s.counts.Ledger().Count(e); err != nil || s.size < mostWrites {
 		return err

@@ -48,7 +48,7 @@ func TestMemoryDoesNotGrowWithTheState(t *testing.T) {
 			a, name := engine.Actor{Type: "A", ID: fmt.Sprint(i)}, fmt.Sprintf("A\x00\x01%04d\x00\x01", i)
 			for _, to := range []engine.Actor{a, ledger.Actor} {
 				w.Reset()
-				w.Writes(engine.ID{}, to, []engine.Write{{Op: engine.Put, Key: engine.Key{Cell: "offers", Entry: name, InMap: true}, Value: value}})
+				w.Writes(engine.ID{}, to, []engine.Write{{Op: engine.Put, Key: engine.Key{Field: "offers", Entry: name, InMap: true}, Value: value}})
 				if to == a && !yield(w.Buf, nil) {
 					return
 				}

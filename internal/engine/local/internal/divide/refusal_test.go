@@ -116,7 +116,7 @@ func TestBadCopiesAreRefused(t *testing.T) {
 	refuses(t, four[:len(parts[0])], 4, "it has 1 of 4 shards")
 	refuses(t, four[len(parts[0]):], 4, "not in their order")
 	var w record.Encoder
-	w.Writes(engine.ID{}, ledger.Actor, []engine.Write{{Op: engine.Put, Key: engine.Key{Cell: "later", Entry: "k", InMap: true}, Value: []byte("v")}})
+	w.Writes(engine.ID{}, ledger.Actor, []engine.Write{{Op: engine.Put, Key: engine.Key{Field: "later", Entry: "k", InMap: true}, Value: []byte("v")}})
 	refuses(t, slices.Insert(whole, 1, w.Buf), 2, `the map "later"`)
 }
 

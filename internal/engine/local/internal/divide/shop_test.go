@@ -166,7 +166,7 @@ func sale(ctx context.Context, other string) (string, error) {
 	return "sold", err
 }
 
-// shop is a component on one engine.
+// shop is a worker on one engine.
 type shop struct {
 	*testing.T
 	*pawl.App

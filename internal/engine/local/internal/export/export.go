@@ -6,7 +6,7 @@
 //	imported{begin}, opened     the application and its epoch
 //	request, outcome            an ended invocation that is still kept, the oldest first
 //	writes                      entries of the ledger for runs, in the order of time
-//	writes                      cells of an actor, in the order of the store
+//	writes                      durable fields of an actor, in the order of the store
 //	purged, writes              what has changed since the last checkpoint
 //	imported{reminder}          with its generation: its firings keep their ids
 //	paused, indexed, joined
@@ -159,12 +159,12 @@ func (x *exporter) changes(f *flow.Flow) {
 		if a.Changes.Wiped {
 			x.w.Purged(a.Actor())
 		}
-		x.w.Writes(engine.ID{}, a.Actor(), slices.DeleteFunc(a.Changes.Writes(), func(w engine.Write) bool { return ledger.IsLeftOutOfCopies(a.Actor(), w.Cell) }))
+		x.w.Writes(engine.ID{}, a.Actor(), slices.DeleteFunc(a.Changes.Writes(), func(w engine.Write) bool { return ledger.IsLeftOutOfCopies(a.Actor(), w.Field) }))
 		x.next()
 	}
 }
 
-// flow copies reminders, pauses, the components on record, and the invocations that
+// flow copies reminders, pauses, the workers on record, and the invocations that
 // have not ended.
 func (x *exporter) flow(f *flow.Flow) {
 	for _, of := range f.Reminders.ByActor {

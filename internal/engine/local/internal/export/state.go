@@ -56,7 +56,7 @@ func (x *exporter) entries(m *Moment, c *store.Copier, entries iter.Seq2[store.E
 		if e.Damage != nil {
 			e.Value = x.standIn(m, c, key, e)
 		}
-		if e.Value == nil || ledger.IsLeftOutOfCopies(a, key.Cell) {
+		if e.Value == nil || ledger.IsLeftOutOfCopies(a, key.Field) {
 			continue
 		}
 		if a != actor {

@@ -61,7 +61,7 @@ func TestWaiterLeavesItsCoreToTheHolder(t *testing.T) {
 func TestNapLastsUntilItIsWoken(t *testing.T) {
 	const want = 20 // a signal can end a single nap too
 	woken := 0
-	for try := 0; try < 10*want && woken < want; try++ {
+	for attempt := 0; attempt < 10*want && woken < want; attempt++ {
 		var n napper
 		var slept time.Duration
 		n.asleep.Store(1)

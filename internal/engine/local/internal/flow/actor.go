@@ -14,8 +14,8 @@ type ActorEntry struct {
 	ID string
 	// Line has the actor's requests in the flow, in their order.
 	Line chain.Line[*Pending]
-	// Component is the component on which the actor is placed, or nil.
-	Component *Member
+	// Worker is the worker on which the actor is placed, or nil.
+	Worker *Member
 	// Token is the fence token of that placement.
 	Token uint64
 	// holder is a parked step that was entered in place. Nothing else begins while there is one.
@@ -32,9 +32,9 @@ func (a *ActorEntry) Actor() engine.Actor { return engine.Actor{Type: *a.Type, I
 // Behind makes an actor an entry of an actors.Table.
 func (a *ActorEntry) Behind() **ActorEntry { return &a.behind }
 
-// Stranded reports whether the actor has requests, and no component.
+// Stranded reports whether the actor has requests, and no worker.
 func (a *ActorEntry) Stranded() bool {
-	return a.Component == nil && a.holder == nil && a.Line.Len() > 0
+	return a.Worker == nil && a.holder == nil && a.Line.Len() > 0
 }
 
 // Next is the request that has the next turn on an actor on which nothing runs.
@@ -45,8 +45,8 @@ func (a *ActorEntry) Next() *Pending {
 
 // Forget drops the actor's instance, wherever it is. The engine's mutex is held.
 func (a *ActorEntry) Forget() {
-	if a.Component != nil && !a.Component.Gone {
-		a.Component.Handler.Forget(a.Actor())
+	if a.Worker != nil && !a.Worker.Gone {
+		a.Worker.Handler.Forget(a.Actor())
 	}
 }
 
@@ -70,7 +70,7 @@ func (f *Flow) Entry(id engine.Actor) *ActorEntry {
 func (f *Flow) Tidy(a *ActorEntry) {
 	f.tendLine(a)
 	f.AskToMove(a) // the request that has needed its release may have left
-	if a.Component == nil && a.Line.Len() == 0 && a.Changes == nil {
+	if a.Worker == nil && a.Line.Len() == 0 && a.Changes == nil {
 		f.Actors.Remove(a)
 	}
 }

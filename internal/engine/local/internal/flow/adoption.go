@@ -74,7 +74,7 @@ func (f *Flow) newerReleases(p *Pending) []string {
 		return nil
 	}
 	all := f.Releases.Hosting(p.Request.Actor.Type)
-	if own := slices.Index(all, p.Component.Version); own >= 0 && own < len(all)-1 {
+	if own := slices.Index(all, p.Worker.Version); own >= 0 && own < len(all)-1 {
 		return all[own+1:]
 	}
 	return nil

@@ -17,7 +17,7 @@ import (
 
 // isAnswer reports whether an error fails the run p although nobody receives it. A run that is an undo has to succeed.
 func (p *Pending) isAnswer(f *engine.Failure) bool {
-	if !p.Request.IsRun() || p.Request.Undo != nil || p.Component == nil {
+	if !p.Request.IsRun() || p.Request.Undo != nil || p.Worker == nil {
 		return false
 	}
 	return !errmark.Spent.IsOn(f) && isDeclared(f)

@@ -103,13 +103,13 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	f.leaveIntake(p)
 	f.forgetResident(p)
 	f.carryAftermath(p)
-	if t.Generation != p.Request.Generation || t.Within != p.Request.Within { // a component of format 37 has made it
+	if t.Generation != p.Request.Generation || t.Within != p.Request.Within { // a worker of format 37 has made it
 		t.Generation, t.Within = p.Request.Generation, p.Request.Within
 	}
 	if g := p.Request.Delegation; g != nil && t.Delegation == nil { // as above
 		t.Delegation = g
 	}
-	t.KeyScope, t.CleansUp = p.Request.KeyScope, p.Request.CleansUp // a component of format 40 does not know these
+	t.KeyScope, t.CleansUp = p.Request.KeyScope, p.Request.CleansUp // a worker of format 40 does not know these
 	t.Shielded = p.Request.Shielded
 	p.closeStep()
 	p.closePartialStep()
@@ -141,7 +141,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	old.Line.Remove(p)
 	f.Tidy(old)
 	f.Places++
-	p.Place, p.Component = f.Places, nil
+	p.Place, p.Worker = f.Places, nil
 	if sleeps {
 		f.sleep(p)
 		return
@@ -173,7 +173,7 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	f.countRun(p, x.Flags&record.FlagForced != 0)
 	f.withdraw(p, nil)
 	f.forgetCancels(p)
-	if x.Flags&record.FlagForced != 0 && p.Component != nil && !p.Component.Gone {
+	if x.Flags&record.FlagForced != 0 && p.Worker != nil && !p.Worker.Gone {
 		p.Status = Ended
 		f.tally(p, InFlow, -1)
 		p.Disown()
@@ -219,7 +219,7 @@ func (f *Flow) leave(p *Pending) {
 		f.Placement.Freed = append(f.Placement.Freed, a)
 	}
 	a.Line.Remove(p)
-	p.Component = nil
+	p.Worker = nil
 	f.Tidy(a)
 	if p.Gone != nil {
 		close(p.Gone)
@@ -310,7 +310,7 @@ func (f *Flow) Purge(id engine.Actor, at engine.Position) {
 	if f.Ledger.Offers.Any() {
 		f.addChore(ledger.Chore{Kind: ledger.ActorPurged, Slot: ledger.Slot{Actor: id}})
 	}
-	if a.Component != nil && !a.Component.Gone {
-		a.Component.Handler.Forget(id)
+	if a.Worker != nil && !a.Worker.Gone {
+		a.Worker.Handler.Forget(id)
 	}
 }

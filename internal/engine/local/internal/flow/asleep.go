@@ -187,7 +187,7 @@ const FailedInMemory = 10_000
 // keepFailed keeps a tell that ended with an error for an operator.
 func (f *Flow) keepFailed(p *Pending, x *record.Ending, at engine.Position) {
 	end := *x // x stays off the heap for those that are not kept
-	p.End, p.Component, p.Attempts = &end, nil, x.Attempts()
+	p.End, p.Worker, p.Attempts = &end, nil, x.Attempts()
 	if p.Request.IsRun() { // Balance has left the suspensions out, and an attempt after a resume needs a new number
 		p.Attempts += p.rests
 	}

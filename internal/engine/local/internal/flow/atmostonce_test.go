@@ -12,9 +12,9 @@ import (
 func TestADeliveryHasTheMarkOfAStep(t *testing.T) {
 	p := &Pending{Request: &engine.Request{}, Keeps: []Kept{
 		{ID: engine.ID{Hi: 1}, kind: keptAction, doubt: true, atMostOnce: true},
-		{ID: engine.ID{Hi: 2}, kind: keptAction, failing: &setback{tries: 3}},
+		{ID: engine.ID{Hi: 2}, kind: keptAction, failing: &setback{attempts: 3}},
 	}}
-	want := []engine.Made{{ID: engine.ID{Hi: 1}, Doubt: true, AtMostOnce: true}, {ID: engine.ID{Hi: 2}, Tries: 3}}
+	want := []engine.Made{{ID: engine.ID{Hi: 1}, Doubt: true, AtMostOnce: true}, {ID: engine.ID{Hi: 2}, Attempts: 3}}
 	if got := p.made(); !reflect.DeepEqual(got, want) {
 		t.Errorf("the component gets %+v, want %+v", got, want)
 	}
@@ -36,7 +36,7 @@ func TestAnEntryOfFormat47IsRead(t *testing.T) {
 }
 
 func TestARowKeepsTheFactsOfATry(t *testing.T) {
-	for _, want := range []Kept{{kind: keptAction, doubt: true, atMostOnce: true, lasts: true, unreplied: 7, keyLife: -1}, {kind: keptAction, failing: &setback{tries: 3}}} {
+	for _, want := range []Kept{{kind: keptAction, doubt: true, atMostOnce: true, lasts: true, unreplied: 7, keyLife: -1}, {kind: keptAction, failing: &setback{attempts: 3}}} {
 		var w record.Encoder
 		want.encode(&w)
 		d := record.Decoder{Rest: w.Buf}

@@ -8,7 +8,7 @@ import (
 )
 
 // A tell is set aside for the backlog instead of being delivered if many requests are in memory,
-// and it is far back in its line or no component hosts its type. A gate then holds back the
+// and it is far back in its line or no worker hosts its type. A gate then holds back the
 // later requests of its actor until it has been loaded again. Package internal/spec/backlog is the model.
 
 // Pages is the part of the backlog that belongs to this process.
@@ -92,9 +92,9 @@ func (pg *Pages) Size() int {
 	return min(LargestPage, max(min(2, pg.Limit), pg.Limit/2/max(1, len(pg.Gates))))
 }
 
-// MayLeave reports whether p may go to the backlog: it is plain, no component has it, and no purge looks for it.
+// MayLeave reports whether p may go to the backlog: it is plain, no worker has it, and no purge looks for it.
 func (f *Flow) MayLeave(p *Pending) bool {
-	return p.plain && p.Component == nil && f.Purging[p.Request.Actor] == 0
+	return p.plain && p.Worker == nil && f.Purging[p.Request.Actor] == 0
 }
 
 // standsAlone reports whether a new request is plain: a tell to which nothing else in memory refers.
@@ -167,7 +167,7 @@ func (f *Flow) gated(p *Pending) bool {
 // continues reports whether p belongs to a request that has begun on its actor, or takes the place of a delivered one.
 func (f *Flow) continues(p *Pending) bool {
 	root, _ := p.Actor.Line.Root()
-	if p.Link().Within(root.Link()) { // it must not overtake a root that waits at the gate, since the component would take it for the root
+	if p.Link().Within(root.Link()) { // it must not overtake a root that waits at the gate, since the worker would take it for the root
 		return root.Hosted()
 	}
 	old := f.Requests[p.Request.Replaces()]
@@ -220,7 +220,7 @@ func (pg *Pages) drop(g *Gate) {
 	}
 }
 
-// Window is the number of actors of a type that get pages at the same time, after no component has hosted it.
+// Window is the number of actors of a type that get pages at the same time, after no worker has hosted it.
 func (pg *Pages) Window() int { return max(2, pg.Limit/4) }
 
 // timerAdded tells the clock of a new timer, and the pager if there are too many.

@@ -92,7 +92,7 @@ func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time
 		p.Disown()
 		p.Actor.holder = p
 		f.hold(p, true)
-		p.Component = nil
+		p.Worker = nil
 	} else {
 		f.leave(p)
 	}
@@ -196,9 +196,9 @@ func (f *Flow) unhold(p *Pending) {
 	}
 	a.holder = nil
 	a.Line.Remove(p)
-	if a.Component != nil && !a.Component.Gone {
+	if a.Worker != nil && !a.Worker.Gone {
 		o := &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "dropped by an operator")}
-		a.Component.Handler.Cancel(p.Request, o, true)
+		a.Worker.Handler.Cancel(p.Request, o, true)
 	}
 	f.hold(p, false)
 	f.Tidy(a)
@@ -230,10 +230,10 @@ func (f *Flow) Pause(id engine.Actor, on bool) {
 	}
 }
 
-// TellPause tells the component of an actor whether anything may begin there.
+// TellPause tells the worker of an actor whether anything may begin there.
 func (f *Flow) TellPause(a *ActorEntry) {
-	if a.Component != nil && !a.Component.Gone {
-		a.Component.Handler.Pause(a.Actor(), a.holder != nil || f.still(a.Actor()))
+	if a.Worker != nil && !a.Worker.Gone {
+		a.Worker.Handler.Pause(a.Actor(), a.holder != nil || f.still(a.Actor()))
 	}
 }
 

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
-// Build is a version of the components that host actors. Nil stands for components without a
+// Build is a version of the workers that host actors. Nil stands for workers without a
 // version, which count as the oldest. See decision 84.
 type Build struct {
 	version string
@@ -22,10 +22,10 @@ type Build struct {
 
 const (
 	ranBits    = 1 << 20
-	mostBuilds = 64 // that are remembered without a living component
+	mostBuilds = 64 // that are remembered without a living worker
 )
 
-// BuildOf returns the build of a component that joins or resumes.
+// BuildOf returns the build of a worker that joins or resumes.
 func (pl *Placement) BuildOf(m *Member, sessions map[uint64]record.JoinedOp) *Build {
 	if m.Version == "" || len(m.Types) == 0 {
 		return nil

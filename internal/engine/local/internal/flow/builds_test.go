@@ -19,7 +19,7 @@ func TestBuildsKeepTheirOrder(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, op := range []record.JoinedOp{ops[1], ops[0]} {
-		f.Placement.Add(&Member{Number: op.Number, Component: engine.Component{Version: op.Version, Types: []engine.Type{{Name: "A"}}}}, f.Sessions)
+		f.Placement.Add(&Member{Number: op.Number, Worker: engine.Worker{Version: op.Version, Types: []engine.Type{{Name: "A"}}}}, f.Sessions)
 	}
 	if b := OldestFor(engine.Actor{Type: "A", ID: "1"}, f.Placement.Hosts["A"], "M", Hosting.has); b == nil || b.version != "new" {
 		t.Error("an actor whose past is unknown may run on the old build")

@@ -77,7 +77,7 @@ func (p *Pending) Callee() *Pending {
 	return nil
 }
 
-// answer sends r to the components that wait for p: its caller's component, and those
+// answer sends r to the workers that wait for p: its caller's worker, and those
 // outside.
 func (f *Flow) answer(p, parent *Pending, r engine.Response) {
 	if p.Request.Delegation != nil && f.Importing == nil { // a copy has its result already
@@ -86,7 +86,7 @@ func (f *Flow) answer(p, parent *Pending, r engine.Response) {
 	r.StartToken = p.Request.StartToken
 	var told *Member
 	if parent != nil && p.Nested() {
-		told = parent.Component
+		told = parent.Worker
 		if parent.DescribeCall(&r); told != nil {
 			told.Respond(r)
 		}

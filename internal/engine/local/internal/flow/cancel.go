@@ -202,10 +202,10 @@ func (p *Pending) Above() (joins []engine.ID, deadline time.Time) {
 	return joins, deadline
 }
 
-// Interrupt tells the component of p about the cancel that holds for it, if there is one.
+// Interrupt tells the worker of p about the cancel that holds for it, if there is one.
 func (f *Flow) Interrupt(p *Pending) {
 	if m := f.CancelOf(p); m != nil && p.Hosted() {
-		p.Component.Handler.Interrupt(p.Request, *m)
+		p.Worker.Handler.Interrupt(p.Request, *m)
 	}
 }
 

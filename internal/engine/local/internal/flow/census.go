@@ -132,8 +132,8 @@ func (c *counter) describe(x *report.Call, p *Pending) (on *Pending) {
 		if p.Attempts > 0 {
 			x.Status = engine.StatusRetrying
 		}
-		if p.Component != nil {
-			c.Lines[p.Component.Name]++
+		if p.Worker != nil {
+			c.Lines[p.Worker.Name]++
 		}
 	default:
 		x.Status, x.Several = engine.StatusWaiting, on.Older != nil
@@ -160,7 +160,7 @@ func (c *counter) end(x *report.Call, p *Pending) {
 		s.Stalled = in.Stalled
 	}
 	if x.Status == engine.StatusRetrying {
-		s.Action, s.Tries = in.Action, failedTries(&in)
+		s.Action, s.ActionAttempts = in.Action, failedAttempts(&in)
 	}
 	switch limit := f.Limits.Limiter.Awaited(p.Request.ID); {
 	case p.Status == Ended && f.Tombs[p.Request.ID] == nil: // it has ended while the mutex was shared
@@ -170,7 +170,7 @@ func (c *counter) end(x *report.Call, p *Pending) {
 	case p.End != nil:
 		x.Ended, s.Began = record.Nanos(in.Ended), in.Ended
 	case limit != "":
-		x.InLine, s = true, report.Stop{State: report.Limited, Limit: limit, Paused: f.Limits.Overrides[limit].Paused, Action: s.Action, Tries: s.Tries}
+		x.InLine, s = true, report.Stop{State: report.Limited, Limit: limit, Paused: f.Limits.Overrides[limit].Paused, Action: s.Action, ActionAttempts: s.ActionAttempts}
 	case p.Status != InFlow || !in.Began.IsZero():
 	case f.Paused[p.Request.Actor]:
 		x.InLine, s = true, report.Stop{State: report.Paused}
@@ -180,7 +180,7 @@ func (c *counter) end(x *report.Call, p *Pending) {
 		}
 	}
 	if x.Status == engine.StatusRetrying && p.Request.IsRun() { // it counts as failing as it does on disk, also without a host
-		s.Action, s.Tries = in.Action, failedTries(&in)
+		s.Action, s.ActionAttempts = in.Action, failedAttempts(&in)
 	}
 	p.addStreak(&s)
 	if c.stop == nil || *c.stop != s {
@@ -189,13 +189,13 @@ func (c *counter) end(x *report.Call, p *Pending) {
 	x.Stop = c.stop
 }
 
-// failedTries returns report.Stop.Tries of a retrying invocation. The death of a component is no error of it.
-func failedTries(in *engine.Info) uint32 {
+// failedAttempts returns report.Stop.ActionAttempts of a retrying invocation. The death of a worker is no error of it.
+func failedAttempts(in *engine.Info) uint32 {
 	switch {
-	case in.LastError == nil, in.LastError.IsConstant(ComponentLost), in.LastError.IsConstant(formerComponentLost):
+	case in.LastError == nil, in.LastError.IsConstant(WorkerLost), in.LastError.IsConstant(formerWorkerLost):
 		return 0
 	case in.Action != "":
-		return max(1, in.Tries)
+		return max(1, in.ActionAttempts)
 	case in.Began.IsZero():
 		return max(1, in.Attempts)
 	}

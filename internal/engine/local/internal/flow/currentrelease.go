@@ -80,17 +80,17 @@ func (rs Releases) Preferred(hosts []Hosting, method string, has func(Hosting, s
 	return hosts
 }
 
-// AskToMove asks the component of a busy actor to give the actor back, if the actor belongs elsewhere.
+// AskToMove asks the worker of a busy actor to give the actor back, if the actor belongs elsewhere.
 func (f *Flow) AskToMove(a *ActorEntry) {
 	if f.belongsElsewhere(a) {
-		a.Component.Handler.Move(a.Actor())
+		a.Worker.Handler.Move(a.Actor())
 	}
 }
 
-// belongsElsewhere reports whether the requests of a busy actor would now be placed on another release, or away from a draining component.
-// Placement follows the same rule, so an actor that needs its component is not asked for again.
+// belongsElsewhere reports whether the requests of a busy actor would now be placed on another release, or away from a draining worker.
+// Placement follows the same rule, so an actor that needs its worker is not asked for again.
 func (f *Flow) belongsElsewhere(a *ActorEntry) bool {
-	m := a.Component
+	m := a.Worker
 	if m == nil || m.Gone || a.holder != nil || a.Line.Len() == 0 || !f.MayLoseActors(m) {
 		return false
 	}
@@ -135,7 +135,7 @@ func (p *Pending) OccupiedRelease() string {
 	switch {
 	case p.Status == Failed || p.Status == Ended || isBuiltIn(p.Request.Actor.Type):
 	case p.Status == InFlow && p.Hosted():
-		return p.Component.Version
+		return p.Worker.Version
 	case p.Request.Method == engine.UndoMethod:
 		return p.Request.Release
 	}

@@ -11,7 +11,7 @@ const (
 	fieldExcused      = 86
 )
 
-// mostExcused bounds the deaths that saved progress excuses until a step ends. An action that kills its process may save a new id in each try.
+// mostExcused bounds the deaths that saved progress excuses until a step ends. An action that kills its process may save a new id in each attempt.
 const mostExcused = 32
 
 // isProgress reports whether k is the end of a step that the next attempt does not repeat. Old is the entry that k replaces, or nil. Answers

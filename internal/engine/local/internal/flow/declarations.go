@@ -81,8 +81,8 @@ func (f *Flow) takesOver(set, old *engine.Reminder) bool {
 	return old.DiffersOnlyInRelease(set) && f.Releases.IsRolledBack(old.Release) && f.leads(set.Release)
 }
 
-// setsBack reports whether a component would bring back a declaration that a newer release has replaced before the
-// component joined. That holds only while such a release is up and not barred, so a roll-back takes effect. A retiring release counts as older.
+// setsBack reports whether a worker would bring back a declaration that a newer release has replaced before the
+// worker joined. That holds only while such a release is up and not barred, so a roll-back takes effect. A retiring release counts as older.
 func (f *Flow) setsBack(by *Member, set, old *engine.Reminder) bool {
 	if !old.Overrules(set, by.Number) || f.Releases.Find(by.Version) == nil || !f.Releases.supersedes(old.Replaced.By, by.Version) {
 		return false

@@ -15,11 +15,11 @@ const (
 	mostLinks   = 24
 )
 
-// ComponentLost is the cause of an attempt that ended with its component.
-var ComponentLost = engine.Fail("", "its worker failed")
+// WorkerLost is the cause of an attempt that ended with its worker.
+var WorkerLost = engine.Fail("", "its worker failed")
 
-// formerComponentLost is ComponentLost in the rows that earlier releases wrote.
-var formerComponentLost = engine.Fail("", "its component has failed") // stored text: it is compared with those rows
+// formerWorkerLost is WorkerLost in the rows that earlier releases wrote.
+var formerWorkerLost = engine.Fail("", "its component has failed") // stored text: it is compared with those rows
 
 // mostCause bounds the text of a cause that is recorded.
 const mostCause = 1 << 10
@@ -34,7 +34,7 @@ func CauseOf(f *engine.Failure) *engine.Failure {
 	return f
 }
 
-// Runs reports whether code of p runs at its component.
+// Runs reports whether code of p runs at its worker.
 func (p *Pending) Runs() bool {
 	_, runs := p.running()
 	return runs
@@ -45,7 +45,7 @@ func (p *Pending) running() (since time.Time, ok bool) {
 	if !p.Hosted() {
 		return since, false
 	}
-	return p.Component.Handler.Begun(p.Request)
+	return p.Worker.Handler.Begun(p.Request)
 }
 
 // HasBegun reports whether code of the step runs, or has run.
@@ -65,8 +65,8 @@ func (p *Pending) Brief(now time.Time) engine.Info {
 	tripwire.Pass(tripwire.Read, "")
 	in := engine.Info{Request: p.Request, Attempts: p.Tried(), Lost: p.Lost, Cursor: p.Cursor()}
 	in.Labels, in.Release = p.labelsAndRelease()
-	if p.Component != nil {
-		in.Component = p.Component.Name
+	if p.Worker != nil {
+		in.Worker = p.Worker.Name
 	}
 	if p.End != nil {
 		in.Outcome, in.Ended = p.End.Outcome, p.End.Ended
@@ -113,7 +113,7 @@ func (p *Pending) progress(in *engine.Info, now time.Time) {
 		in.Began, in.Ran = since, max(0, now.Sub(since))
 	}
 	if s := p.Setback; s != nil {
-		in.LastError, in.Action, in.Tries = s.cause, s.action, s.tries
+		in.LastError, in.Action, in.ActionAttempts = s.cause, s.action, s.attempts
 		if !runs || s.action != "" {
 			in.NextAttempt = s.next
 		}
@@ -172,7 +172,7 @@ func (f *Flow) hindrance(p *Pending, in *engine.Info) {
 	in.Missing, _ = f.lacks(p)
 	if p.Actor.Next() == p {
 		if in.Limit == "" && in.Status == engine.StatusQueued && p.Hosted() {
-			in.Limit = f.Limits.Limiter.ExplainMethod(&p.Component.Permits, p.Request)
+			in.Limit = f.Limits.Limiter.ExplainMethod(&p.Worker.Permits, p.Request)
 		}
 		return
 	}
@@ -187,12 +187,12 @@ func (f *Flow) hindrance(p *Pending, in *engine.Info) {
 	}
 }
 
-// awaitedBehind names the first call behind p for which the component waits that runs p.
+// awaitedBehind names the first call behind p for which the worker waits that runs p.
 func (f *Flow) awaitedBehind(p *Pending) string {
 	n := 0
 	for x := range p.Actor.Line.All {
 		f.Seen++
-		if x != p && x.Request.Kind == engine.KindCall && x.waiter == p.Component {
+		if x != p && x.Request.Kind == engine.KindCall && x.waiter == p.Worker {
 			return x.Request.Actor.String() + "." + x.Request.Method
 		}
 		n++

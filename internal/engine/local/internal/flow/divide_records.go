@@ -102,8 +102,8 @@ func (x *CopyRecord) Entries() (_ []record.Entry, areSaved bool, _ error) {
 	err := op.Decode(x.writes, &record.Names{})
 	entries := make([]record.Entry, len(op.Writes))
 	for i, w := range op.Writes {
-		if entries[i] = (record.Entry{Map: w.Cell, Key: w.Entry}); !w.InMap || w.Op == engine.Clear {
-			return nil, false, fmt.Errorf("the ledger has the cell %q, which this release cannot divide", w.Cell)
+		if entries[i] = (record.Entry{Map: w.Field, Key: w.Entry}); !w.InMap || w.Op == engine.Clear {
+			return nil, false, fmt.Errorf("the ledger has the cell %q, which this release cannot divide", w.Field)
 		}
 		if w.Op == engine.Put {
 			entries[i].Value = append([]byte{}, w.Value...)

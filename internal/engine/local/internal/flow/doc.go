@@ -13,8 +13,8 @@
 //	Parked      an operator     Flow.Beside
 //	Failed      an operator     Flow.Beside; an old one is in the ledger
 //
-// The code has its own names for some things. A component is a worker or a client. A question is a wait for an event, and an offer is
-// an event that is stored until the code waits for it. A delegate is a child, a try is an attempt of an action, and a refusal is a
+// The code has its own names for some things. A question is a wait for an event, and an offer is
+// an event that is stored until the code waits for it. A delegate is a child, and a refusal is a
 // declared error. The ledger (package ledger) stores the work that waits on disk, and the sweep is the engine's goroutine that
 // processes this work.
 //
@@ -31,7 +31,7 @@
 // The flow has no goroutine, takes no lock of the engine, and cannot import the engine. It does no I/O, except that a replay of the
 // journal reads through Parts.Saved. It affects the rest of the engine in four ways, in the order of the ops:
 //
-//   - It calls the engine.Handler of a [Member], to deliver a request or a response. During a replay no component has
+//   - It calls the engine.Handler of a [Member], to deliver a request or a response. During a replay no worker has
 //     joined, so the flow calls no handler.
 //   - It adds writes to the [Changes] of an actor, also of the ledger's actor. A checkpoint takes these, and a [Snapshot].
 //   - It lists work for the engine: Flow.Decided, Placement.Freed, Pages.Leaving, Flow.Applicants, the chores of the ledger.
@@ -49,11 +49,11 @@
 //	F2 The line of an actor has its requests in the flow in the order of their places, a parked step that holds the
 //	   actor, and the tombs of requests that an operator has ended by force. It has nothing else.
 //	F3 Parent is set if and only if the caller or waiter is in the flow. The request is then among its children.
-//	F4 The component of a request is nil, or the component of its actor.
+//	F4 The worker of a request is nil, or the worker of its actor.
 //	F5 Positions and places only rise. The place of a caller is below those of its callees, unless it was postponed.
-//	F6 An actor has an entry if and only if it has a line, a component or changes.
+//	F6 An actor has an entry if and only if it has a line, a worker or changes.
 //	F7 A request in Requests that is not in the flow is asleep, or listed in Beside under its actor.
-//	F8 An actor with requests and without a component is in Placement.Missing, under the need of its next request.
+//	F8 An actor with requests and without a worker is in Placement.Missing, under the need of its next request.
 //	F9 No request is delivered while a tell of its actor with a lower place is in the backlog.
 //
 // docs/internals/books.md has the further rules that hold where actions, retries and cancellations meet.
@@ -82,7 +82,7 @@
 //   - Releases, and which release gets a run: releases.go, currentrelease.go, runreleases.go.
 //
 // Actions and undos:
-//   - The recorded results and failed attempts of a step: progress.go, kept.go, tries.go, longstep.go.
+//   - The recorded results and failed attempts of a step: progress.go, kept.go, attempts.go, longstep.go.
 //   - Idempotency keys, their age, and actions that happen at most once: keys.go, keyages.go, generation.go, atmostonce.go.
 //   - Actions in doubt, and an operator's decisions about actions: doubts.go, settlement.go, settlement_write.go, clearprogress.go.
 //   - Undos, also those that a later release adds or fixes: undo.go, finally.go, adoption.go.

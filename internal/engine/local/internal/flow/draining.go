@@ -2,7 +2,7 @@ package flow
 
 import "slices"
 
-// A draining component gets no work that another component can take, and is asked for its busy actors (AskToMove). It stays a host
+// A draining worker gets no work that another worker can take, and is asked for its busy actors (AskToMove). It stays a host
 // until it leaves: its declarations still count, and the calls of its last methods may have nowhere else to run. See decision 233.
 
 // withoutDraining leaves out the hosts that drain, unless no other host has the method.
@@ -14,5 +14,5 @@ func withoutDraining(hosts []Hosting, method string) []Hosting {
 	return only(hosts, takesWork)
 }
 
-// MayLoseActors reports whether the actors on a component may have to move to another component.
+// MayLoseActors reports whether the actors on a worker may have to move to another worker.
 func (f *Flow) MayLoseActors(m *Member) bool { return m.Draining || f.Releases.MayYield(m.Version) }

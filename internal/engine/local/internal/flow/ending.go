@@ -10,7 +10,7 @@ import (
 
 // Ender says how a step comes to its ending.
 type Ender struct {
-	// Near is true if the step's component ends it, so that the callers above still wait, and an undo can be nested in them.
+	// Near is true if the step's worker ends it, so that the callers above still wait, and an undo can be nested in them.
 	Near bool
 	// Attempt has the effects of the attempt whose own outcome is the ending. It is nil if the engine or an operator imposes the ending.
 	Attempt *engine.Effects
@@ -49,7 +49,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	case by.Attempt == nil:
 		leftovers = p.unusedWithoutAttempt(x.Outcome)
 	case mutant.Is(mutant.UnreachedStays):
-	case x.Ran == 0 && x.Outcome.Failure != nil: // the component has ended p between two attempts
+	case x.Ran == 0 && x.Outcome.Failure != nil: // the worker has ended p between two attempts
 		leftovers = p.unusedWithoutAttempt(x.Outcome)
 	case by.Attempt.Unreached != nil || p.Request.KeyScope != 0:
 		leftovers = p.unused(f.Origin, by.Attempt.Unreached, by.Attempt.Unwanted, x.Outcome)

@@ -111,7 +111,7 @@ func (f *Flow) dropHastened(p *Pending, question engine.ID) {
 	}
 }
 
-// IsWorkflow reports whether a living component hosts a type as a workflow.
+// IsWorkflow reports whether a living worker hosts a type as a workflow.
 func (f *Flow) IsWorkflow(typ string) bool {
 	return slices.ContainsFunc(f.Placement.Hosts[typ], func(h Hosting) bool { return h.methods[engine.WorkflowMethod] })
 }

@@ -164,7 +164,7 @@ func (x *rowReader) describe(c *Copy) *repair.Record {
 	return r
 }
 
-// Reviewer returns the component with the newest release that may get a run, or nil.
+// Reviewer returns the worker with the newest release that may get a run, or nil.
 func (f *Flow) Reviewer(p *Pending) (newest *Member) {
 	for _, o := range f.Placement.Hosts[p.Request.Actor.Type] {
 		isPassedOver := f.Releases.standing(o.Member.Version) == Retiring && !f.mayGet(o.Member, p)

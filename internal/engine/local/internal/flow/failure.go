@@ -16,7 +16,7 @@ import (
 //     a lost one if it was recorded as begun since the last time, or if it is presumed.
 //     After a drain nothing was lost, but the next attempt must not reuse the number of one
 //     that may have begun. A request that waits for a limit has not caused the failure. A request
-//     whose component has recorded that it has not begun counts no attempt.
+//     whose worker has recorded that it has not begun counts no attempt.
 //   - The rule cancel: a nested request that was not in held(a), at step 1, not
 //     made once, never begun, whose sender's attempt is lost too, is removed.
 func Lose(l *record.Losses, p *Pending, lost func(*Pending) bool, behind bool, limits *limiter.Limiter) {
@@ -26,7 +26,7 @@ func Lose(l *record.Losses, p *Pending, lost func(*Pending) bool, behind bool, l
 	held := p.Actor.Line.Holds(p) && !behind
 	switch {
 	case !held || !lost(p):
-	case p.Announced == beginAnnounced: // the next component has to say that again
+	case p.Announced == beginAnnounced: // the next worker has to say that again
 		l.Counted = append(l.Counted, record.Count{ID: p.Request.ID})
 	default:
 		c := record.Count{ID: p.Request.ID, Attempts: max(1, p.Attempts), Lost: p.deathsWithoutProgress()}
@@ -46,10 +46,10 @@ func Lose(l *record.Losses, p *Pending, lost func(*Pending) bool, behind bool, l
 func (p *Pending) Orphaned(lost func(*Pending) bool) bool {
 	return p.Status == InFlow && p.Nested() && p.Parent != nil &&
 		(p.Request.Step == 1 && !p.Request.Once && !p.Request.IsRun() && p.Attempts == 0 || mutant.Is(mutant.PapersCancel)) &&
-		lost(p.Parent) && (p.Component == nil || lost(p) || mutant.Is(mutant.OrphansUndecided))
+		lost(p.Parent) && (p.Worker == nil || lost(p) || mutant.Is(mutant.OrphansUndecided))
 }
 
-// Abandoned reports whether p is nested and at a living component, and its caller's
+// Abandoned reports whether p is nested and at a living worker, and its caller's
 // attempt is lost: its handler is told.
 func (p *Pending) Abandoned(lost func(*Pending) bool) bool {
 	return p.Status == InFlow && p.Hosted() && !lost(p) && p.Nested() && p.Parent != nil && lost(p.Parent)
@@ -73,7 +73,7 @@ func (f *Flow) ApplyLosses(l *record.Losses, at engine.Position) {
 		if p := f.Requests[c.ID]; p != nil && p.Status == InFlow {
 			f.Rows.touch(p)
 			if c.Lost > p.deathsWithoutProgress() {
-				p.Setback = &setback{cause: ComponentLost}
+				p.Setback = &setback{cause: WorkerLost}
 			} else if p.idle == engine.Sleeps || p.WaitsInMemory(l.When) {
 				p.rests++
 			}

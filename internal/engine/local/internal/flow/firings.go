@@ -43,7 +43,7 @@ func RemovesFirings(c *engine.ReminderChange, old *Reminder, by *Pending) bool {
 }
 
 // cannotHaveBegun reports whether no code of p has run. The beginning of a first attempt is not
-// recorded, so a request that is free to begin at its component counts as begun.
+// recorded, so a request that is free to begin at its worker counts as begun.
 func (f *Flow) cannotHaveBegun(p *Pending) bool {
 	switch {
 	case p.Ending == nil && p.waitsAsNewFiring():

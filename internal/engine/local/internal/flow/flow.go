@@ -64,7 +64,7 @@ type recorded struct {
 	unpassed map[engine.Actor][]*Pending
 	// Failed lists the failed tells in memory, the oldest first. It may still have tells that an operator has settled.
 	Failed []*Pending
-	// Actors has an entry for each actor with requests, a component or unsaved state.
+	// Actors has an entry for each actor with requests, a worker or unsaved state.
 	Actors *actors.Table[*ActorEntry]
 	// Paused has the actors that an operator has paused.
 	Paused map[engine.Actor]bool
@@ -87,7 +87,7 @@ type recorded struct {
 	// canceledStarts has the ops stop for runs of the same record that have not entered the flow yet: see Effects.CancelStart.
 	canceledStarts map[engine.ID]*record.ProgressOp
 	// UntoldJoins has the closed joins among these whose running delegates may not have been interrupted yet. It is not stored,
-	// since a component that joins or resumes gets the cancels with its requests.
+	// since a worker that joins or resumes gets the cancels with its requests.
 	UntoldJoins map[engine.ID]struct{}
 	// Releases has the versions of the application's code.
 	Releases Releases
@@ -105,7 +105,7 @@ type recorded struct {
 type volatile struct {
 	// Live is true once the journal is applied. Only then are requests delivered.
 	Live bool
-	// Placement knows the living components, and the actors that wait for one.
+	// Placement knows the living workers, and the actors that wait for one.
 	Placement Placement
 	// Pages decides which requests leave for the backlog, and which pages have to come back.
 	Pages Pages
@@ -114,7 +114,7 @@ type volatile struct {
 	Drafts []*Draft
 	// Sweeping is true while a sweep runs. A new chore then need not wake the clock.
 	Sweeping bool
-	// Watchers has the components that wait for the outcome of a stored invocation, or for a reply.
+	// Watchers has the workers that wait for the outcome of a stored invocation, or for a reply.
 	Watchers map[engine.ID][]*Member
 	// Turns knows what the scheduled undos wait for.
 	Turns Turns
@@ -136,10 +136,10 @@ type volatile struct {
 	// stands for a parked run, of which the senders of requests have to hear.
 	Nudged []ledger.Slot
 	Polls  []Poll // that wait for this
-	// lastCause is the cause of the newest failed try. Equal causes share its memory.
+	// lastCause is the cause of the newest failed attempt. Equal causes share its memory.
 	lastCause *engine.Failure
 	// Decided lists the invocations that have an operator's outcome, and whose callees have ended. The engine ends those
-	// that are at no component.
+	// that are at no worker.
 	Decided []*Pending
 	// Abandoned has the parked calls that their canceled runs have not come to again. The engine skips them.
 	Abandoned []*Pending
@@ -177,7 +177,7 @@ type volatile struct {
 	Board board.Board
 	// Meter measures the steps that end, for reports.
 	Meter report.Meter
-	// Comings lists the components that have recently come and gone. Its elements never change.
+	// Comings lists the workers that have recently come and gone. Its elements never change.
 	Comings []report.Change
 }
 
@@ -217,7 +217,7 @@ func New(done *completed.Index) *Flow {
 }
 
 // GoLive ends the replay: from here on requests are delivered. Those in the
-// flow wait until a component joins that has their methods.
+// flow wait until a worker joins that has their methods.
 func (f *Flow) GoLive() {
 	f.Live, f.spare = true, spares{}
 	var waiting []*Pending

@@ -27,7 +27,7 @@ type Index struct {
 	Notes  Notes
 }
 
-// Notes are the newest values of actors, by id: one for each cell of the index. A nil value is
+// Notes are the newest values of actors, by id: one for each durable field of the index. A nil value is
 // unchanged, and an empty one is deleted.
 type Notes map[string][][]byte
 
@@ -35,23 +35,23 @@ type Notes map[string][][]byte
 const ManyNotes = 64
 
 // Is reports whether the index is that of a declaration.
-func (x *Index) Is(d engine.Index) bool { return x.Name == d.Name && slices.Equal(x.Cells, d.Cells) }
+func (x *Index) Is(d engine.Index) bool { return x.Name == d.Name && slices.Equal(x.Fields, d.Fields) }
 
-// Covers reports whether x reads all cells of d.
+// Covers reports whether x reads all durable fields of d.
 func (x *Index) Covers(d engine.Index) bool {
-	return !slices.ContainsFunc(d.Cells, func(cell string) bool { return !slices.Contains(x.Cells, cell) })
+	return !slices.ContainsFunc(d.Fields, func(field string) bool { return !slices.Contains(x.Fields, field) })
 }
 
-// write notes the writes to indexed cells.
+// write notes the writes to indexed durable fields.
 func (xs *Indexes) write(a *ActorEntry, ws []engine.Write) {
 	for _, x := range xs.ByType[*a.Type] {
 		for i := range ws {
-			switch w, cell := &ws[i], slices.Index(x.Cells, ws[i].Cell); {
-			case cell < 0 || w.InMap:
+			switch w, field := &ws[i], slices.Index(x.Fields, ws[i].Field); {
+			case field < 0 || w.InMap:
 			case w.Op == engine.Put:
-				xs.note(x, a, cell, w.Value)
+				xs.note(x, a, field, w.Value)
 			case w.Op == engine.Delete:
-				xs.note(x, a, cell, nil)
+				xs.note(x, a, field, nil)
 			}
 		}
 	}
@@ -60,33 +60,33 @@ func (xs *Indexes) write(a *ActorEntry, ws []engine.Write) {
 // wipe notes that an actor has no state.
 func (xs *Indexes) wipe(a *ActorEntry) {
 	for _, x := range xs.ByType[*a.Type] {
-		for cell := range x.Cells {
-			xs.note(x, a, cell, nil)
+		for field := range x.Fields {
+			xs.note(x, a, field, nil)
 		}
 	}
 }
 
-func (xs *Indexes) note(x *Index, a *ActorEntry, cell int, value []byte) {
-	x.Notes.Set(x, a.ID, cell, value)
+func (xs *Indexes) note(x *Index, a *ActorEntry, field int, value []byte) {
+	x.Notes.Set(x, a.ID, field, value)
 	xs.Noted++
 	if xs.Noted == ManyNotes && xs.Wake != nil {
 		xs.Wake()
 	}
 }
 
-// Set sets the value of a cell; nil if it has none.
-func (n *Notes) Set(x *Index, id string, cell int, value []byte) {
+// Set sets the value of a durable field; nil if it has none.
+func (n *Notes) Set(x *Index, id string, field int, value []byte) {
 	if *n == nil {
 		*n = Notes{}
 	}
 	values := (*n)[id]
 	if values == nil {
-		values = make([][]byte, len(x.Cells))
+		values = make([][]byte, len(x.Fields))
 		(*n)[id] = values
 	}
-	values[cell] = value
+	values[field] = value
 	if value == nil {
-		values[cell] = []byte{}
+		values[field] = []byte{}
 	}
 }
 
@@ -138,8 +138,8 @@ func WriteIndexed(w *record.Encoder, n protowire.Number, op *IndexedOp) {
 		w.Uint(1, x.Number)
 		w.Str(2, x.Type)
 		w.Str(3, x.Name)
-		for _, cell := range x.Cells {
-			w.Bytes(4, []byte(cell))
+		for _, field := range x.Fields {
+			w.Bytes(4, []byte(field))
 		}
 		w.Shut(from)
 	}
@@ -175,7 +175,7 @@ func (x *Index) decode(b []byte) error {
 		case 3:
 			x.Name = string(d.Body)
 		case 4:
-			x.Cells = append(x.Cells, string(d.Body))
+			x.Fields = append(x.Fields, string(d.Body))
 		}
 	}
 	return d.Err

@@ -13,7 +13,7 @@ import (
 // them when there is room. See decision 200.
 
 const (
-	// intakePerHost is the size of the intake for each component of a workflow.
+	// intakePerHost is the size of the intake for each worker of a workflow.
 	intakePerHost = 256
 	// passingPerHeld new starts may pass the held starts for each of those that begins. A start that passes costs no write and no read
 	// of the store, so a backlog also shrinks under a load that is near the best rate.
@@ -52,7 +52,7 @@ type admission uint8
 const (
 	_               admission = iota
 	admitted                  // the run is in the intake
-	admittedCrowded           // the same, and its component is asked to record the first action in advance
+	admittedCrowded           // the same, and its worker is asked to record the first action in advance
 	toBeHeld                  // the run is in Woken.Surplus
 )
 
@@ -111,7 +111,7 @@ func (f *Flow) holdsStart(p *Pending) bool {
 	return false
 }
 
-// OutrunsSweep reports whether a start of a client would be held although the components have room, since the sweep has not yet woken the
+// OutrunsSweep reports whether a start of a client would be held although the workers have room, since the sweep has not yet woken the
 // starts that it would pass; or whether the start would join many applicants for tickets.
 func (f *Flow) OutrunsSweep(typ string) bool {
 	if _, limited := f.runLimits[typ]; limited && len(f.Applicants.queue) > intakePerHost {
@@ -165,7 +165,7 @@ func (f *Flow) HasRoomToBegin(typ string) bool {
 	return !x.wanted && f.hasMemoryFor(typ)
 }
 
-// ReviewIntake takes the runs out of the intake of a workflow that wait for something else than their component and the engine.
+// ReviewIntake takes the runs out of the intake of a workflow that wait for something else than their worker and the engine.
 func (f *Flow) ReviewIntake(typ string, now time.Time) {
 	if len(f.Placement.Hosts[typ]) > 0 {
 		f.intakeOf(typ).review(func(r newRun) bool { return f.awaitsFirstRecord(r, now) }, func(r newRun) { f.leaveIntake(r.p) })
@@ -180,7 +180,7 @@ func (f *Flow) awaitsFirstRecord(r newRun, now time.Time) bool {
 	switch {
 	case f.waitsForOthers(p) || f.Limits.Limiter.Awaited(p.Request.ID) != "":
 		return false
-	case p.Component == nil: // no component may run it yet, and so no later start either
+	case p.Worker == nil: // no worker may run it yet, and so no later start either
 		return true
 	}
 	return now.Sub(r.entered).Abs() < patience

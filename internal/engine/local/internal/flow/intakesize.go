@@ -6,7 +6,7 @@ import (
 )
 
 // A new run waits in the intake for the commit of its start, which is no lag. So the intake also has room for the runs that the
-// components begin in the time of some commits. That room stays small if commits are fast, or if the components lag.
+// workers begin in the time of some commits. That room stays small if commits are fast, or if the workers lag.
 
 const (
 	// A start waits for up to commitsPerStart commits: for the commit that is under way, and for its own.
@@ -15,7 +15,7 @@ const (
 	roomPerBegun = 8
 	// fastCommit is the time of a commit for which intakePerHost has room.
 	fastCommit = 5 * time.Millisecond
-	// mostRoomForCommits bounds the further room, for each component.
+	// mostRoomForCommits bounds the further room, for each worker.
 	mostRoomForCommits = 4096
 )
 

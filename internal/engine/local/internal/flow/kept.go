@@ -12,7 +12,7 @@ import (
 // Kept is what a step has on record of one call made once, action or question. It lasts until the
 // step ends, so that each attempt finds it.
 type Kept struct {
-	ID      engine.ID       // the id of the newest try, which for an action is its idempotency key
+	ID      engine.ID       // the id of the newest attempt, which for an action is its idempotency key
 	name    string          // the name of the action, or the method of the call
 	Outcome *engine.Outcome // nil for a tell, and for an action that has no outcome
 	At      engine.Position
@@ -25,12 +25,12 @@ type Kept struct {
 	// envelope is ledger.Offer.Envelope of the answer to a question of a run; else empty. See events.go.
 	envelope string
 
-	// again is true if o is an error that was renewed: the next try has the id id.Again().
+	// again is true if o is an error that was renewed: the next attempt has the id id.Again().
 	again bool
-	// doubt is true for an action with a try that has had no answer: see engine.Result.Doubt.
+	// doubt is true for an action with an attempt that has had no answer: see engine.Result.Doubt.
 	doubt bool
-	// renewed is true if an earlier try has failed, and was renewed. fallback is true if the entry had
-	// begun after such a try at that time, as a second card does after the first is declined.
+	// renewed is true if an earlier attempt has failed, and was renewed. fallback is true if the entry had
+	// begun after such an attempt at that time, as a second card does after the first is declined.
 	renewed, fallback bool
 	// final is true if the code has dropped the undo, which a replay must not add again.
 	final bool
@@ -38,7 +38,7 @@ type Kept struct {
 	atMostOnce bool
 	lasts      bool // see engine.Result
 
-	failing   *setback      // the last failed try of an action that has no other outcome; of a sleep, only its end
+	failing   *setback      // the last failed attempt of an action that has no other outcome; of a sleep, only its end
 	saved     []byte        // see engine.Made.Saved
 	since     int64         // see keyages.go
 	keyLife   time.Duration // likewise
@@ -46,9 +46,9 @@ type Kept struct {
 
 	// The remaining fields only serve the timeline of a run.
 
-	failedTries uint32 // of an action, before the try that has the outcome
-	omitted     uint32 // is the size of a value that the outcome lacks: see omitted.go
-	recordedAt  int64  // in Unix nanoseconds. A row has it only for a sleep, since the trail has the ends of actions
+	failedAttempts uint32 // of an action, before the attempt that has the outcome
+	omitted        uint32 // is the size of a value that the outcome lacks: see omitted.go
+	recordedAt     int64  // in Unix nanoseconds. A row has it only for a sleep, since the trail has the ends of actions
 }
 
 // keptKind says whether a kept outcome is that of a call, an action or a question.
@@ -77,7 +77,7 @@ func (k *Kept) failed() bool { return k.Outcome != nil && k.Outcome.Failure != n
 
 func (k *Kept) succeeded() bool { return k.Outcome != nil && k.Outcome.Failure == nil }
 
-// isNotDone reports whether an action waits for another try, and has had no effect.
+// isNotDone reports whether an action waits for another attempt, and has had no effect.
 func (k *Kept) isNotDone() bool {
 	return k.kind == keptAction && k.Outcome == nil && k.failing != nil && !k.doubt
 }
@@ -94,12 +94,12 @@ func (k *Kept) temporary() bool {
 
 func (k *Kept) answeredAt() time.Time { return timeOf(k.when) }
 
-// response returns the answer of a question or a join for the component.
+// response returns the answer of a question or a join for the worker.
 func (k *Kept) response() engine.Response {
 	return engine.Response{ID: k.ID, Outcome: k.Outcome, At: k.At, When: k.answeredAt()}
 }
 
-// KeptOf returns an entry of p's step by the id of its newest try, or nil.
+// KeptOf returns an entry of p's step by the id of its newest attempt, or nil.
 func (p *Pending) KeptOf(id engine.ID) *Kept {
 	if k := p.keptAs(id); k != nil && k.ID == id {
 		return k
@@ -107,7 +107,7 @@ func (p *Pending) KeptOf(id engine.ID) *Kept {
 	return nil
 }
 
-// keptAs returns an entry of p's step by the id of any of its tries, or nil.
+// keptAs returns an entry of p's step by the id of any of its attempts, or nil.
 func (p *Pending) keptAs(id engine.ID) *Kept {
 	if i := p.positionOf(id); i >= 0 {
 		return &p.Keeps[i]
@@ -115,7 +115,7 @@ func (p *Pending) keptAs(id engine.ID) *Kept {
 	return nil
 }
 
-// positionOf returns the position of an entry in Keeps by the id of any of its tries, or -1.
+// positionOf returns the position of an entry in Keeps by the id of any of its attempts, or -1.
 func (p *Pending) positionOf(id engine.ID) int {
 	if x := p.indexed(); x != nil {
 		if i, ok := x.position[id.Hi]; ok {
@@ -133,7 +133,7 @@ func (p *Pending) positionOf(id engine.ID) int {
 // usualKeeps is the number of entries of a short run: four steps, each with a page of the trail.
 const usualKeeps = 8
 
-// keep keeps the newest try of an entry. The entries stay in the order of their first tries.
+// keep keeps the newest attempt of an entry. The entries stay in the order of their first attempts.
 func (f *Flow) keep(p *Pending, k Kept) {
 	f.Rows.touch(p)
 	f.growResident(p, k.valueBytes())
@@ -144,9 +144,9 @@ func (f *Flow) keep(p *Pending, k Kept) {
 	if i >= 0 {
 		k.renewed, k.fallback = p.Keeps[i].renewed, p.Keeps[i].fallback
 		k.atMostOnce, k.lasts = k.atMostOnce || p.Keeps[i].atMostOnce, k.lasts || p.Keeps[i].lasts
-		k.failedTries += p.Keeps[i].failedTries
+		k.failedAttempts += p.Keeps[i].failedAttempts
 		if p.Keeps[i].failed() && p.Keeps[i].ID != k.ID {
-			k.failedTries++
+			k.failedAttempts++
 		}
 		if k.saved == nil && p.keepsProgress(&k) && p.Keeps[i].ID == k.ID {
 			k.saved = p.Keeps[i].saved
@@ -173,7 +173,7 @@ func (p *Pending) keepsProgress(k *Kept) bool {
 }
 
 // renew has the next attempt of p make those failed entries anew that which selects. An action in doubt
-// keeps its key, and counts its tries from the beginning. The row is touched already.
+// keeps its key, and counts its action attempts from the beginning. The row is touched already.
 func (p *Pending) renew(which func(*Kept) bool) {
 	p.idle = 0
 	if p.Setback != nil && p.Setback.action != "" {
@@ -296,7 +296,7 @@ func (k *Kept) made(ofRun bool) engine.Made {
 		m.Join, m.Renewed, m.Failed = true, k.renewed, false
 	}
 	if s := k.failing; s != nil {
-		m.Tries, m.NamedWaits, m.Unexpected, m.Streak, m.Next = s.tries, s.namedWaits, s.unexpected, s.streak, s.next
+		m.Attempts, m.NamedWaits, m.Unexpected, m.Streak, m.Next = s.attempts, s.namedWaits, s.unexpected, s.streak, s.next
 	}
 	return m
 }
@@ -320,7 +320,7 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Flag(14, k.fallback)
 	w.Uint(15, uint64(k.when))
 	w.Str(16, k.envelope)
-	w.Uint(45, uint64(k.failedTries))
+	w.Uint(45, uint64(k.failedAttempts))
 	if k.kind == keptSleep {
 		w.Uint(46, uint64(k.recordedAt))
 	}
@@ -371,7 +371,7 @@ func decodeKept(b []byte) (k Kept, err error) {
 				return k, record.ErrBad
 			}
 		case 45:
-			k.failedTries = uint32(d.Num)
+			k.failedAttempts = uint32(d.Num)
 		case 46:
 			k.recordedAt = int64(d.Num)
 		case 60:

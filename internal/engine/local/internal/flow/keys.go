@@ -30,7 +30,7 @@ type keyFact struct {
 	key     engine.ID // the action's last key, or Request.Keys of the call; all keys of one name are SameCall
 	name    string    // the name of the action, or the method of the call
 	state   keyState
-	doubt   bool          // a try of the action, or of one below the call, has had no answer
+	doubt   bool          // an attempt of the action, or of one below the call, has had no answer
 	saved   []byte        // the progress of the action: see engine.Made.Saved
 	since   int64         // see keyages.go
 	keyLife time.Duration // likewise

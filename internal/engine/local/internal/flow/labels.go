@@ -64,14 +64,14 @@ func (p *Pending) relabel(x *record.ProgressOp) {
 	}
 }
 
-// writeRelease adds the version of its component to the first record of a run, and to the first record of each other release.
+// writeRelease adds the version of its worker to the first record of a run, and to the first record of each other release.
 func writeRelease(w *record.Encoder, p *Pending) {
-	if p.Component == nil || !p.Request.IsRun() {
+	if p.Worker == nil || !p.Request.IsRun() {
 		return
 	}
 	_, release := p.labelsAndRelease()
-	if len(p.Keeps) == 0 && (p.rests == 0 || p.TriedReleases() != nil) && release != p.Component.Version {
-		release = p.Component.Version
+	if len(p.Keeps) == 0 && (p.rests == 0 || p.TriedReleases() != nil) && release != p.Worker.Version {
+		release = p.Worker.Version
 		w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: p.Request.ID, Name: release, Workflow: record.BegunBy})
 	}
 	writeContinuedBy(w, p, release)

@@ -56,13 +56,13 @@ func (rs *Reminders) adoptLast(p *Pending) {
 	}
 }
 
-// BugOfFiring returns the op which notes that the release of its component has failed the last firing p with a bug. It returns nil for
+// BugOfFiring returns the op which notes that the release of its worker has failed the last firing p with a bug. It returns nil for
 // another request or another failure.
 func (f *Flow) BugOfFiring(p *Pending, why *engine.Failure) *record.ProgressOp {
-	if !p.isLastFiring || p.Component == nil || !errmark.Fixable.IsOn(why) {
+	if !p.isLastFiring || p.Worker == nil || !errmark.Fixable.IsOn(why) {
 		return nil
 	}
-	return TriedRelease{Version: releaseOf(p.Component), Differs: true}.op(p.Request.ID)
+	return TriedRelease{Version: releaseOf(p.Worker), Differs: true}.op(p.Request.ID)
 }
 
 // firesMethod reports whether p is the first step of a firing, and starts no run.
@@ -110,8 +110,8 @@ func (f *Flow) AwaitsIdleActor(p *Pending) bool {
 		return false
 	}
 	a := f.Actors.Get(p.Request.Actor)
-	isBusy := a != nil && a.Component != nil && !a.Component.Gone && a.Line.Len() > 0
-	return isBusy && !slices.ContainsFunc(hosts, func(o Hosting) bool { return o.Member == a.Component })
+	isBusy := a != nil && a.Worker != nil && !a.Worker.Gone && a.Line.Len() > 0
+	return isBusy && !slices.ContainsFunc(hosts, func(o Hosting) bool { return o.Member == a.Worker })
 }
 
 // ReviewFirings has the firings that await a fix looked at again, since the hosts that may get them have changed.

@@ -29,7 +29,7 @@ func (f *Flow) DeliverLine(a *ActorEntry) {
 }
 
 func (f *Flow) deliverIfLone(p *Pending) {
-	if p.Status == InFlow && p.Component == nil {
+	if p.Status == InFlow && p.Worker == nil {
 		f.deliverNow(p)
 	}
 }
@@ -74,7 +74,7 @@ func (f *Flow) visitLate(i int) {
 	case p.Status == Ended:
 		f.Bury(p)
 	case p.Status == InFlow:
-		p.Component = nil
+		p.Worker = nil
 		if p.Parent != nil {
 			l.Vacated.Add(p)
 		}
@@ -91,7 +91,7 @@ func (f *Flow) endLate(i int) {
 	f.Unplace(l.ActorEntry)
 	f.Tidy(l.ActorEntry)
 	if l.Stranded() && !f.mustAwaitTicket(l.Next()) {
-		f.place(l.ActorEntry) // if it fails, each request begins to wait for a component
+		f.place(l.ActorEntry) // if it fails, each request begins to wait for a worker
 	}
 	f.DeliverLine(l.ActorEntry)
 }

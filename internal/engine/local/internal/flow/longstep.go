@@ -14,9 +14,9 @@ const longStep = 32
 type keptIndex struct {
 	// count is the number of entries that the index covers, from the first.
 	count int
-	// position has the position of each entry by the ID.Hi that all its tries share.
+	// position has the position of each entry by the ID.Hi that all its attempts share.
 	position map[uint64]int
-	// failing has, in ascending order, the positions of all entries with a failed try, and perhaps of others.
+	// failing has, in ascending order, the positions of all entries with a failed attempt, and perhaps of others.
 	failing []int
 }
 

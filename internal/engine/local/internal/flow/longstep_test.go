@@ -14,7 +14,7 @@ import (
 func TestIndexesOfALongStep(t *testing.T) {
 	const names = 4 * longStep
 	random := rand.New(rand.NewPCG(1, 2))
-	kinds := []record.ResultKind{record.Answered, record.Answered, record.Unanswered, record.TryFailed, record.FailedInDoubt}
+	kinds := []record.ResultKind{record.Answered, record.Answered, record.Unanswered, record.AttemptFailed, record.FailedInDoubt}
 	f, p := New(nil), &Pending{Request: &engine.Request{}}
 	withIndexes := 0
 	for round := range 5000 {
@@ -29,7 +29,7 @@ func TestIndexesOfALongStep(t *testing.T) {
 				p.addUndo(&engine.Request{Undo: &engine.Undo{Of: id}, Payload: make([]byte, random.IntN(100))})
 			}
 		default:
-			x := &record.ProgressOp{ID: id, Kind: kinds[random.IntN(len(kinds))], Tries: 1, Due: time.Unix(random.Int64N(20), 0)}
+			x := &record.ProgressOp{ID: id, Kind: kinds[random.IntN(len(kinds))], Attempts: 1, Due: time.Unix(random.Int64N(20), 0)}
 			if x.Kind != record.Answered || random.IntN(8) == 0 {
 				x.Out.Failure = engine.Fail(engine.ErrCanceled, "no")
 			}
@@ -45,7 +45,7 @@ func TestIndexesOfALongStep(t *testing.T) {
 				t.Fatalf("round %d: the indexes differ for name %d", round, name)
 			}
 		}
-		if p.nextTry() != plain.nextTry() {
+		if p.nextAttempt() != plain.nextAttempt() {
 			t.Fatalf("round %d: the next try differs", round)
 		}
 		tooLarge := &engine.Request{Payload: large}

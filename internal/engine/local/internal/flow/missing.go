@@ -9,10 +9,10 @@ import (
 	"github.com/pawl-go/pawl/internal/report"
 )
 
-// An actor is stranded when it has requests and no living component has the method of the next one. It is noted
-// under its need until a component joins that has it. Parking the requests instead would need an operator for each.
+// An actor is stranded when it has requests and no living worker has the method of the next one. It is noted
+// under its need until a worker joins that has it. Parking the requests instead would need an operator for each.
 
-// Need describes the component that a stranded actor waits for: one that has a method of
+// Need describes the worker that a stranded actor waits for: one that has a method of
 // its type, or, if the method is empty, any that hosts the type.
 type Need struct{ Type, Method string }
 
@@ -30,7 +30,7 @@ type Absence struct {
 	hand   int           // the one that add looks at next
 	Since  time.Time
 	Logged bool
-	told   map[*Member]bool // the waiting components that were notified
+	told   map[*Member]bool // the waiting workers that were notified
 }
 
 // add notes an actor. Each time it looks at two others and forgets those that wait no more,
@@ -84,17 +84,17 @@ func (pl *Placement) Found(m *Member) (actors []*ActorEntry) {
 	return actors
 }
 
-// lacks returns the type or method that p waits for because no component has it, or because
-// the component that holds its actor does not. Otherwise it returns "".
+// lacks returns the type or method that p waits for because no worker has it, or because
+// the worker that holds its actor does not. Otherwise it returns "".
 func (pl *Placement) lacks(p *Pending) string {
 	a := p.Actor
 	if a.Next() != p || a.holder != nil {
 		return ""
 	}
 	root, _ := a.Line.Root()
-	here := false // a component has it, and the actor can be there
+	here := false // a worker has it, and the actor can be there
 	for _, o := range pl.Hosts[*a.Type] {
-		here = here || o.has(p.Request.Method) && (root == p || a.Component == nil || a.Component == o.Member)
+		here = here || o.has(p.Request.Method) && (root == p || a.Worker == nil || a.Worker == o.Member)
 	}
 	if here {
 		return ""
@@ -102,7 +102,7 @@ func (pl *Placement) lacks(p *Pending) string {
 	return pl.NeedOf(a).String()
 }
 
-// Unheard refuses a call from outside to a method that no living component has,
+// Unheard refuses a call from outside to a method that no living worker has,
 // although its type is hosted.
 func (pl *Placement) Unheard(r *engine.Request) error {
 	hosts := pl.Hosts[r.Actor.Type]
@@ -114,7 +114,7 @@ func (pl *Placement) Unheard(r *engine.Request) error {
 		"no worker has the method: check its name, or deploy a worker that has it")}
 }
 
-// TellCaller tells the component that waits for p which type or method is missing, once for each need.
+// TellCaller tells the worker that waits for p which type or method is missing, once for each need.
 func (pl *Placement) TellCaller(p *Pending) {
 	n := pl.NeedOf(p.Actor)
 	x := pl.Missing[n]
@@ -123,7 +123,7 @@ func (pl *Placement) TellCaller(p *Pending) {
 	}
 	waits := p.waiter
 	if p.Parent != nil {
-		waits = p.Parent.Component
+		waits = p.Parent.Worker
 	}
 	if waits == nil || waits.Gone || x.told[waits] {
 		return
@@ -138,14 +138,14 @@ func (pl *Placement) TellCaller(p *Pending) {
 }
 
 // MissingPatience is how long something is missing before the log says so: when an application
-// starts, its components join one after the other.
+// starts, its workers join one after the other.
 const MissingPatience = time.Second
 
 // lacks is Placement.lacks, and also explains a run that none of its hosts may get.
 func (f *Flow) lacks(p *Pending) (missing string, why report.Lack) {
 	typ := p.Request.Actor.Type
 	hosts := f.Placement.Hosts[typ]
-	if p.Component != nil || len(hosts) == 0 || len(f.hostsFor(p)) > 0 {
+	if p.Worker != nil || len(hosts) == 0 || len(f.hostsFor(p)) > 0 {
 		return f.Placement.lacks(p), report.Lack{Kind: report.NoWorker, FiresAgain: p.Request.Reminder != "" && !p.isLastFiring}
 	}
 	if fitting := f.fittingHosts(p); len(fitting) > 0 {

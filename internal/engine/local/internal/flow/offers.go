@@ -43,7 +43,7 @@ func (f *Flow) invite(p *Pending) {
 }
 
 // Await lets a question take offers for which a running attempt waits. That is not recorded: another attempt says
-// it again, and so does a component that resumes. The answer to the question ends the waits for its rivals.
+// it again, and so does a worker that resumes. The answer to the question ends the waits for its rivals.
 func (f *Flow) Await(a *engine.Ask, rivals ...engine.ID) {
 	f.expireAgain(a)
 	f.Awaited[a.ID] = rivals

@@ -31,39 +31,39 @@ func (f *Flow) MayHaveOffers(at ledger.Slot) bool {
 type ledgerInMemory struct{ f *Flow }
 
 // newest returns the newest changes of a map of the ledger, or nil.
-func (m ledgerInMemory) newest(cell string) *overlay.Map {
+func (m ledgerInMemory) newest(field string) *overlay.Map {
 	a := m.f.Actors.Get(ledger.Actor)
 	if a == nil || !m.f.Live {
 		return nil
 	}
 	for c := a.Changes; c != nil && len(c.Late) == 0; c = c.Under {
-		if changes := c.Part(&engine.Key{Cell: cell, InMap: true}); changes != nil || c.Wiped {
+		if changes := c.Part(&engine.Key{Field: field, InMap: true}); changes != nil || c.Wiped {
 			return changes
 		}
 	}
 	return nil
 }
 
-func (m ledgerInMemory) Lookup(cell, key string) ([]byte, error) {
-	value, _, known := m.newest(cell).Get(key)
+func (m ledgerInMemory) Lookup(field, key string) ([]byte, error) {
+	value, _, known := m.newest(field).Get(key)
 	if !known {
 		return nil, errNotInMemory
 	}
 	return value, nil
 }
 
-func (m ledgerInMemory) Head(cell, key string) ([]byte, error) { return m.Lookup(cell, key) }
+func (m ledgerInMemory) Head(field, key string) ([]byte, error) { return m.Lookup(field, key) }
 
-func (m ledgerInMemory) Scan(cell, from, end string, limit int) (cells []engine.Cell, _ error) {
-	changes := m.newest(cell)
-	if changes == nil || !m.f.Ledger.Offers.AreAll(cell, changes.Len()) {
+func (m ledgerInMemory) Scan(field, from, end string, limit int) (fields []engine.Field, _ error) {
+	changes := m.newest(field)
+	if changes == nil || !m.f.Ledger.Offers.AreAll(field, changes.Len()) {
 		return nil, errNotInMemory
 	}
 	for key, value := range changes.Puts(from) {
-		if len(cells) == limit || end != "" && key >= end {
+		if len(fields) == limit || end != "" && key >= end {
 			break
 		}
-		cells = append(cells, engine.Cell{Key: engine.Key{Cell: cell, Entry: key, InMap: true}, Value: value})
+		fields = append(fields, engine.Field{Key: engine.Key{Field: field, Entry: key, InMap: true}, Value: value})
 	}
-	return cells, nil
+	return fields, nil
 }

@@ -30,8 +30,8 @@ type Pending struct {
 	Place uint64
 	// Actor is the entry of the actor in whose line the invocation stands, or has stood last.
 	Actor *ActorEntry
-	// Component is the component to which the present step was delivered, or nil.
-	Component *Member
+	// Worker is the worker to which the present step was delivered, or nil.
+	Worker *Member
 	// Status says where the invocation stands.
 	Status Status
 	// Paging says whether the request is about to leave for the backlog, or has to stay.
@@ -46,7 +46,7 @@ type Pending struct {
 	Begun bool
 	// cut is true if an attempt of the present step was cut off before it had announced its actions.
 	cut bool
-	// Announced says what the component has promised to record.
+	// Announced says what the worker has promised to record.
 	Announced announced
 	// Retrying is true while the step waits for its next attempt.
 	Retrying bool
@@ -55,7 +55,7 @@ type Pending struct {
 	called bool
 	// isLastFiring is true for the requests in Reminders.last.
 	isLastFiring bool
-	// Attempts counts the attempts of the step that are on record, and Lost those that have ended with their component since
+	// Attempts counts the attempts of the step that are on record, and Lost those that have ended with their worker since
 	// the last progress (deaths.go).
 	Attempts, Lost uint32
 	// rests counts the attempts that have ended in order to wait outside of memory.
@@ -84,7 +84,7 @@ type Pending struct {
 	// the flow of one actor.
 	Child, Older, next *Pending
 
-	// Setback is the last failed attempt or try of the present step, or nil.
+	// Setback is the last failed attempt of the present step or of its action, or nil.
 	Setback *setback
 	// Keeps has the outcomes of the step's actions, questions and calls made once.
 	Keeps []Kept
@@ -92,9 +92,9 @@ type Pending struct {
 	index *keptIndex
 	// owed has the undos, the open questions and the known keys. It is nil if there has been none.
 	owed *owed
-	// waiter is a component that waits for the outcome from outside of the flow.
+	// waiter is a worker that waits for the outcome from outside of the flow.
 	waiter *Member
-	// waiters are further such components.
+	// waiters are further such workers.
 	waiters []*Member
 
 	// CancelMark is the cancel that was recorded for this invocation itself, or nil.
@@ -107,7 +107,7 @@ type Pending struct {
 	Gone chan struct{}
 	// heap is the index in Flow.Due plus one, or 0.
 	heap int
-	// Vigil is the present wait for a component, or nil.
+	// Vigil is the present wait for a worker, or nil.
 	Vigil *Vigil
 	// row says how the invocation's row in the store differs from memory.
 	row rowState
@@ -118,7 +118,7 @@ type Pending struct {
 	counted int32
 }
 
-// announced says what the component of a request has promised to record: see engine.Effects.Announces.
+// announced says what the worker of a request has promised to record: see engine.Effects.Announces.
 type announced uint8
 
 const (

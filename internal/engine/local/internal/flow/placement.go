@@ -10,9 +10,9 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// Placement knows which living components host which types, and which actors wait for a host. None of it is recorded.
+// Placement knows which living workers host which types, and which actors wait for a host. None of it is recorded.
 type Placement struct {
-	// Hosts lists the living components of each actor type.
+	// Hosts lists the living workers of each actor type.
 	Hosts map[string][]Hosting
 	// transparent is true for a type whose newest host is not engine.Type.Opaque, also when that host has left.
 	transparent map[string]bool
@@ -24,58 +24,58 @@ type Placement struct {
 	HostsChanged bool
 	// MovesDue is true until the engine has looked for busy actors that belong on another release.
 	MovesDue bool
-	// Missing has the stranded actors, by the type or method that no living component has.
+	// Missing has the stranded actors, by the type or method that no living worker has.
 	Missing map[Need]*Absence
-	// Freed lists the stranded actors whose next request has left the line, so that they may find a component now.
+	// Freed lists the stranded actors whose next request has left the line, so that they may find a worker now.
 	Freed []*ActorEntry
-	// Expiring lists the calls that wait for a component and will give up, the oldest first.
+	// Expiring lists the calls that wait for a worker and will give up, the oldest first.
 	Expiring []*Vigil
 	// Told is the number of the first of these whose callers know that they wait.
 	Told int
 }
 
-// Member is a component that has joined in this process.
+// Member is a worker that has joined in this process.
 type Member struct {
-	engine.Component
-	// Number is the number of the component's session.
+	engine.Worker
+	// Number is the number of the worker's session.
 	Number uint64
 	// Handler receives the deliveries. It is called with the engine's mutex held.
 	Handler engine.Handler
 	// Joined is the time at which the session began.
 	Joined time.Time
-	// Build is the component's version, or nil if it states none.
+	// Build is the worker's version, or nil if it states none.
 	Build *Build
-	// Live counts the actors that are placed on the component.
+	// Live counts the actors that are placed on the worker.
 	Live int
-	// Gone is true once the component has left, failed or been fenced. Nothing is sent to it then.
+	// Gone is true once the worker has left, failed or been fenced. Nothing is sent to it then.
 	Gone bool
-	// Draining is true once the component has said that it begins no further work.
+	// Draining is true once the worker has said that it begins no further work.
 	Draining bool
 	// Ending is true once its end is recorded, or about to be.
 	Ending bool
 	// Fenced is closed when the session has ended.
 	Fenced chan struct{}
-	// distant is true if the component is behind a server, which sends nothing without the
+	// distant is true if the worker is behind a server, which sends nothing without the
 	// lease. Its deliveries are not held back here, or a reply would overtake them.
 	distant bool
-	// Permits has the component's permits. The limiter's mutex guards it.
+	// Permits has the worker's permits. The limiter's mutex guards it.
 	Permits limiter.Holder
 }
 
 // NewMember returns a member that has no session yet.
-func NewMember(c engine.Component, h engine.Handler, joined time.Time) *Member {
+func NewMember(c engine.Worker, h engine.Handler, joined time.Time) *Member {
 	_, distant := h.(engine.Distant)
-	return &Member{Component: c, Handler: h, Joined: joined, Fenced: make(chan struct{}), distant: distant}
+	return &Member{Worker: c, Handler: h, Joined: joined, Fenced: make(chan struct{}), distant: distant}
 }
 
-// Respond sends a response to the component, unless it is gone.
+// Respond sends a response to the worker, unless it is gone.
 func (m *Member) Respond(r engine.Response) {
 	if !m.Gone {
 		m.Handler.Respond(r)
 	}
 }
 
-// Hosting is an actor type as one living component hosts it.
+// Hosting is an actor type as one living worker hosts it.
 type Hosting struct {
 	*engine.Type
 	Member  *Member
@@ -98,16 +98,16 @@ func (o Hosting) has(method string) bool {
 	return o.methods == nil || o.methods[method] || o.Method(method) != nil
 }
 
-// MayRead reports whether the component may run a method as a read-only one.
+// MayRead reports whether the worker may run a method as a read-only one.
 func (o Hosting) MayRead(method string) bool {
 	return o.methods == nil || o.Reads(method)
 }
 
-// deliver hands p to the component on which its actor is placed, placing it if need be,
-// with all that waits there. If no component has the next request's method, the actor is
-// stranded; if its component has failed p waits until that is committed (see replace).
+// deliver hands p to the worker on which its actor is placed, placing it if need be,
+// with all that waits there. If no worker has the next request's method, the actor is
+// stranded; if its worker has failed p waits until that is committed (see replace).
 func (f *Flow) deliver(p *Pending) {
-	p.Component = nil
+	p.Worker = nil
 	if f.lateLineOf(p.Actor) < 0 {
 		f.deliverNow(p)
 		return
@@ -126,10 +126,10 @@ func (f *Flow) deliverNow(p *Pending) {
 		return
 	}
 	f.leaveUnsuited(p)
-	if f.MayDeliver != nil && (a.Component == nil || !a.Component.distant && !p.Request.InPlace && p.Request.Undo == nil) && f.holdBack(p) {
+	if f.MayDeliver != nil && (a.Worker == nil || !a.Worker.distant && !p.Request.InPlace && p.Request.Undo == nil) && f.holdBack(p) {
 		return
 	}
-	placed := a.Component == nil
+	placed := a.Worker == nil
 	switch {
 	case !placed:
 	case !f.place(a):
@@ -142,10 +142,10 @@ func (f *Flow) deliverNow(p *Pending) {
 		f.DeliverLine(a)
 		return
 	}
-	if a.Component.Gone || f.gated(p) {
+	if a.Worker.Gone || f.gated(p) {
 		return
 	}
-	p.Component = a.Component
+	p.Worker = a.Worker
 	f.Seen++
 	mark, within := f.cancelAndDeadline(p)
 	d := engine.Delivery{
@@ -180,24 +180,24 @@ func (f *Flow) deliverNow(p *Pending) {
 			}
 		}
 	}
-	p.Component.Handler.Deliver(d)
+	p.Worker.Handler.Deliver(d)
 	if p.Ending != nil {
-		p.Component.Handler.Cancel(p.Request, p.Ending, true)
+		p.Worker.Handler.Cancel(p.Request, p.Ending, true)
 	}
 	if d.Moves {
-		p.Component.Handler.Move(a.Actor())
+		p.Worker.Handler.Move(a.Actor())
 	}
 }
 
-// Hosted reports whether p is at a living component, which is to end it.
-func (p *Pending) Hosted() bool { return p.Component != nil && !p.Component.Gone }
+// Hosted reports whether p is at a living worker, which is to end it.
+func (p *Pending) Hosted() bool { return p.Worker != nil && !p.Worker.Gone }
 
-// isAtTransparentHost reports whether p has a component, whose code for the type is not engine.Type.Opaque.
+// isAtTransparentHost reports whether p has a worker, whose code for the type is not engine.Type.Opaque.
 func (p *Pending) isAtTransparentHost() bool {
-	return p.Component != nil && slices.ContainsFunc(p.Component.Types, func(t engine.Type) bool { return t.Name == p.Request.Actor.Type && !t.Opaque })
+	return p.Worker != nil && slices.ContainsFunc(p.Worker.Types, func(t engine.Type) bool { return t.Name == p.Request.Actor.Type && !t.Opaque })
 }
 
-// place finds a component for an actor: of those that have the method of the request
+// place finds a worker for an actor: of those that have the method of the request
 // that is next there, and are not too old for the actor, the one with the fewest actors.
 // Under light traffic those numbers are equal, so the releases then take turns to begin runs.
 func (f *Flow) place(a *ActorEntry) bool {
@@ -216,7 +216,7 @@ func (f *Flow) place(a *ActorEntry) bool {
 		return false
 	}
 	f.Tokens++
-	a.Component, a.Token = best, f.Tokens
+	a.Worker, a.Token = best, f.Tokens
 	best.Live++
 	best.Build.run(a.Actor())
 	if begins && best.Build != nil {
@@ -227,9 +227,9 @@ func (f *Flow) place(a *ActorEntry) bool {
 
 // Unplace forgets where an actor is placed.
 func (f *Flow) Unplace(a *ActorEntry) {
-	if a.Component != nil {
-		a.Component.Live--
-		a.Component = nil
+	if a.Worker != nil {
+		a.Worker.Live--
+		a.Worker = nil
 	}
 }
 
@@ -243,7 +243,7 @@ func (pl *Placement) Add(m *Member, sessions map[uint64]record.JoinedOp) {
 	}
 }
 
-// TryPlace places a stranded actor if a component has the method of its next request. If it returns
+// TryPlace places a stranded actor if a worker has the method of its next request. If it returns
 // true, the caller delivers the line.
 func (f *Flow) TryPlace(a *ActorEntry) bool {
 	if !a.Stranded() || f.mustAwaitTicket(a.Next()) {
@@ -258,7 +258,7 @@ func (f *Flow) TryPlace(a *ActorEntry) bool {
 
 // IsLone reports whether p still waits for a host.
 func (p *Pending) IsLone() bool {
-	return p.Status == InFlow && p.Component == nil && p.Actor.holder == nil && (p.Actor.Component == nil || !p.Actor.Component.Gone)
+	return p.Status == InFlow && p.Worker == nil && p.Actor.holder == nil && (p.Actor.Worker == nil || !p.Actor.Worker.Gone)
 }
 
 // Expel takes m out of those that host types. Its actors stay where they are

@@ -70,7 +70,7 @@ func (x *PurgedPart) Write(w *record.Encoder) {
 // Apply applies the ops that Write has written.
 func (x *PurgedPart) Apply(f *Flow, at engine.Position) {
 	for i, p := range x.requests {
-		on, req := p.Component, p.Request
+		on, req := p.Worker, p.Request
 		f.Conclude(p, x.ends[i], at)
 		if on != nil && !on.Gone {
 			on.Handler.Cancel(req, x.ends[i].Outcome, true) // its Finish will be refused

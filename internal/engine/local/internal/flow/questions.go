@@ -68,8 +68,8 @@ func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 	f.keep(p, k)
 	if p.Suspended() {
 		f.wake(p, x.When, p.wakesByTime(x), at)
-	} else if p.Component != nil {
-		p.Component.Respond(k.response())
+	} else if p.Worker != nil {
+		p.Worker.Respond(k.response())
 	}
 }
 
@@ -80,11 +80,11 @@ func answered(r *engine.Request, o *engine.Outcome) *engine.Request {
 	return &c
 }
 
-// repeatAnswers tells a component that has resumed the answers of p's step.
+// repeatAnswers tells a worker that has resumed the answers of p's step.
 func (p *Pending) repeatAnswers() {
 	for _, k := range p.Keeps {
 		if k.isAnswer() {
-			p.Component.Respond(k.response())
+			p.Worker.Respond(k.response())
 		}
 	}
 }

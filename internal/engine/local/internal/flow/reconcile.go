@@ -5,21 +5,21 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// PlaceListed places an actor where it is listed. A component may still list an actor that
+// PlaceListed places an actor where it is listed. A worker may still list an actor that
 // has moved, with a request that an operator has ended: the newer placement counts.
 func (f *Flow) PlaceListed(m *Member, a *ActorEntry, l *engine.ListedActor) {
-	if a.Component != nil && a.Token > l.Token {
+	if a.Worker != nil && a.Token > l.Token {
 		return
 	}
 	f.Unplace(a)
-	a.Component, a.Token = m, l.Token
+	a.Worker, a.Token = m, l.Token
 	m.Live++
 	for p := range a.Line.All {
-		p.Component = nil
+		p.Worker = nil
 	}
 	for _, q := range l.Requests {
 		if p := f.atStep(q); p != nil && p.Actor == a && (p.At == q.At || mutant.Is(mutant.ListedByName)) {
-			p.Component = m
+			p.Worker = m
 		}
 	}
 }
@@ -32,21 +32,21 @@ func (f *Flow) atStep(q engine.ListedRequest) *Pending {
 	return nil
 }
 
-// ForgetStale drops the instances of actors that have moved, or whose edit the component has
+// ForgetStale drops the instances of actors that have moved, or whose edit the worker has
 // not heard of. That precedes all deliveries, which raise the newest record it has heard of.
 func (f *Flow) ForgetStale(r *Returner) {
 	edited := f.Edits.since(r.Heard)
 	for i := range r.Actors {
-		if a := r.Actors[i].Actor; edited(a) && !mutant.Is(mutant.NoForget) || r.Entries[i].Component != r.Member {
+		if a := r.Actors[i].Actor; edited(a) && !mutant.Is(mutant.NoForget) || r.Entries[i].Worker != r.Member {
 			r.Handler.Forget(a)
 		}
 	}
 }
 
-// Update tells a component how a listed actor differs from the flow: first the changes that
+// Update tells a worker how a listed actor differs from the flow: first the changes that
 // prevent a begin, then those that allow one.
 func (f *Flow) Update(m *Member, a *ActorEntry, l *engine.ListedActor) {
-	here, paused := a.Component == m, a.holder != nil || f.still(l.Actor)
+	here, paused := a.Worker == m, a.holder != nil || f.still(l.Actor)
 	if here && paused && !l.Paused {
 		m.Handler.Pause(l.Actor, true)
 	}
@@ -63,10 +63,10 @@ func (f *Flow) Update(m *Member, a *ActorEntry, l *engine.ListedActor) {
 }
 
 // cancelListed cancels a listed request that an operator has ended, or that has left the
-// flow. That has no effect on a request that has left by the component's own call.
+// flow. That has no effect on a request that has left by the worker's own call.
 func (f *Flow) cancelListed(m *Member, a engine.Actor, q engine.ListedRequest) {
 	switch p := f.atStep(q); {
-	case p != nil && p.Component == m:
+	case p != nil && p.Worker == m:
 		p.repeatAnswers()
 		f.Interrupt(p)
 		if p.Ending != nil && !mutant.Is(mutant.CancelNotTold) {
@@ -80,14 +80,14 @@ func (f *Flow) cancelListed(m *Member, a engine.Actor, q engine.ListedRequest) {
 	}
 }
 
-// Returner is a component that resumes its session.
+// Returner is a worker that resumes its session.
 type Returner struct {
 	*Member
 	// Home identifies the process in which the session lives, if that is the engine's own process.
 	Home uint64
-	// Heard is the newest record of which the component has heard.
+	// Heard is the newest record of which the worker has heard.
 	Heard engine.Position
-	// Listed is true once the component has sent its listing.
+	// Listed is true once the worker has sent its listing.
 	Listed bool
 	// Actors is that listing.
 	Actors []engine.ListedActor
@@ -95,6 +95,6 @@ type Returner struct {
 	Entries []*ActorEntry
 }
 
-// LeftFlow is the outcome with which a component drops a request that is no longer in the
+// LeftFlow is the outcome with which a worker drops a request that is no longer in the
 // flow. It is never recorded.
 var LeftFlow = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "it has ended while the engine was away")}

@@ -21,7 +21,7 @@ type Recount struct {
 // IsUncounted reports whether p, which may be a copy of a stored invocation, is a run that has begun and has no place under its limit.
 func (f *Flow) IsUncounted(p *Pending) bool {
 	pool, misses := f.MissingPlace(p)
-	return misses && pool.Limit != "" && p.WaitingTicket() == nil && (p.hasBegunWithoutPlace() || p.Component != nil || p.awaitsOperator())
+	return misses && pool.Limit != "" && p.WaitingTicket() == nil && (p.hasBegunWithoutPlace() || p.Worker != nil || p.awaitsOperator())
 }
 
 // NoteIfUncounted adds such a run to the recount, if a recount is under way.

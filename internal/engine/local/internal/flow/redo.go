@@ -206,7 +206,7 @@ func (f *Flow) redo(p *Pending, x *record.ProgressOp, at engine.Position) error 
 	p.indexKeeps()
 	f.markRejoining(p)
 	p.endStay()
-	p.Setback, p.failures, p.namedWaits, p.Retrying = p.nextTry(), 0, 0, false
+	p.Setback, p.failures, p.namedWaits, p.Retrying = p.nextAttempt(), 0, 0, false
 	f.list.stand(p, at)
 	return nil
 }

@@ -7,11 +7,11 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
-// Release is a version whose components have hosted actors.
+// Release is a version whose workers have hosted actors.
 type Release struct {
 	Version  string
 	Rank     uint64   // the first session that had it
-	Types    []string // that its components have hosted, sorted
+	Types    []string // that its workers have hosted, sorted
 	Barred   bool     // it gets no work
 	Standing Standing
 }

@@ -253,7 +253,7 @@ func (s *spares) pending() *Pending {
 	return &Pending{}
 }
 
-// give keeps an ended request for reuse. A replay delivers it to no component, and no
+// give keeps an ended request for reuse. A replay delivers it to no worker, and no
 // frame points to it unless it has made a call.
 func (s *spares) give(p *Pending) {
 	if p.called || p.row.saved || len(s.pendings) > 1000 {

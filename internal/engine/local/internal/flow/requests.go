@@ -11,9 +11,9 @@ import (
 )
 
 // The reply to an offer is an offer too, so that the sweep meets a request, its reply and the end of its run in the order of the
-// journal. The sweep keeps the first outcome of each request in the ledger, and sends it to the components that wait.
+// journal. The sweep keeps the first outcome of each request in the ledger, and sends it to the workers that wait.
 
-// AwaitReply notes that m waits for the outcome of a request. That is not recorded: a component that resumes says it again.
+// AwaitReply notes that m waits for the outcome of a request. That is not recorded: a worker that resumes says it again.
 func (f *Flow) AwaitReply(id engine.ID, m *Member) {
 	f.Unwatch(id, m)
 	f.Watchers[id] = append(f.Watchers[id], m)

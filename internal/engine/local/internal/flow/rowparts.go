@@ -24,7 +24,7 @@ const (
 	splitFrom = 1 << 10
 	// keptBytes is the approximate size of an entry or an undo in a row, without its value.
 	keptBytes = 40
-	// A series begins anew when its parts have mostWaste times the size of the row, as after many failed tries of an action.
+	// A series begins anew when its parts have mostWaste times the size of the row, as after many failed attempts of an action.
 	mostWaste = 4
 	// readCost is the size of the records that take as long to replay as one read of the store.
 	readCost = 8 << 10
@@ -107,7 +107,7 @@ func (f *Flow) RemoveLooseParts() {
 	}
 	for _, s := range f.Parts.dropped {
 		for n := range s.Count {
-			f.book(ledger.PartsMap.Cell, s.Key(n), nil)
+			f.book(ledger.PartsMap.Field, s.Key(n), nil)
 		}
 	}
 }

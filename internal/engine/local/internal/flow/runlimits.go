@@ -9,14 +9,14 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
-// The limit on the open runs of a workflow is recorded with the join of each component that declares the limit. So the limit also holds
-// while no such component lives, as when a new release crashes beside an old release. tickets.go has the places under these limits.
+// The limit on the open runs of a workflow is recorded with the join of each worker that declares the limit. So the limit also holds
+// while no such worker lives, as when a new release crashes beside an old release. tickets.go has the places under these limits.
 
 // runLimit is the limit on the open runs of one workflow.
 type runLimit struct {
 	engine.Limit
-	session uint64 // of the component that has declared the limit
-	version string // of that component
+	session uint64 // of the worker that has declared the limit
+	version string // of that worker
 	// since is Flow.Places at the time at which the workflow was given a limit. A later run cannot have begun without a ticket.
 	since uint64
 	// counted is true once all runs that have begun have tickets for the limit: see Recount.
@@ -92,7 +92,7 @@ func (f *Flow) encodeRunLimits(w *record.Encoder) {
 	}
 }
 
-// WriteRunLimits adds the limits of a component to the record of its join.
+// WriteRunLimits adds the limits of a worker to the record of its join.
 func (f *Flow) WriteRunLimits(w *record.Encoder, m *Member) {
 	for i := range m.Types {
 		if t := &m.Types[i]; t.OpenRuns != nil {
@@ -109,8 +109,8 @@ func (f *Flow) declaredBy(m *Member, t *engine.Type) *record.ProgressOp {
 	return l.op(t.Name)
 }
 
-// ChangesOfRunLimits returns the ops for the limits whose components have ended. Another component with a limit takes over. Without such
-// a component, the limit ends if a component has joined later, or if an operator has barred or retired the release of the limit.
+// ChangesOfRunLimits returns the ops for the limits whose workers have ended. Another worker with a limit takes over. Without such
+// a worker, the limit ends if a worker has joined later, or if an operator has barred or retired the release of the limit.
 func (f *Flow) ChangesOfRunLimits() (ops []*record.ProgressOp) {
 	for workflow, l := range f.runLimits {
 		if _, lives := f.Sessions[l.session]; lives {
@@ -134,7 +134,7 @@ func (f *Flow) ChangesOfRunLimits() (ops []*record.ProgressOp) {
 	return ops
 }
 
-// RunLimit implements places.Flow. Of several workflows with the limit, that of the newest component counts.
+// RunLimit implements places.Flow. Of several workflows with the limit, that of the newest worker counts.
 func (f *Flow) RunLimit(name string) (engine.Limit, engine.Override) {
 	newest := runLimit{Limit: engine.Limit{Name: name}}
 	for _, workflow := range slices.Sorted(maps.Keys(f.runLimits)) {

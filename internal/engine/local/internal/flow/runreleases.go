@@ -73,7 +73,7 @@ const sessionMark = "\x00"
 
 func releaseOfSession(number uint64) string { return fmt.Sprintf("%s%020d", sessionMark, number) }
 
-// Stated returns the version that the components of the release have stated.
+// Stated returns the version that the workers of the release have stated.
 func (t TriedRelease) Stated() string {
 	if strings.HasPrefix(t.Version, sessionMark) {
 		return ""
@@ -81,7 +81,7 @@ func (t TriedRelease) Stated() string {
 	return t.Version
 }
 
-// releaseOf returns the release as which a component counts.
+// releaseOf returns the release as which a worker counts.
 func releaseOf(m *Member) string {
 	if m.Version == "" {
 		return releaseOfSession(m.Number)
@@ -94,7 +94,7 @@ func (p *Pending) choosesRelease() bool {
 	return p.Request.IsRun() || p.Request.Method == engine.UndoMethod
 }
 
-// hasDiffered reports whether the replay of p has differed on the release of a component. A full list has forgotten older
+// hasDiffered reports whether the replay of p has differed on the release of a worker. A full list has forgotten older
 // sessions, which must not get the run in turns for ever.
 func (p *Pending) hasDiffered(m *Member) bool {
 	tried := p.TriedReleases()
@@ -144,22 +144,22 @@ func (p *Pending) forgetTried() {
 	}
 }
 
-// writeContinuedBy adds the version of its component to a record of a run that another release has continued last.
+// writeContinuedBy adds the version of its worker to a record of a run that another release has continued last.
 func writeContinuedBy(w *record.Encoder, p *Pending, begunBy string) {
 	last := TriedRelease{Version: begunBy}
 	if tried := p.TriedReleases(); tried != nil {
 		last = tried[len(tried)-1]
 	}
-	present := TriedRelease{Version: p.Component.Version}
-	if p.hasDiffered(p.Component) {
-		present.Version = releaseOf(p.Component)
+	present := TriedRelease{Version: p.Worker.Version}
+	if p.hasDiffered(p.Worker) {
+		present.Version = releaseOf(p.Worker)
 	}
 	if last != present {
 		w.Progress(record.OpWorkflow, present.op(p.Request.ID))
 	}
 }
 
-// hostsFor returns the components that may get a request.
+// hostsFor returns the workers that may get a request.
 func (f *Flow) hostsFor(p *Pending) []Hosting {
 	hosts := f.fittingHosts(p)
 	if p.Request.IsRun() {
@@ -219,10 +219,10 @@ func (f *Flow) mayGet(m *Member, p *Pending) bool {
 	return slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m })
 }
 
-// leaveUnsuited ends the placement of a request that is about to be delivered to a component that hostsFor leaves out. An actor with
-// state moves only while its component has nothing of it but the instance.
+// leaveUnsuited ends the placement of a request that is about to be delivered to a worker that hostsFor leaves out. An actor with
+// state moves only while its worker has nothing of it but the instance.
 func (f *Flow) leaveUnsuited(p *Pending) {
-	a, m := p.Actor, p.Actor.Component
+	a, m := p.Actor, p.Actor.Worker
 	if m == nil || m.Gone || a.Line.Len() != 1 {
 		return
 	}
@@ -240,18 +240,18 @@ func (f *Flow) leaveUnsuited(p *Pending) {
 
 // isFromNewer returns engine.Delivery.FromNewer.
 func (f *Flow) isFromNewer(p *Pending) bool {
-	return f.isFromOther(p) && f.Releases.IsNewer(p.Request.Release, p.Component.Version)
+	return f.isFromOther(p) && f.Releases.IsNewer(p.Request.Release, p.Worker.Version)
 }
 
 // isFromOther returns engine.Delivery.FromOther.
 func (f *Flow) isFromOther(p *Pending) bool {
-	own, sender := p.Component.Version, p.Request.Release
+	own, sender := p.Worker.Version, p.Request.Release
 	return sender != "" && own != "" && sender != own && slices.Contains(f.Releases.Hosting(p.Request.Actor.Type), sender)
 }
 
-// differs reports whether a component parks p for a replay that another release might continue.
+// differs reports whether a worker parks p for a replay that another release might continue.
 func (f *Flow) differs(p *Pending, why *engine.Failure) bool {
-	return why.AwaitsRelease() && p.choosesRelease() && p.Component != nil
+	return why.AwaitsRelease() && p.choosesRelease() && p.Worker != nil
 }
 
 // missesRecord reports whether a run is parked by code that does not come to its frontier.
@@ -260,22 +260,22 @@ func missesRecord(why *engine.Failure) bool {
 	return isDifference && !errmark.AtFrontier.IsOn(why)
 }
 
-// WriteDiffers adds to the record with which a component parks p that the replay differs on its release, if that is the reason.
+// WriteDiffers adds to the record with which a worker parks p that the replay differs on its release, if that is the reason.
 func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) {
 	if step, _ := why.DiffersAt(); f.differs(p, why) {
-		tried := TriedRelease{Version: releaseOf(p.Component), Differs: true, Step: step, FitsRecord: !missesRecord(why) && p.Request.IsRun()}
+		tried := TriedRelease{Version: releaseOf(p.Worker), Differs: true, Step: step, FitsRecord: !missesRecord(why) && p.Request.IsRun()}
 		w.Progress(record.OpWorkflow, tried.op(p.Request.ID))
 	} else if bug := f.BugOfFiring(p, why); bug != nil {
 		w.Progress(record.OpWorkflow, bug)
 	}
 }
 
-// NamingFit adds the release that a run needs to the reason for which a component parks it, if its replay differs there.
+// NamingFit adds the release that a run needs to the reason for which a worker parks it, if its replay differs there.
 func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
 	if _, differs := why.DiffersAt(); !differs || !f.differs(p, why) || !p.Request.IsRun() {
 		return why
 	}
-	present := TriedRelease{Version: releaseOf(p.Component), Differs: true}
+	present := TriedRelease{Version: releaseOf(p.Worker), Differs: true}
 	switch fitting := p.fittingAmong(p.triedWith(present), f.Releases); {
 	case fitting.Stated() == "":
 	case fitting.FitsRecord:
@@ -302,9 +302,9 @@ func (f *Flow) WriteRunsAgain(w *record.Encoder, p *Pending, by engine.Attempt, 
 	w.Progress(record.OpWorkflow, &record.ProgressOp{Invocation: by.ID, Attempt: by.N, When: f.Now(), Workflow: record.RunsAgain})
 }
 
-// hasUntriedRelease reports whether a release is up that has not tried p, besides that of its component.
+// hasUntriedRelease reports whether a release is up that has not tried p, besides that of its worker.
 func (f *Flow) hasUntriedRelease(p *Pending) bool {
-	own := releaseOf(p.Component)
+	own := releaseOf(p.Worker)
 	return p.choosesRelease() && slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool {
 		return releaseOf(o.Member) != own && f.suits(o, p)
 	})

@@ -27,8 +27,8 @@ func (p *Pending) awaitedRequest(note engine.ID) *engine.SentRequest {
 	return nil
 }
 
-// stopTries forgets the failed tries of the actions whose withdrawn requests a run waits for. The row is touched already.
-func (p *Pending) stopTries(awaits []engine.ID) {
+// stopAttempts forgets the failed attempts of the actions whose withdrawn requests a run waits for. The row is touched already.
+func (p *Pending) stopAttempts(awaits []engine.ID) {
 	for _, id := range awaits {
 		if q := p.awaitedRequest(id); q != nil {
 			p.KeptOf(q.Action).failing = nil

@@ -65,7 +65,7 @@ const year2025 = 1_735_689_600
 // mostEdits bounds the edits that are remembered by actor.
 const mostEdits = 256
 
-// Edits are the newest changes of state by operators. A component that resumes must forget
+// Edits are the newest changes of state by operators. A worker that resumes must forget
 // its instances of these actors, unless it has heard of the change.
 type Edits struct {
 	newest  []edit          // oldest first

@@ -72,7 +72,7 @@ func (p *Pending) withFindings() (list []*Kept) {
 	return list
 }
 
-// FindingAwaitsHost reports whether p has a finding that no component can have received, so that an operator can still correct it.
+// FindingAwaitsHost reports whether p has a finding that no worker can have received, so that an operator can still correct it.
 func (p *Pending) FindingAwaitsHost() bool {
 	return p.Status == InFlow && !p.Hosted() && p.withFindings() != nil
 }
@@ -83,7 +83,7 @@ func (p *Pending) acceptsCorrection(k *Kept, r *engine.Result) bool {
 	return f != nil && r.Next.IsZero() && !f.AwaitsCode(r.ID, &r.Outcome)
 }
 
-// isHeld reports whether an action has no try until a resume renews it.
+// isHeld reports whether an action has no attempt until a resume renews it.
 func (k *Kept) isHeld() bool { return k.failing != nil && k.failing.unexpected == engine.HeldForSettle }
 
 // parkedFor returns the failure with which p waits for an operator, or an empty failure.
@@ -96,7 +96,7 @@ func (p *Pending) parkedFor() *engine.Failure {
 
 func (p *Pending) doubtOf(k *Kept) engine.Doubt {
 	d := engine.Doubt{Step: k.name, Key: k.ID.String(), Since: timeOf(k.since), Settled: k.succeeded(), AtMostOnce: k.isAtMostOnce()}
-	attempts := p.Attempts // any further attempt may have had a try that is not on record
+	attempts := p.Attempts // any further attempt may have had an action attempt that is not on record
 	if k.isHeld() || k.isAtMostOnce() {
 		attempts = 0
 	}
@@ -133,6 +133,6 @@ func (p *Pending) describeSettlement(t *TimedStep, action engine.ID) {
 	if p.findingOf(p.KeptOf(action)) != nil {
 		t.Settled += ", which the code has not accepted"
 	} else {
-		t.Tries = max(t.Tries-1, 1) // its result counts as a try
+		t.Tries = max(t.Tries-1, 1) // its result counts as an attempt
 	}
 }

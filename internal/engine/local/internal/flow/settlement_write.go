@@ -124,7 +124,7 @@ func (f *Flow) writeSettledInputs(w *record.Encoder, p *Pending, list []settling
 	}
 }
 
-// WriteHolds adds the ops to a record by which the failing actions of p park it in place of their next tries. It returns engine.HoldOf of each.
+// WriteHolds adds the ops to a record by which the failing actions of p park it in place of their next attempts. It returns engine.HoldOf of each.
 func (f *Flow) WriteHolds(w *record.Encoder, p *Pending) (holds []engine.ID) {
 	for k := range p.failingActions {
 		if k.doubt && p.findingOf(k) == nil {
@@ -136,7 +136,7 @@ func (f *Flow) WriteHolds(w *record.Encoder, p *Pending) (holds []engine.ID) {
 }
 
 // WriteParkedHolds holds the actions of a parked invocation if there are several. The settlement of one resumes the invocation, and
-// must not let the others have a try while the operator asks about them.
+// must not let the others have an attempt while the operator asks about them.
 func (f *Flow) WriteParkedHolds(w *record.Encoder, p *Pending) {
 	unanswered := slices.DeleteFunc(p.settleable(), func(k *Kept) bool { return k.Outcome != nil })
 	for _, k := range unanswered {
@@ -146,12 +146,12 @@ func (f *Flow) WriteParkedHolds(w *record.Encoder, p *Pending) {
 	}
 }
 
-// writeHold leaves an action in doubt, without an outcome and without a further try.
+// writeHold leaves an action in doubt, without an outcome and without a further attempt.
 func (f *Flow) writeHold(w *record.Encoder, p *Pending, k *Kept) {
-	last := cmp.Or(k.failing, &setback{tries: 1})
+	last := cmp.Or(k.failing, &setback{attempts: 1})
 	cause := *cmp.Or(last.cause, &engine.Failure{Message: "it has had no answer"})
 	cause.Message = strings.TrimPrefix(cause.Message, ofAction(k.name))
-	held := &engine.Result{ID: k.ID, Name: k.name, Outcome: engine.Outcome{Failure: &cause}, Next: f.Now(), Tries: last.tries, Unexpected: engine.HeldForSettle}
+	held := &engine.Result{ID: k.ID, Name: k.name, Outcome: engine.Outcome{Failure: &cause}, Next: f.Now(), Attempts: last.attempts, Unexpected: engine.HeldForSettle}
 	held.Unreplied = timeOf(k.unreplied)
 	w.Progress(record.OpResult, record.ResultOp(p.Request.ID, held, f.Now()))
 }

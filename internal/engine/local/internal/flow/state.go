@@ -11,9 +11,9 @@ import (
 // Reads lay them over the store. A checkpoint writes them as they are: later writes lie
 // over them, and over the changes that a checkpoint failed to write.
 type Changes struct {
-	// Flat has the changes of the cells that are no maps.
+	// Flat has the changes of the durable fields that are no maps.
 	Flat overlay.Map
-	// Maps has the changes of each map, by the name of its cell.
+	// Maps has the changes of each map, by the name of its durable field.
 	Maps ordered.Map[*overlay.Map]
 	// Under are older changes, which a checkpoint is writing or has failed to write.
 	Under *Changes
@@ -84,9 +84,9 @@ func (c *Changes) wipe() {
 }
 
 func (c *Changes) write(w *engine.Write) {
-	m, name := &c.Flat, w.Cell
+	m, name := &c.Flat, w.Field
 	if w.InMap || w.Op == engine.Clear {
-		m, name = c.mapOf(w.Cell), w.Entry
+		m, name = c.mapOf(w.Field), w.Entry
 	}
 	switch w.Op {
 	case engine.Put:
@@ -99,22 +99,22 @@ func (c *Changes) write(w *engine.Write) {
 }
 
 // mapOf gives the changes of a map, to write to.
-func (c *Changes) mapOf(cell string) *overlay.Map {
-	m, known := c.Maps.Get(cell)
+func (c *Changes) mapOf(field string) *overlay.Map {
+	m, known := c.Maps.Get(field)
 	if !known {
 		m = &overlay.Map{}
-		c.Maps.Set(cell, m)
+		c.Maps.Set(field, m)
 	}
 	return m
 }
 
-// Part gives the changes of the map that holds a key, or those of the flat cells; nil if
+// Part gives the changes of the map that holds a key, or those of the flat durable fields; nil if
 // there are none.
 func (c *Changes) Part(k *engine.Key) *overlay.Map {
 	if !k.InMap {
 		return &c.Flat
 	}
-	m, _ := c.Maps.Get(k.Cell)
+	m, _ := c.Maps.Get(k.Field)
 	return m
 }
 
@@ -124,49 +124,49 @@ func (c *Changes) Apply(newer *Changes) {
 		c.wipe()
 	}
 	c.Flat.Apply(&newer.Flat)
-	for cell, m := range newer.Maps.From("") {
-		c.mapOf(cell).Apply(m)
+	for field, m := range newer.Maps.From("") {
+		c.mapOf(field).Apply(m)
 	}
 }
 
 // Writes are the changes as an operator would make them.
 func (c *Changes) Writes() []engine.Write {
 	ws := c.Flat.AppendWrites(nil, engine.Key{})
-	for cell, m := range c.Maps.From("") {
-		ws = m.AppendWrites(ws, engine.Key{Cell: cell, InMap: true})
+	for field, m := range c.Maps.From("") {
+		ws = m.AppendWrites(ws, engine.Key{Field: field, InMap: true})
 	}
 	return ws
 }
 
 // ledgerEntry names an entry of a map of the ledger.
-type ledgerEntry struct{ cell, key string }
+type ledgerEntry struct{ field, key string }
 
 // book writes an entry of the ledger as a change of the ledger's actor. A nil value removes the entry.
-func (f *Flow) book(cell, key string, value []byte) {
+func (f *Flow) book(field, key string, value []byte) {
 	c := f.change(f.Entry(ledger.Actor))
 	f.Seen++
 	if value != nil {
-		c.mapOf(cell).Set(key, value)
-	} else if _, created := c.created[ledgerEntry{cell, key}]; created {
-		delete(c.created, ledgerEntry{cell, key})
-		c.mapOf(cell).Unset(key)
+		c.mapOf(field).Set(key, value)
+	} else if _, created := c.created[ledgerEntry{field, key}]; created {
+		delete(c.created, ledgerEntry{field, key})
+		c.mapOf(field).Unset(key)
 	} else {
-		c.mapOf(cell).Delete(key)
+		c.mapOf(field).Delete(key)
 	}
 }
 
 // bookNew is book for an entry that the ledger does not have. Most questions, offers and chores are gone again before the next
 // checkpoint, which then need not delete them from the store. That does not hold while the journal is applied, since
 // the store may be newer than the record.
-func (f *Flow) bookNew(cell, key string, value []byte) {
+func (f *Flow) bookNew(field, key string, value []byte) {
 	c := f.change(f.Entry(ledger.Actor))
 	f.Seen++
-	m := c.mapOf(cell)
+	m := c.mapOf(field)
 	if _, _, hidesOlder := m.Get(key); f.Live && !hidesOlder {
 		if c.created == nil {
 			c.created = map[ledgerEntry]struct{}{}
 		}
-		c.created[ledgerEntry{cell, key}] = struct{}{}
+		c.created[ledgerEntry{field, key}] = struct{}{}
 	}
 	m.Set(key, value)
 }

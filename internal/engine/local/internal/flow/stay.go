@@ -9,7 +9,7 @@ import (
 )
 
 // A run that waits in memory says so after a second (engine.Stay). Operators then see it like a suspended run, and the
-// death of its component is no lost attempt. That word may come late, so it counts only while all its waits are open.
+// death of its worker is no lost attempt. That word may come late, so it counts only while all its waits are open.
 
 // fieldStay is the field of a row for an engine.Stay.
 const fieldStay = 36
@@ -49,7 +49,7 @@ func (p *Pending) WaitsInMemory(now time.Time) bool {
 	})
 }
 
-// GoesOnAt returns the time at which the first sleep or try of a waiting run is due; zero for none.
+// GoesOnAt returns the time at which the first sleep or retry of a waiting run is due; zero for none.
 func (p *Pending) GoesOnAt(now time.Time) time.Time {
 	if p.WaitsInMemory(now) {
 		return p.firstDue(p.stay().Awaits)
@@ -57,7 +57,7 @@ func (p *Pending) GoesOnAt(now time.Time) time.Time {
 	return p.WakesAt()
 }
 
-// firstDue returns the time at which the first of some sleeps and tries is due; zero for none.
+// firstDue returns the time at which the first of some sleeps and retries is due; zero for none.
 func (p *Pending) firstDue(awaits []engine.ID) (due time.Time) {
 	for _, id := range awaits {
 		if k := p.KeptOf(id); k != nil && k.failing != nil {

@@ -8,7 +8,7 @@ import (
 // Step is a step of a run's trail, with what the engine keeps of it.
 type Step struct {
 	replay.Recorded
-	// ID is that of the step's newest try.
+	// ID is that of the step's newest attempt.
 	ID engine.ID
 	// Kept is nil if nothing is on record yet, as for an open question, and for a delegate, whose result is in the answer of its join.
 	Kept *Kept

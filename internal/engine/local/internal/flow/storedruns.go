@@ -55,7 +55,7 @@ func (s *StoredRuns) NoteFailing(p *Pending) {
 		r.Payload, r.Labels = nil, ""
 		s.failing[r.ID] = &failingRun{census: s.censuses, Call: report.Call{
 			Request: r, Status: engine.StatusRetrying, Error: b.cause, Since: record.Nanos(r.Created), On: -1,
-			Stop: &report.Stop{State: string(engine.StatusRetrying), Attempts: 1, NextAttempt: b.next, Action: b.action, Tries: max(1, b.tries)},
+			Stop: &report.Stop{State: string(engine.StatusRetrying), Attempts: 1, NextAttempt: b.next, Action: b.action, ActionAttempts: max(1, b.attempts)},
 		}}
 		p.addStreak(s.failing[r.ID].Stop)
 	}

@@ -113,7 +113,7 @@ func (f *Flow) IsOutdated(t *ledger.Ticket) bool {
 func (f *Flow) TicketOp(run *Pending, t ledger.Ticket) *record.ProgressOp {
 	x := &record.ProgressOp{Body: t.Encode(), When: f.Now(), Workflow: record.SetsTicket}
 	if run != nil {
-		x.Invocation, x.Shielded = t.Run, run.Component != nil || run.hasBegunWithoutPlace()
+		x.Invocation, x.Shielded = t.Run, run.Worker != nil || run.hasBegunWithoutPlace()
 	}
 	return x
 }

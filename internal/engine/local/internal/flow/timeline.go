@@ -161,7 +161,7 @@ func (p *Pending) delegatesByName() map[string]*Kept {
 func (p *Pending) timed(s *Step) TimedStep {
 	k := cmp.Or(s.Kept, &Kept{ID: s.ID})
 	if k.again {
-		k = &Kept{ID: k.ID.Again(), failedTries: k.failedTries + 1}
+		k = &Kept{ID: k.ID.Again(), failedAttempts: k.failedAttempts + 1}
 	}
 	t := TimedStep{Awaited: k.ID, RunStep: report.RunStep{Name: s.Unique, Form: s.Kind.String(), Status: engine.StatusRunning, Began: s.Began}}
 	if t.Began.IsZero() {
@@ -172,7 +172,7 @@ func (p *Pending) timed(s *Step) TimedStep {
 	}
 	switch s.Kind {
 	case replay.Action, replay.ActionWithInput:
-		t.ID, t.Tries, t.Progress = k.ID.String(), int(k.failedTries)+1, k.saved
+		t.ID, t.Tries, t.Progress = k.ID.String(), int(k.failedAttempts)+1, k.saved
 	case replay.Call:
 		t.ID = k.ID.String()
 	case replay.Question:
@@ -198,7 +198,7 @@ func (t *TimedStep) addEnd(s *Step, k *Kept, mayGoOn func() bool) {
 	case s.End != nil && s.End.Refusal.IsZero() && !mayGoOn(): // the code has abandoned the step, or a cancel has ended it
 		t.Status, t.Doubt = engine.StatusCanceled, k.doubt
 	case b != nil && b.cause != nil:
-		t.Status, t.Error, t.Until, t.Tries = engine.StatusRetrying, b.cause.Text(), b.next, int(max(k.failedTries, b.tries))
+		t.Status, t.Error, t.Until, t.Tries = engine.StatusRetrying, b.cause.Text(), b.next, int(max(k.failedAttempts, b.attempts))
 	case b != nil:
 		t.Until = b.next
 	}

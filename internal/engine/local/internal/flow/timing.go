@@ -40,16 +40,16 @@ func (f *Flow) measure(p *Pending, x *record.Ending) {
 	p.Timing = Timing{Entered: now}
 }
 
-// NoteComing keeps the last 50 changes of components that host actors.
+// NoteComing keeps the last 50 changes of workers that host actors.
 func (f *Flow) NoteComing(kind engine.EventKind, session uint64, when time.Time) {
 	if s := f.Sessions[session]; len(s.Types) > 0 {
-		f.Comings = append(f.Comings[max(0, len(f.Comings)-49):], report.Change{Time: when, Event: kind, Component: s.Name, Version: s.Version})
+		f.Comings = append(f.Comings[max(0, len(f.Comings)-49):], report.Change{Time: when, Event: kind, Worker: s.Name, Version: s.Version})
 	}
 }
 
-// measureFailedTry counts an attempt of p, or a try of its action, that has failed and is repeated.
-func (f *Flow) measureFailedTry(p *Pending) {
+// measureFailedAttempt counts an attempt of p, or an attempt of its action, that has failed and is repeated.
+func (f *Flow) measureFailedAttempt(p *Pending) {
 	if f.Live {
-		f.Meter.ObserveFailedTry(p.Request, f.Now())
+		f.Meter.ObserveFailedAttempt(p.Request, f.Now())
 	}
 }

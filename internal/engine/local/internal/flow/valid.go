@@ -33,8 +33,8 @@ func (f *Flow) Valid() error {
 				return fmt.Errorf("F3: %v is called by %v: parent %v", id, c.ID, p.Parent)
 			}
 		}
-		if p.Component != nil && p.Component != p.Actor.Component {
-			return fmt.Errorf("F4: %v is at %s, its actor at another", id, p.Component.Name)
+		if p.Worker != nil && p.Worker != p.Actor.Worker {
+			return fmt.Errorf("F4: %v is at %s, its actor at another", id, p.Worker.Name)
 		}
 		for c := p.Child; c != nil; c = c.Older {
 			if c.Parent != p {
@@ -107,7 +107,7 @@ func (f *Flow) validLines() error {
 		if len(slices.Compact(slices.Sorted(slices.Values(places)))) != len(places) {
 			return fmt.Errorf("F5: places of %v: %v", id, places)
 		}
-		if a.Component == nil && a.Line.Len() == 0 && a.Changes == nil {
+		if a.Worker == nil && a.Line.Len() == 0 && a.Changes == nil {
 			return fmt.Errorf("F6: entry of %v", id)
 		}
 		if f.Live && a.Stranded() && !f.noted(a) && a.Next().Paging != leaving && f.Applicants.blocked[a] == nil {
@@ -129,7 +129,7 @@ func (f *Flow) validLines() error {
 }
 
 // noted reports whether Placement.Missing lists a stranded actor, so that the flow delivers the actor's requests when a
-// component with the missing type or method joins.
+// worker with the missing type or method joins.
 func (f *Flow) noted(a *ActorEntry) bool {
 	for n, x := range f.Placement.Missing {
 		if slices.Contains(x.Actors, a) && (n.Method == "" || n.Method == a.Next().Request.Method) {

@@ -8,12 +8,12 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
-// Runs wake only as fast as the components take them up. A woken run is *starting* until its attempt records something. While
-// a type has a full window of starting runs, the sweep leaves its due sleeps and tries on disk. An answer, an expiry and a cancel are
+// Runs wake only as fast as the workers take them up. A woken run is *starting* until its attempt records something. While
+// a type has a full window of starting runs, the sweep leaves its due sleeps and retries on disk. An answer, an expiry and a cancel are
 // always recorded at once. If there is no room for their run, the engine *puts it back*: the run is suspended again, and due at once.
 
 const (
-	// startingPerHost is the window of each component. A run with an event waits behind that many.
+	// startingPerHost is the window of each worker. A run with an event waits behind that many.
 	startingPerHost = 128
 	// startingBytes bounds the arguments in the window of a type.
 	startingBytes = 32 << 20
@@ -51,7 +51,7 @@ type window struct {
 
 func (r *wokenRun) isInRoom() bool { return r.starting }
 
-// room has the runs of one workflow that wait for their components. R is the entry of a run.
+// room has the runs of one workflow that wait for their workers. R is the entry of a run.
 type room[R interface{ isInRoom() bool }] struct {
 	count  int
 	order  []R  // has all these runs, and may have others
@@ -138,14 +138,14 @@ func (f *Flow) HasRoomToWake(typ string) bool {
 	return !x.wanted && (x.count == 0 || f.hasMemoryFor(typ)) // the window empties within StartingFor, so memory delays no run for long
 }
 
-// ReviewWindow takes the runs out of the window of a type that wait for something else than their component.
+// ReviewWindow takes the runs out of the window of a type that wait for something else than their worker.
 func (f *Flow) ReviewWindow(typ string, now time.Time) {
 	if x := f.Woken.windows[typ]; x != nil && len(f.Placement.Hosts[typ]) > 0 {
-		x.review(func(r *wokenRun) bool { return f.awaitsComponent(r, now) }, f.started)
+		x.review(func(r *wokenRun) bool { return f.awaitsWorker(r, now) }, f.started)
 	}
 }
 
-func (f *Flow) awaitsComponent(r *wokenRun, now time.Time) bool {
+func (f *Flow) awaitsWorker(r *wokenRun, now time.Time) bool {
 	p := r.p
 	switch {
 	case f.waitsForOthers(p):
@@ -193,7 +193,7 @@ func (p *Pending) wakesByTime(x *record.ProgressOp) bool {
 // PutBackOp returns the op that puts back a run of Woken.Surplus, or nil if the run has to stay in the flow.
 func (f *Flow) PutBackOp(p *Pending) *record.ProgressOp {
 	woken, started := f.Woken.runs[p] != nil && p.idle == engine.Suspends, p.admission == toBeHeld && p.isNewStart()
-	if !woken && !started || p.Component != nil || p.Ending != nil || p.StaysInMemory() || p.Actor.Line.Len() > 1 || f.Purging[p.Request.Actor] > 0 {
+	if !woken && !started || p.Worker != nil || p.Ending != nil || p.StaysInMemory() || p.Actor.Line.Len() > 1 || f.Purging[p.Request.Actor] > 0 {
 		return nil
 	}
 	return &record.ProgressOp{Invocation: p.Request.ID, When: f.Now(), Workflow: record.PutsBack}

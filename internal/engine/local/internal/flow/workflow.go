@@ -13,13 +13,13 @@ import (
 )
 
 // A suspended run of a workflow is asleep in the middle of its step (asleep.go): it keeps its results, and is on no actor.
-// Any answer wakes it, and so do a cancel, an operator, and the time at which its first sleep or try is due. The next
+// Any answer wakes it, and so do a cancel, an operator, and the time at which its first sleep or retry is due. The next
 // attempt decides whether the wait is over, so a wake that comes too early does no harm. Package internal/spec/workflow is the model.
 
 // suspension is the wait of a suspended run. It is never changed, since a checkpoint may have taken it.
 type suspension struct {
 	awaits []engine.ID // the questions, joins, sleeps and actions
-	until  time.Time   // when the first of these sleeps and tries is due; zero for none
+	until  time.Time   // when the first of these sleeps and retries is due; zero for none
 }
 
 // Suspended reports whether p is a run that waits outside of the flow.
@@ -80,8 +80,8 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 		}
 	case record.Stays:
 		if p.setStay(x); len(x.Body) > 0 { // as in suspend
-			p.stopTries(p.stay().Awaits)
-			p.Lost, p.Setback = 0, p.nextTry()
+			p.stopAttempts(p.stay().Awaits)
+			p.Lost, p.Setback = 0, p.nextAttempt()
 		}
 	case record.Closes:
 		f.returnAnswer(p.KeptOf(x.ID))
@@ -98,14 +98,14 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 	}
 }
 
-// suspend ends the attempt of a run that waits. All its actions are on record, and its component has not died.
+// suspend ends the attempt of a run that waits. All its actions are on record, and its worker has not died.
 func (f *Flow) suspend(p *Pending, x *record.ProgressOp, at engine.Position) {
 	awaits := record.UnpackIDs(x.Body)
-	p.stopTries(awaits)
+	p.stopAttempts(awaits)
 	p.Attempts, p.rests, p.Lost = max(p.Attempts, x.Attempt), p.rests+1, 0
 	// The actions that a lost attempt has begun unannounced are the first of the run. They may lie behind this wait.
 	p.cut = p.cut && !slices.ContainsFunc(p.Keeps, func(k Kept) bool { return k.kind == keptAction })
-	p.Begun, p.Retrying, p.Announced, p.idle, p.Setback = false, false, 0, engine.Suspends, p.nextTry()
+	p.Begun, p.Retrying, p.Announced, p.idle, p.Setback = false, false, 0, engine.Suspends, p.nextAttempt()
 	p.endStay()
 	f.release(p, false)
 	f.leaveLine(p, at)
@@ -130,7 +130,7 @@ func (f *Flow) leaveLine(p *Pending, at engine.Position) {
 	actor.Line.Remove(p)
 	f.Tidy(actor)
 	f.Places++
-	p.Place, p.Component = f.Places, nil
+	p.Place, p.Worker = f.Places, nil
 }
 
 // sleepIn suspends a run that has left its line.
@@ -215,7 +215,7 @@ func (f *Flow) writeWaits(w *record.Encoder, p *Pending, by engine.Attempt, g *e
 	switch f.awaitFirst(p, g.Awaits, answers); {
 	case g.Poll.IsZero():
 	case len(f.Nudged) > nudged:
-		f.Polls = append(f.Polls, Poll{p.Component, g.Poll})
+		f.Polls = append(f.Polls, Poll{p.Worker, g.Poll})
 	default:
 		*answers = append(*answers, engine.Response{ID: g.Poll, Outcome: &engine.Outcome{}})
 	}
@@ -297,7 +297,7 @@ func (p *Pending) describeWaits(in *engine.Info, awaits []engine.ID) {
 		in.Status = engine.StatusQueued
 	}
 	if s := p.Setback; s != nil {
-		in.Status, in.LastError, in.Action, in.Tries, in.NextAttempt = engine.StatusRetrying, s.cause, s.action, s.tries, s.next
+		in.Status, in.LastError, in.Action, in.ActionAttempts, in.NextAttempt = engine.StatusRetrying, s.cause, s.action, s.attempts, s.next
 	}
 	for _, id := range awaits {
 		if a := p.OpenAsk(id); a != nil && a.Name != "" {
@@ -306,7 +306,7 @@ func (p *Pending) describeWaits(in *engine.Info, awaits []engine.ID) {
 	}
 }
 
-// KeepOf returns record.Ending.Keep for p: the time for which a run keeps its id, as a living component declares it.
+// KeepOf returns record.Ending.Keep for p: the time for which a run keeps its id, as a living worker declares it.
 func (f *Flow) KeepOf(p *Pending) time.Duration {
 	if !p.Request.IsRun() {
 		return 0

@@ -1,4 +1,4 @@
-// Package keys encodes the keys of the embedded engine's store, so that their order is that of actors, cells and entries.
+// Package keys encodes the keys of the embedded engine's store, so that their order is that of actors, durable fields and entries.
 package keys
 
 import (
@@ -8,13 +8,13 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/overlay"
 )
 
-// The keys of the store. Every byte is legal in types, ids, cells and entries,
+// The keys of the store. Every byte is legal in types, ids, durable fields and entries,
 // and their order is kept, so that actors can be listed by id and entries of a
 // map by name: a part that another one follows is escaped (0x00 becomes 0x00
 // 0xff) and ended by 0x00 0x01. A length prefix would sort "b" before "aa".
 //
-//	's' type id 'f' cell         -> value    a flat cell
-//	's' type id 'm' cell entry   -> value    an entry of a map
+//	's' type id 'f' field         -> value    a flat field
+//	's' type id 'm' field entry   -> value    an entry of a map
 //	'f' ...                      -> rows of the flow, see internal/flow/rows.go of the engine
 //	'r' ...                      -> the index of the ended runs, see internal/runindex of the engine
 //	'v' ...                      -> the value log, see internal/store/valuelog.go of the engine
@@ -79,30 +79,30 @@ func AppendActor(k []byte, a engine.Actor) []byte {
 	return AppendPart(AppendPart(append(k, State), a.Type), a.ID)
 }
 
-// AppendCell appends the rest of a key behind the actor's.
-func AppendCell(k []byte, c *engine.Key) []byte {
+// AppendField appends the rest of a key behind the actor's.
+func AppendField(k []byte, c *engine.Key) []byte {
 	return append(AppendPrefix(k, c), overlay.Name(c)...)
 }
 
-// AppendPrefix appends the key prefix of a map, or that of the flat cells.
+// AppendPrefix appends the key prefix of a map, or that of the flat durable fields.
 func AppendPrefix(k []byte, part *engine.Key) []byte {
 	if !part.InMap {
 		return append(k, Flat)
 	}
-	return AppendPart(append(k, Map), part.Cell)
+	return AppendPart(append(k, Map), part.Field)
 }
 
-// CutCell parses the output of appendCellKey.
-func CutCell(k []byte) (c engine.Key, ok bool) {
+// CutField parses the output of appendCellKey.
+func CutField(k []byte) (c engine.Key, ok bool) {
 	if len(k) == 0 {
 		return c, false
 	}
 	if k[0] == Flat {
-		c.Cell = string(k[1:])
+		c.Field = string(k[1:])
 		return c, true
 	}
-	cell, entry, ok := CutPart(k[1:])
-	return engine.Key{Cell: cell, Entry: string(entry), InMap: true}, ok
+	field, entry, ok := CutPart(k[1:])
+	return engine.Key{Field: field, Entry: string(entry), InMap: true}, ok
 }
 
 // CutState reads a key of the state.
@@ -115,7 +115,7 @@ func CutState(k []byte) (a engine.Actor, c engine.Key, ok bool) {
 	if !ok {
 		return a, c, false
 	}
-	c, ok = CutCell(rest)
+	c, ok = CutField(rest)
 	return engine.Actor{Type: typ, ID: id}, c, ok
 }
 

@@ -21,12 +21,12 @@ func TestKeysKeepTheOrder(t *testing.T) {
 		if s, rest, ok := CutPart(append(xk, yk...)); !ok || s != x || !bytes.Equal(rest, yk) {
 			t.Fatalf("cut %q %q %v", s, rest, ok)
 		}
-		k := engine.Key{Cell: x, Entry: y, InMap: true}
-		if got, ok := CutCell(AppendCell(nil, &k)); !ok || got != k {
+		k := engine.Key{Field: x, Entry: y, InMap: true}
+		if got, ok := CutField(AppendField(nil, &k)); !ok || got != k {
 			t.Fatalf("%+v became %+v", k, got)
 		}
-		k = engine.Key{Cell: x}
-		if got, ok := CutCell(AppendCell(nil, &k)); !ok || got != k {
+		k = engine.Key{Field: x}
+		if got, ok := CutField(AppendField(nil, &k)); !ok || got != k {
 			t.Fatalf("%+v became %+v", k, got)
 		}
 	})

@@ -32,9 +32,9 @@ func QueuedForType(typ, fromID string) *QueuedRange {
 
 // Queued returns the first tells of a range, up to limit, and takes them out of the range.
 func (r Reader) Queued(in *QueuedRange, limit int) ([]QueuedTell, error) {
-	cells, err := r.scan(mapQueued, in.prefix, in.from, limit)
-	tells := make([]QueuedTell, len(cells))
-	for i, c := range cells {
+	fields, err := r.scan(mapQueued, in.prefix, in.from, limit)
+	tells := make([]QueuedTell, len(fields))
+	for i, c := range fields {
 		tells[i], in.from = QueuedTell{lastNumber(c.Entry), c.Value}, c.Entry+"\x00"
 	}
 	return tells, err
@@ -63,7 +63,7 @@ func (r Reader) Reminders(ctx context.Context, a engine.Actor) iter.Seq2[Reminde
 
 // RemindersFrom is Reminders from a key on, in the order of the keys.
 func (r Reader) RemindersFrom(ctx context.Context, a engine.Actor, from ReminderKey) iter.Seq2[Reminder, error] {
-	return each(ctx, r, mapReminders, partsKey(a.Type, a.ID), string(from), largePage, func(c engine.Cell) (Reminder, error) {
+	return each(ctx, r, mapReminders, partsKey(a.Type, a.ID), string(from), largePage, func(c engine.Field) (Reminder, error) {
 		return Reminder{ReminderKey(c.Entry), c.Value}, nil
 	})
 }
@@ -82,7 +82,7 @@ type Timer struct {
 
 // Timers yields the timers that are due from a time in Unix nanoseconds on, the earliest first.
 func (r Reader) Timers(from int64) iter.Seq2[Timer, error] {
-	return each(context.Background(), r, mapTimers, "", numberKey(uint64(from)), largePage+1, func(c engine.Cell) (Timer, error) {
+	return each(context.Background(), r, mapTimers, "", numberKey(uint64(from)), largePage+1, func(c engine.Field) (Timer, error) {
 		t, key := Timer{Due: int64(firstNumber(c.Entry))}, c.Entry[numberSize:]
 		if string(c.Value) == mapReminders {
 			t.Reminder = ReminderKey(key)
@@ -95,8 +95,8 @@ func (r Reader) Timers(from int64) iter.Seq2[Timer, error] {
 
 // BacklogTypes returns the types of the actors that have tells or reminders in the backlog. It may name a type twice.
 func (r Reader) BacklogTypes() (types []string, _ error) {
-	for _, cell := range []string{mapQueued, mapDelayed, mapReminders} {
-		more, err := r.parts(cell, "", "", math.MaxInt)
+	for _, field := range []string{mapQueued, mapDelayed, mapReminders} {
+		more, err := r.parts(field, "", "", math.MaxInt)
 		if err != nil {
 			return nil, err
 		}
@@ -111,9 +111,9 @@ func (r Reader) QueuedActors(typ, from string, limit int) ([]string, error) {
 }
 
 // parts lists the different parts that follow a prefix in the keys of a map, from one part on.
-func (r Reader) parts(cell, prefix, from string, limit int) (parts []string, err error) {
+func (r Reader) parts(field, prefix, from string, limit int) (parts []string, err error) {
 	for next := keys.AppendPart(nil, from); len(parts) < limit; next = keys.After(keys.AppendPart(nil, parts[len(parts)-1])) {
-		page, err := r.scan(cell, prefix, prefix+string(next), smallPage)
+		page, err := r.scan(field, prefix, prefix+string(next), smallPage)
 		if len(page) == 0 {
 			return parts, err
 		}

@@ -198,7 +198,7 @@ func (r Reader) ChoreSetAside(k ChoreKey) (*Chore, error) {
 
 // KeysSetAside yields the keys of all chores that are set aside.
 func (r Reader) KeysSetAside(ctx context.Context) iter.Seq2[ChoreKey, error] {
-	return each(ctx, r, mapSetAside, "", "", smallPage, func(c engine.Cell) (ChoreKey, error) {
+	return each(ctx, r, mapSetAside, "", "", smallPage, func(c engine.Field) (ChoreKey, error) {
 		return ChoreKey{firstID(c.Entry), firstID(c.Entry[idSize:])}, nil
 	})
 }

@@ -52,7 +52,7 @@ func (r Reader) Departure(id engine.ID) (*Departure, error) {
 	if b == nil {
 		return nil, err
 	}
-	return decodeDeparture(engine.Cell{Value: b})
+	return decodeDeparture(engine.Field{Value: b})
 }
 
 // Departures yields all departures, in no order.
@@ -60,7 +60,7 @@ func (r Reader) Departures(ctx context.Context) iter.Seq2[*Departure, error] {
 	return each(ctx, r, mapDeparted, "", "", largePage, decodeDeparture)
 }
 
-func decodeDeparture(c engine.Cell) (*Departure, error) {
+func decodeDeparture(c engine.Field) (*Departure, error) {
 	var actor engine.Actor
 	var outcome record.OutcomeOp
 	d := record.Decoder{Rest: c.Value}

@@ -74,16 +74,16 @@ func ownerOfTimer(e record.Entry) (Owner, error) {
 }
 
 func ownerOfDue(e record.Entry) (Owner, error) {
-	due, err := decodeDue(e.Cell())
+	due, err := decodeDue(e.Field())
 	switch {
 	case err != nil:
 		return Owner{}, err
 	case due.Kind == OfferLapses:
 		return leadingActor(due.entry)
-	case due.Kind == DepartureLapses, due.Kind == IDLapses, due.Kind == AnswerLapses && due.cell == mapAnswered:
+	case due.Kind == DepartureLapses, due.Kind == IDLapses, due.Kind == AnswerLapses && due.field == mapAnswered:
 		return Owner{}, nil
 	case due.Kind == AnswerLapses:
-		return Owner{}, fmt.Errorf("this release cannot divide a due entry for %q", due.cell)
+		return Owner{}, fmt.Errorf("this release cannot divide a due entry for %q", due.field)
 	}
 	return Owner{ID: due.ID}, nil
 }

@@ -20,7 +20,7 @@ type Due struct {
 	next      int64 // no entry is earlier, but for those that a pass has skipped
 	skipped   int64 // none of those is earlier
 	added     int64 // is the earliest time that was added since the pass began
-	postponed int64 // is the earliest time of an entry that has failed, and waits for its next try
+	postponed int64 // is the earliest time of an entry that has failed, and waits for its next attempt
 }
 
 const (
@@ -132,7 +132,7 @@ type DueEntry struct {
 
 	Generation uint64
 
-	cell, entry string // name the offer or the key that lapses
+	field, entry string // name the offer or the key that lapses
 }
 
 // Due yields the entries of Due from a time in Unix nanoseconds on, the earliest first.
@@ -145,7 +145,7 @@ func (r Reader) DueFrom(from DueKey) iter.Seq2[*DueEntry, error] {
 	return each(context.Background(), r, mapDue, "", string(from), smallPage, decodeDue)
 }
 
-func decodeDue(c engine.Cell) (*DueEntry, error) {
+func decodeDue(c engine.Field) (*DueEntry, error) {
 	if len(c.Entry) != numberSize+idSize {
 		return nil, record.ErrBad
 	}
@@ -157,7 +157,7 @@ func decodeDue(c engine.Cell) (*DueEntry, error) {
 		}
 		e.Type, value = typ, string(rest)
 	}
-	e.cell, e.entry, _ = strings.Cut(value, beforeEntry)
+	e.field, e.entry, _ = strings.Cut(value, beforeEntry)
 	switch {
 	case value == mapOpen:
 		e.Kind = QuestionExpires
@@ -175,7 +175,7 @@ func decodeDue(c engine.Cell) (*DueEntry, error) {
 		e.Kind, e.ID = RunLapses, lapseID(e.ID)
 	case strings.HasPrefix(value, dueCancel):
 		e.Kind, e.Reason = CancelIsDue, value[len(dueCancel):]
-	case e.cell == mapOffers, e.cell == mapOfferKeys:
+	case e.field == mapOffers, e.field == mapOfferKeys:
 		e.Kind = OfferLapses
 	}
 	return e, nil

@@ -35,13 +35,13 @@ func (x *Changes) SetErasure(m ErasureMark, upTo engine.Position) {
 
 // Erasures yields all marks.
 func (r Reader) Erasures() iter.Seq2[Erasure, error] {
-	return each(context.Background(), r, mapErased, "", "", smallPage, func(c engine.Cell) (Erasure, error) { return decodeErasure(c), nil })
+	return each(context.Background(), r, mapErased, "", "", smallPage, func(c engine.Field) (Erasure, error) { return decodeErasure(c), nil })
 }
 
-func decodeErasure(c engine.Cell) Erasure {
+func decodeErasure(c engine.Field) Erasure {
 	return Erasure{ErasureMark(c.Entry), engine.Position(firstNumber(string(c.Value)))}
 }
 
-// HoldsErasures reports whether a cell of an actor is the map of the marks. A backup leaves that map out, since
+// HoldsErasures reports whether a durable field of an actor is the map of the marks. A backup leaves that map out, since
 // a copy has other positions, and nothing that is erased.
-func HoldsErasures(a engine.Actor, cell string) bool { return a == Actor && cell == mapErased }
+func HoldsErasures(a engine.Actor, field string) bool { return a == Actor && field == mapErased }

@@ -11,7 +11,7 @@ import (
 // This file has the entries for batches, for cancels that wait, and for offers that start the next run.
 
 // The envelope of an offer has all its fields but the value, so that an unused answer can become an offer again. The envelope of
-// a batch repeats the field fieldOfBatch, with the envelope of each event.
+// a batch repeats fieldOfBatch, with the envelope of each event.
 const fieldOfBatch = 20
 
 // Pack turns offers into the answer to a question, with its envelope. A question that takes no batch gets only the first offer.

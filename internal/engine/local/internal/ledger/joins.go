@@ -119,7 +119,7 @@ func (r Reader) ResultsOf(join engine.ID, t *JoinCount) iter.Seq2[Result, error]
 
 // Results yields the results of a join, by index.
 func (r Reader) Results(join engine.ID) iter.Seq2[Result, error] {
-	return each(context.Background(), r, mapResults, idKey(join), "", smallPage, func(c engine.Cell) (Result, error) {
+	return each(context.Background(), r, mapResults, idKey(join), "", smallPage, func(c engine.Field) (Result, error) {
 		return Result{join, int(lastNumber(c.Entry)), c.Value}, nil
 	})
 }

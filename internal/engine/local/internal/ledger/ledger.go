@@ -38,11 +38,11 @@ type Ledger struct {
 }
 
 // setter sets an entry of a map. A nil value removes the entry.
-type setter func(cell, key string, value []byte)
+type setter func(field, key string, value []byte)
 
 // New returns an empty ledger. Set writes an entry of a map of [Actor], or removes the entry if the value is nil.
 // Create writes an entry that does not exist, and is likely to be removed soon. Wake is called when Due.Next has become earlier.
-func New(set, create func(cell, key string, value []byte), wake func()) *Ledger {
+func New(set, create func(field, key string, value []byte), wake func()) *Ledger {
 	moved := &Moved{}
 	set = moved.noting(set)
 	l := &Ledger{Moved: moved, set: set, Due: Due{set: set, create: create, wake: wake}, Chores: Chores{set: set, create: create}}
@@ -82,7 +82,7 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 		case e.Map == mapEras && len(e.Value) == numberSize:
 			l.Eras.numbers[e.Key] = firstNumber(string(e.Value))
 		case e.Map == mapErased && e.Value != nil && l.OnErasure != nil:
-			l.OnErasure(decodeErasure(e.Cell()))
+			l.OnErasure(decodeErasure(e.Field()))
 		case e.Map == mapSetAside:
 			l.SetAside.any = true
 		case e.Map == mapDelegates && len(e.Key) == idSize:
@@ -139,13 +139,13 @@ func (l *Ledger) DecodeCounts(b []byte) error {
 
 // CheckCounts checks the invariant L3 for the maps that only the flow changes, given the number of entries of each map.
 func (l *Ledger) CheckCounts(entries map[string]int) error {
-	for cell, want := range map[string]int{
+	for field, want := range map[string]int{
 		mapOpen: l.Questions.All(), mapByActor: l.Questions.All(),
 		mapStored: l.Stored.count, mapRecent: l.Stored.count, mapFailed: l.Failed.count,
 		mapQueued: l.Backlog.Queued.Count, mapDelayed: l.Backlog.Delayed.Count, mapReminders: l.Backlog.Reminders,
 	} {
-		if entries[cell] != want {
-			return fmt.Errorf("the map %q of the ledger has %d entries, and its count is %d", cell, entries[cell], want)
+		if entries[field] != want {
+			return fmt.Errorf("the map %q of the ledger has %d entries, and its count is %d", field, entries[field], want)
 		}
 	}
 	return nil

@@ -48,13 +48,13 @@ type Moved struct{ Stored, Ended Notes[struct{}] }
 
 // noting returns a setter that also takes the notes.
 func (m *Moved) noting(set setter) setter {
-	return func(cell, key string, value []byte) {
+	return func(field, key string, value []byte) {
 		switch {
-		case m.Stored.AreTaken() && cell == mapStored:
+		case m.Stored.AreTaken() && field == mapStored:
 			m.Stored.Add(firstID(key), struct{}{})
-		case m.Ended.AreTaken() && (cell == mapEndedRuns || cell == mapEndedRows):
+		case m.Ended.AreTaken() && (field == mapEndedRuns || field == mapEndedRows):
 			m.Ended.Add(firstID(key), struct{}{})
 		}
-		set(cell, key, value)
+		set(field, key, value)
 	}
 }

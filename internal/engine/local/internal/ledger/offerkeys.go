@@ -34,7 +34,7 @@ func (x *Changes) setOfferKey(k *OfferKey) {
 	x.Set(mapOfferKeys, k.entry, []byte(value))
 }
 
-func decodeOfferKey(c engine.Cell) (*OfferKey, error) {
+func decodeOfferKey(c engine.Field) (*OfferKey, error) {
 	value := string(c.Value)
 	if len(value) < numberSize {
 		return nil, record.ErrBad
@@ -51,7 +51,7 @@ func (r Reader) storedKey(o *Offer) (_ *OfferKey, err error) {
 	if o.Key == "" {
 		return nil, nil
 	}
-	c := engine.Cell{Key: engine.Key{Entry: o.key().entry}}
+	c := engine.Field{Key: engine.Key{Entry: o.key().entry}}
 	if c.Value, err = r.state.Lookup(mapOfferKeys, c.Entry); c.Value == nil {
 		return nil, err
 	}
@@ -120,16 +120,16 @@ func (x *Changes) RemoveOfferKey(k *OfferKey) bool {
 
 // RemoveKeyAt removes the key that lapses with an entry of Due, if that is the key of an offer of a slot with a number below end.
 func (x *Changes) RemoveKeyAt(e *DueEntry, of Slot, end uint64) {
-	if e.Kind == OfferLapses && e.cell == mapOfferKeys && e.ID.Lo < end && strings.HasPrefix(e.entry, of.prefix()) {
+	if e.Kind == OfferLapses && e.field == mapOfferKeys && e.ID.Lo < end && strings.HasPrefix(e.entry, of.prefix()) {
 		x.RemoveOfferKey(&OfferKey{entry: e.entry, number: e.ID.Lo, expires: e.When})
 	}
 }
 
 // LapsingKey returns the key that lapses with an entry of Due, and the actor of its offer. It returns nil for any other entry.
 func (r Reader) LapsingKey(e *DueEntry) (_ *OfferKey, of engine.Actor, err error) {
-	c := engine.Cell{Key: engine.Key{Entry: e.entry}}
-	if e.cell == mapOfferKeys {
-		c.Value, err = r.state.Lookup(e.cell, e.entry)
+	c := engine.Field{Key: engine.Key{Entry: e.entry}}
+	if e.field == mapOfferKeys {
+		c.Value, err = r.state.Lookup(e.field, e.entry)
 	}
 	if c.Value == nil {
 		return nil, of, err

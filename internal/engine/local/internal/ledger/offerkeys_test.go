@@ -12,20 +12,20 @@ import (
 // entries is a State in memory, by map and key.
 type entries map[[2]string][]byte
 
-func (m entries) set(cell, key string, value []byte) {
-	if m[[2]string{cell, key}] = value; value == nil {
-		delete(m, [2]string{cell, key})
+func (m entries) set(field, key string, value []byte) {
+	if m[[2]string{field, key}] = value; value == nil {
+		delete(m, [2]string{field, key})
 	}
 }
 
-func (m entries) Head(cell, key string) ([]byte, error) { return m.Lookup(cell, key) }
+func (m entries) Head(field, key string) ([]byte, error) { return m.Lookup(field, key) }
 
-func (m entries) Lookup(cell, key string) ([]byte, error) { return m[[2]string{cell, key}], nil }
+func (m entries) Lookup(field, key string) ([]byte, error) { return m[[2]string{field, key}], nil }
 
-func (m entries) Scan(cell, from, end string, limit int) (page []engine.Cell, _ error) {
+func (m entries) Scan(field, from, end string, limit int) (page []engine.Field, _ error) {
 	for _, k := range slices.SortedFunc(maps.Keys(m), func(x, y [2]string) int { return slices.Compare(x[:], y[:]) }) {
-		if k[0] == cell && k[1] >= from && (end == "" || k[1] < end) && len(page) < limit {
-			page = append(page, engine.Cell{Key: engine.Key{Entry: k[1]}, Value: m[k]})
+		if k[0] == field && k[1] >= from && (end == "" || k[1] < end) && len(page) < limit {
+			page = append(page, engine.Field{Key: engine.Key{Entry: k[1]}, Value: m[k]})
 		}
 	}
 	return page, nil

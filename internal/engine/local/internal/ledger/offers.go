@@ -55,7 +55,7 @@ func (s *Offers) Unused() int { return s.unused }
 
 // AreAll reports whether a map is that of the unused offers, and has no more than n entries. Most offers are taken within
 // milliseconds, so a reader often finds them all in memory.
-func (s *Offers) AreAll(cell string, n int) bool { return cell == mapOffers && n == s.unused }
+func (s *Offers) AreAll(field string, n int) bool { return field == mapOffers && n == s.unused }
 
 // Any reports whether there has ever been an offer.
 func (s *Offers) Any() bool { return s.any }
@@ -119,17 +119,17 @@ func (r Reader) RenewOffer(o *Offer, until time.Time, x *Changes) error {
 // Lapse handles an entry of the kind OfferLapses. It returns the entry's offer if that is unused, and the caller must then
 // remove or renew the offer. Otherwise it adds the changes to x.
 func (r Reader) Lapse(e *DueEntry, x *Changes) (*Offer, error) {
-	value, err := r.state.Lookup(e.cell, e.entry)
-	c := engine.Cell{Key: engine.Key{Entry: e.entry}, Value: value}
+	value, err := r.state.Lookup(e.field, e.entry)
+	c := engine.Field{Key: engine.Key{Entry: e.entry}, Value: value}
 	switch {
 	case value == nil:
-	case e.cell == mapOffers:
+	case e.field == mapOffers:
 		return decodeOffer(c)
 	default:
 		var k *OfferKey
 		// A key has another number if it has come again after a purge, and a later expiry if it was just renewed.
 		if k, err = decodeOfferKey(c); k != nil && k.number == e.ID.Lo && !k.expires.After(e.When) {
-			x.Set(e.cell, e.entry, nil)
+			x.Set(e.field, e.entry, nil)
 		}
 	}
 	x.Set(mapDue, dueKey(e.When, e.ID), nil)
@@ -157,7 +157,7 @@ func (o *Offer) decode(b []byte) (err error) {
 	return err
 }
 
-func decodeOffer(c engine.Cell) (*Offer, error) {
+func decodeOffer(c engine.Field) (*Offer, error) {
 	o := &Offer{}
 	if err := o.decode(c.Value); err != nil || len(c.Entry) < numberSize {
 		return nil, cmp.Or(err, record.ErrBad)
@@ -168,7 +168,7 @@ func decodeOffer(c engine.Cell) (*Offer, error) {
 
 // Offer returns the offer of a slot with a number, or nil.
 func (r Reader) Offer(s Slot, number uint64) (*Offer, error) {
-	var c engine.Cell
+	var c engine.Field
 	var err error
 	c.Entry = s.prefix() + numberKey(number)
 	if c.Value, err = r.state.Lookup(mapOffers, c.Entry); c.Value == nil {

@@ -31,6 +31,6 @@ func (r Reader) Parcel(to int, number uint64) ([]byte, error) {
 }
 
 // IsLeftOutOfCopies reports whether a map belongs to one log, and so to no backup. A backup waits until all parcels are confirmed.
-func IsLeftOutOfCopies(a engine.Actor, cell string) bool {
-	return HoldsErasures(a, cell) || a == Actor && cell == mapParcels
+func IsLeftOutOfCopies(a engine.Actor, field string) bool {
+	return HoldsErasures(a, field) || a == Actor && field == mapParcels
 }

@@ -20,7 +20,7 @@ const (
 )
 
 // PartsMap is the map of [Actor] that has the parts.
-var PartsMap = engine.Key{Cell: mapParts, InMap: true}
+var PartsMap = engine.Key{Field: mapParts, InMap: true}
 
 var errPartMissing = Unreadable("the store lacks a part of the record of a run: restore a backup")
 
@@ -109,9 +109,9 @@ const fewParts = 4
 // partsOf returns the parts of a series, or fewer if the series has been removed.
 func (r Reader) partsOf(s Series) (parts [][]byte, _ error) {
 	if s.Count > fewParts {
-		cells, err := r.state.Scan(mapParts, s.Key(0), s.Key(s.Count), s.Count)
-		for i := range cells {
-			parts = append(parts, cells[i].Value)
+		fields, err := r.state.Scan(mapParts, s.Key(0), s.Key(s.Count), s.Count)
+		for i := range fields {
+			parts = append(parts, fields[i].Value)
 		}
 		return parts, err
 	}

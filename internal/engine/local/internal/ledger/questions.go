@@ -94,14 +94,14 @@ func (r Reader) Question(id engine.ID) (*engine.Ask, error) {
 
 // QuestionsIn yields the open questions of a slot. It yields nil for a question that was closed meanwhile.
 func (r Reader) QuestionsIn(s Slot) iter.Seq2[*engine.Ask, error] {
-	return each(context.Background(), r, mapByActor, s.prefix(), "", smallPage, func(c engine.Cell) (*engine.Ask, error) {
+	return each(context.Background(), r, mapByActor, s.prefix(), "", smallPage, func(c engine.Field) (*engine.Ask, error) {
 		return r.Question(firstID(string(c.Value)))
 	})
 }
 
 // ListQuestions returns a page of the open questions that a query selects, and the query's From for the next page.
 func (r Reader) ListQuestions(ctx context.Context, q *engine.AskQuery) (page []engine.Ask, next string, _ error) {
-	read := func(c engine.Cell) (*engine.Ask, error) {
+	read := func(c engine.Field) (*engine.Ask, error) {
 		next = c.Entry
 		return r.Question(firstID(string(c.Value)))
 	}

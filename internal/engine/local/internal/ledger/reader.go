@@ -12,11 +12,11 @@ import (
 // State reads the maps of [Actor].
 type State interface {
 	// Lookup returns the value of an entry, or nil.
-	Lookup(cell, key string) ([]byte, error)
+	Lookup(field, key string) ([]byte, error)
 	// Head is Lookup, but may return an ended run as HeadOfEndedRun does.
-	Head(cell, key string) ([]byte, error)
+	Head(field, key string) ([]byte, error)
 	// Scan returns up to limit entries with keys from one key on and below another. An empty end means no end. Its values are those of Head.
-	Scan(cell, from, end string, limit int) ([]engine.Cell, error)
+	Scan(field, from, end string, limit int) ([]engine.Field, error)
 }
 
 // Reader reads the ledger. It is safe for concurrent use, and must not be used with the engine's mutex held.
@@ -36,7 +36,7 @@ const (
 const PageBytes = 4 << 20
 
 // scan reads up to limit entries that have a prefix, from a whole key on.
-func (r Reader) scan(cell, prefix, from string, limit int) ([]engine.Cell, error) {
+func (r Reader) scan(field, prefix, from string, limit int) ([]engine.Field, error) {
 	from, end := max(prefix, from), ""
 	if prefix != "" {
 		end = string(keys.After([]byte(prefix)))
@@ -44,27 +44,27 @@ func (r Reader) scan(cell, prefix, from string, limit int) ([]engine.Cell, error
 	if end != "" && from >= end {
 		return nil, nil
 	}
-	return r.state.Scan(cell, from, end, limit)
+	return r.state.Scan(field, from, end, limit)
 }
 
 // each yields the decoded entries that have a prefix, from a whole key on.
-func each[T any](ctx context.Context, r Reader, cell, prefix, from string, page int, decode func(engine.Cell) (T, error)) iter.Seq2[T, error] {
+func each[T any](ctx context.Context, r Reader, field, prefix, from string, page int, decode func(engine.Field) (T, error)) iter.Seq2[T, error] {
 	return func(yield func(T, error) bool) {
 		for next := from; ; {
-			cells, err := r.scan(cell, prefix, next, page)
+			fields, err := r.scan(field, prefix, next, page)
 			if err = cmp.Or(err, ctx.Err()); err != nil {
 				var none T
 				yield(none, err)
 				return
 			}
-			for _, c := range cells {
+			for _, c := range fields {
 				x, err := decode(c)
 				if !yield(x, err) || err != nil {
 					return
 				}
 				next = c.Entry + "\x00"
 			}
-			if len(cells) < page {
+			if len(fields) < page {
 				return
 			}
 		}
@@ -72,7 +72,7 @@ func each[T any](ctx context.Context, r Reader, cell, prefix, from string, page 
 }
 
 // valueID decodes an entry whose value is an id.
-func valueID(c engine.Cell) (engine.ID, error) { return firstID(string(c.Value)), nil }
+func valueID(c engine.Field) (engine.ID, error) { return firstID(string(c.Value)), nil }
 
 // valueBytes returns the value of an entry as it is.
-func valueBytes(c engine.Cell) ([]byte, error) { return c.Value, nil }
+func valueBytes(c engine.Field) ([]byte, error) { return c.Value, nil }

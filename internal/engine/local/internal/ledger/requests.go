@@ -145,7 +145,7 @@ func (r Reader) ClosedRequests(a engine.Actor) iter.Seq2[*Request, error] {
 }
 
 func (r Reader) requestsIn(index string, a engine.Actor) iter.Seq2[*Request, error] {
-	return each(context.Background(), r, index, actorKey(a), "", smallPage, func(c engine.Cell) (*Request, error) {
+	return each(context.Background(), r, index, actorKey(a), "", smallPage, func(c engine.Field) (*Request, error) {
 		q, err := r.Request(firstID(string(c.Value)))
 		if q == nil && err == nil {
 			err = record.ErrBad

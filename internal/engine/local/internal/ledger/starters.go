@@ -33,7 +33,7 @@ func (s *Workflows) DropStarter(x Starter) { s.set(mapStarters, x.key(), nil) }
 
 // Starters yields the starters of a run.
 func (r Reader) Starters(ctx context.Context, of engine.ID) iter.Seq2[Starter, error] {
-	return each(ctx, r, mapStarters, idKey(of), "", smallPage, func(c engine.Cell) (Starter, error) {
+	return each(ctx, r, mapStarters, idKey(of), "", smallPage, func(c engine.Field) (Starter, error) {
 		return Starter{Of: of, Run: firstID(c.Entry[idSize:]), Step: uint32(firstNumber(string(c.Value))), Group: string(c.Value[numberSize:])}, nil
 	})
 }

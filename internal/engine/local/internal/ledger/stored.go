@@ -69,8 +69,8 @@ var ListedMaps = []string{mapStored, mapParts, mapRecent, mapQueued, mapEndedRun
 // Rows yields the rows of all stored invocations, in no order, as RowToView returns them.
 func (r Reader) Rows(ctx context.Context) iter.Seq2[[]byte, error] {
 	return func(yield func([]byte, error) bool) {
-		for _, cell := range []string{mapStored, mapQueued} {
-			for row, err := range each(ctx, r, cell, "", "", largePage, valueBytes) {
+		for _, field := range []string{mapStored, mapQueued} {
+			for row, err := range each(ctx, r, field, "", "", largePage, valueBytes) {
 				if err == nil {
 					row, err = r.toView(row)
 				}
@@ -109,7 +109,7 @@ func (r Reader) Recent(ctx context.Context, behind engine.Cursor) iter.Seq2[List
 	if !behind.IsZero() {
 		from = string(keys.After([]byte(recentKey(behind))))
 	}
-	return each(ctx, r, mapRecent, "", from, smallPage, func(c engine.Cell) (Listed, error) {
+	return each(ctx, r, mapRecent, "", from, smallPage, func(c engine.Field) (Listed, error) {
 		at, n := ^firstNumber(c.Entry), ^firstNumber(c.Entry[numberSize:])
 		return Listed{firstID(string(c.Value)), engine.Cursor{At: engine.Position(at), N: uint32(n)}}, nil
 	})

@@ -126,7 +126,7 @@ func (s *Tickets) Set(t *Ticket) {
 // Tickets yields the tickets from a number on, in the order of their numbers.
 func (r Reader) Tickets(from uint64) iter.Seq2[Ticket, error] {
 	var names record.Names
-	return each(context.Background(), r, mapTickets, "", numberKey(from), largePage, func(c engine.Cell) (Ticket, error) { return DecodeTicket(c.Value, &names) })
+	return each(context.Background(), r, mapTickets, "", numberKey(from), largePage, func(c engine.Field) (Ticket, error) { return DecodeTicket(c.Value, &names) })
 }
 
 func ownerOfTicket(e record.Entry) (Owner, error) {

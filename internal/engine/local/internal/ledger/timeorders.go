@@ -54,7 +54,7 @@ func storedIn(key string, value []byte) (ListedRun, bool) {
 }
 
 func lapsingIn(key string, value []byte) (ListedRun, bool) {
-	due, err := decodeDue(engine.Cell{Key: engine.Key{Entry: key}, Value: value})
+	due, err := decodeDue(engine.Field{Key: engine.Key{Entry: key}, Value: value})
 	if err != nil || due.Kind != RunLapses {
 		return ListedRun{}, false
 	}

@@ -63,7 +63,7 @@ func (x *Changes) RemoveStuck(c *StuckChore) { x.Set(mapStuck, c.key(), nil) }
 
 // StuckChores yields the stuck chores of a subject in their order. For the empty subject it yields all.
 func (r Reader) StuckChores(of Subject) iter.Seq2[*StuckChore, error] {
-	return each(context.Background(), r, mapStuck, string(of), "", smallPage, func(c engine.Cell) (*StuckChore, error) {
+	return each(context.Background(), r, mapStuck, string(of), "", smallPage, func(c engine.Field) (*StuckChore, error) {
 		chore, err := DecodeChore(c.Value)
 		return &StuckChore{chore, lastNumber(c.Entry)}, err
 	})
@@ -86,7 +86,7 @@ const (
 
 // LostWith returns the run of an entry that can be in a blob file, and the data that the entry has.
 func LostWith(entry engine.Key) (engine.ID, Lost) {
-	switch id := firstID(entry.Entry); entry.Cell {
+	switch id := firstID(entry.Entry); entry.Field {
 	case mapEndedRuns:
 		return id, LostResult
 	case mapEndedRows:

@@ -45,7 +45,7 @@ func HeldEntry(typ string, run engine.ID, t time.Time) *DueEntry {
 // Woken undoes WakeAt.
 func (s *Workflows) Woken(t time.Time, run engine.ID) { s.due.Remove(t, wakeID(run)) }
 
-// SetRetrying lists a stored run that waits for the next try of an action, or takes it off that list.
+// SetRetrying lists a stored run that waits for the next attempt of an action, or takes it off that list.
 func (s *Workflows) SetRetrying(run engine.ID, retrying bool) {
 	var value []byte
 	if retrying {
@@ -225,5 +225,5 @@ func (r Reader) EndedRow(id engine.ID) ([]byte, error) {
 
 // EndedRuns yields all entries that Keep has stored, as EndedRunHead returns them.
 func (r Reader) EndedRuns(ctx context.Context) iter.Seq2[*EndedRun, error] {
-	return each(ctx, r, mapEndedRuns, "", "", smallPage, func(c engine.Cell) (*EndedRun, error) { return decodeEndedRun(firstID(c.Entry), c.Value) })
+	return each(ctx, r, mapEndedRuns, "", "", smallPage, func(c engine.Field) (*EndedRun, error) { return decodeEndedRun(firstID(c.Entry), c.Value) })
 }

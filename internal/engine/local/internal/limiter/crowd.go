@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/report"
 )
 
-// crowd is the last report of a component whose slots are all taken (engine.Crowd). Operators see it as a full limit.
+// crowd is the last report of a worker whose slots are all taken (engine.Crowd). Operators see it as a full limit.
 type crowd struct {
 	holder *Holder
 	permit *engine.Permit          // has brought the report
@@ -18,7 +18,7 @@ type crowd struct {
 	why    string
 }
 
-// showCrowd replaces the report of a component. mu is held.
+// showCrowd replaces the report of a worker. mu is held.
 func (r *Limiter) showCrowd(m *Holder, p *engine.Permit) {
 	c := &crowd{holder: m, permit: p, since: make(map[engine.ID]time.Time, len(p.Crowd.First)), why: fmt.Sprintf("%d of %[1]d run", p.Limit.AtOnce)}
 	if p.Crowd.Method != "" {

@@ -24,7 +24,7 @@ func (r *Limiter) Explain(id engine.ID) string {
 	return fmt.Sprintf("%s: %s, %d queued", name, why, queued)
 }
 
-// ExplainMethod is Explain for a request that has not begun at a component, and that no report names.
+// ExplainMethod is Explain for a request that has not begun at a worker, and that no report names.
 func (r *Limiter) ExplainMethod(m *Holder, request *engine.Request) string {
 	if r == nil {
 		return ""

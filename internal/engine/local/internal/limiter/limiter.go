@@ -1,7 +1,7 @@
 // Package limiter grants the permits of all limits of an application. Package permits decides the order within one limit.
 //
-// Permits are not recorded. A component that resumes its session lists the permits that it holds, and the permits of
-// a component end when its end is committed. The limiter has a mutex of its own, which is taken after the engine's
+// Permits are not recorded. A worker that resumes its session lists the permits that it holds, and the permits of
+// a worker end when its end is committed. The limiter has a mutex of its own, which is taken after the engine's
 // mutex, so a permit delays no call that needs none.
 package limiter
 
@@ -24,7 +24,7 @@ type Limiter struct {
 	limits  map[string]*limit
 	bundles permits.Bundles
 	waiters map[engine.ID][]*permits.Ticket // lists the waiting permits of each invocation
-	crowds  map[string]*crowd               // has the full bounds of components, by the name of their limit
+	crowds  map[string]*crowd               // has the full bounds of workers, by the name of their limit
 	// elsewhere has the permits of each invocation that wait in another shard.
 	elsewhere map[engine.ID][]*engine.Permit
 	shared    []string // see SharedLabels
@@ -33,13 +33,13 @@ type Limiter struct {
 // limit is a line with the timer of its rate.
 type limit struct {
 	*permits.Line
-	declarer *Holder // the newest component that has used it: its code counts
+	declarer *Holder // the newest worker that has used it: its code counts
 	timer    *time.Timer
 }
 
-// Holder has the permits of one component. The limiter's mutex guards its other fields.
+// Holder has the permits of one worker. The limiter's mutex guards its other fields.
 type Holder struct {
-	Number uint64 // is the component's session, so a newer component has a higher number
+	Number uint64 // is the worker's session, so a newer worker has a higher number
 	of     map[*engine.Permit]*permits.Ticket
 	copies map[*engine.Permit]struct{} // see engine.Permit.Elsewhere
 	ended  bool
@@ -115,7 +115,7 @@ func (r *Limiter) SharedLabels() []string {
 	return r.shared
 }
 
-// declare returns a limit that a component uses. The code of the newest component counts. mu is held.
+// declare returns a limit that a worker uses. The code of the newest worker counts. mu is held.
 func (r *Limiter) declare(m *Holder, code engine.Limit) *limit {
 	l := r.limit(code.Name)
 	if d := l.declarer; d == nil || d.ended || d.Number <= m.Number {
@@ -143,7 +143,7 @@ func (r *Limiter) Free(m *Holder, p *engine.Permit) {
 	}
 }
 
-// Dismiss ends the permits of components whose end is committed, or that end with the engine.
+// Dismiss ends the permits of workers whose end is committed, or that end with the engine.
 func (r *Limiter) Dismiss(holders ...*Holder) {
 	if r == nil {
 		return

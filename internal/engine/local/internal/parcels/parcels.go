@@ -1,4 +1,4 @@
-// Package parcels decides which records of a shard are visible, so that components may learn of them. It is pure.
+// Package parcels decides which records of a shard are visible, so that workers may learn of them. It is pure.
 //
 // A parcel has the messages of one record to one other shard. The parcels of each pair of shards are numbered, and arrive in
 // their order. The receiver *confirms* a parcel when it has committed it. The sender *clears* a parcel when all that the same
@@ -11,7 +11,7 @@
 // By rule 1 an answer comes after the tells of its step. By rule 2 the effects of a step appear in all shards or in none, and
 // causes keep their order. Confirming and clearing wait only for commits, never for visibility, so shards cannot deadlock.
 //
-// A new keeper does not know what its predecessor has heard. It shows nothing until each other shard has confirmed and
+// A new leader does not know what its predecessor has heard. It shows nothing until each other shard has confirmed and
 // cleared all parcels on record. For a shard that is away, the confirmations and clearances on record count.
 package parcels
 
@@ -48,7 +48,7 @@ type marks []mark
 // Never is behind all records.
 const Never engine.Position = math.MaxUint64
 
-// opening stands for all records of earlier keepers.
+// opening stands for all records of earlier leaders.
 const opening engine.Position = 1
 
 func (m marks) first() engine.Position {
@@ -136,7 +136,7 @@ func (s *State) Cleared(by int, number uint64) {
 // Heard returns the number up to which a shard has cleared its parcels.
 func (s *State) Heard(by int) uint64 { return s.peers[by].heard }
 
-// Opens reports whether the records of earlier keepers are still hidden.
+// Opens reports whether the records of earlier leaders are still hidden.
 func (s *State) Opens() bool { return s.Hidden() == opening }
 
 // Hidden returns the first record that is not visible once it is committed, or Never.

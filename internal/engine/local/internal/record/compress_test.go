@@ -14,7 +14,7 @@ func resultOp(prepared, value []byte) (body []byte) {
 	w := NewEncoder()
 	defer w.Free()
 	w.UseCompressed(compressed.Of(prepared, false))
-	w.Progress(OpResult, &ProgressOp{Invocation: engine.ID{Hi: 1}, Name: "fetch", Out: engine.Outcome{Value: value}, Tries: 2})
+	w.Progress(OpResult, &ProgressOp{Invocation: engine.ID{Hi: 1}, Name: "fetch", Out: engine.Outcome{Value: value}, Attempts: 2})
 	for d := (Decoder{Rest: w.Whole()}); d.Next(); {
 		body = d.Body
 	}
@@ -35,7 +35,7 @@ func TestOnlyTheCompressedSliceGetsItsFrame(t *testing.T) {
 		if (len(body) < len(c.value)) != c.shrinks {
 			t.Errorf("%s takes %d bytes", name, len(body))
 		}
-		if x, err := DecodeProgress(WithoutValue(body)); err != nil || x.Out.Value != nil || x.Omitted != len(c.value) || x.Tries != 2 {
+		if x, err := DecodeProgress(WithoutValue(body)); err != nil || x.Out.Value != nil || x.Omitted != len(c.value) || x.Attempts != 2 {
 			t.Errorf("%s without its value is %+v: %v", name, x, err)
 		}
 	}

@@ -24,7 +24,7 @@ func (w *Encoder) writes(by engine.ID, a engine.Actor, ws []engine.Write, areSav
 		x := &ws[i]
 		from := w.Open(5)
 		b := PutUint(w.Buf, 1, uint64(x.Op))
-		b = PutString(b, 2, x.Cell)
+		b = PutString(b, 2, x.Field)
 		b = PutString(b, 3, x.Entry)
 		if x.InMap {
 			b = PutUint(b, 4, 1)
@@ -80,7 +80,7 @@ func decodeWrite(b []byte, names *Names) (w engine.Write, err error) {
 		case 1:
 			w.Op = engine.WriteOp(d.Num)
 		case 2:
-			w.Cell = names.Of(d.Body)
+			w.Field = names.Of(d.Body)
 		case 3:
 			w.Entry = string(d.Body)
 		case 4:

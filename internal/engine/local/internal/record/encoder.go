@@ -16,7 +16,7 @@ type Encoder struct {
 	Buf   []byte
 	Asked int // offset of the outcome's request position, patched under the lock; 0: none
 	Maker Maker
-	Call  *SessionOp // numbers the record, if a component may send its call again
+	Call  *SessionOp // numbers the record, if a worker may send its call again
 
 	Effected int    // length of Buf after the effects
 	Timed    bool   // an op has the time of the record

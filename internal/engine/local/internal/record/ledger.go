@@ -96,14 +96,14 @@ type Entry struct {
 	Value    []byte
 }
 
-// Cell returns the entry as a cell of the ledger's actor.
-func (e Entry) Cell() engine.Cell {
-	return engine.Cell{Key: engine.Key{Cell: e.Map, Entry: e.Key, InMap: true}, Value: e.Value}
+// Field returns the entry as a durable field of the ledger's actor.
+func (e Entry) Field() engine.Field {
+	return engine.Field{Key: engine.Key{Field: e.Map, Entry: e.Key, InMap: true}, Value: e.Value}
 }
 
 // Set adds a change.
-func (x *BookedOp) Set(cell, key string, value []byte) {
-	x.Entries = append(x.Entries, Entry{cell, key, value})
+func (x *BookedOp) Set(field, key string, value []byte) {
+	x.Entries = append(x.Entries, Entry{field, key, value})
 }
 
 // Booked writes the op booked.

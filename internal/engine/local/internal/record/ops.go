@@ -57,7 +57,7 @@ const Format = 48
 // IsGuard reports whether an op is a guard: an empty op that formats 39 to 47 wrote to stop the builds before them. Readers skip guards.
 func IsGuard(op protowire.Number) bool { return op == 39 || op == 41 || op >= 43 && op <= 47 }
 
-// IsAboutSessions reports whether the record only says that the engine has opened, that components have come or gone, or that shards have met.
+// IsAboutSessions reports whether the record only says that the engine has opened, that workers have come or gone, or that shards have met.
 func (w *Encoder) IsAboutSessions() bool {
 	for d := (Decoder{Rest: w.Whole()}); d.Next(); {
 		if !slices.Contains([]protowire.Number{OpOpened, OpJoined, OpLost, OpSession, OpShard}, d.Field) {

@@ -38,7 +38,7 @@ type Ending struct {
 	Undos []*engine.Request
 
 	Earlier uint32        // attempts of the step before the one that it ends
-	Lost    uint32        // those of them that ended by the death of their component
+	Lost    uint32        // those of them that ended by the death of their worker
 	Ran     time.Duration // how long the last attempt took; 0: not known
 	Keep    time.Duration // of a workflow's run: see engine.Type.Keep
 

@@ -31,7 +31,7 @@ type ProgressOp struct {
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
-	Tries      uint32 // see engine.Result, as for the next ten
+	Attempts   uint32 // see engine.Result, as for the next ten
 	NamedWaits uint32
 	Unexpected uint32
 	Streak     uint32

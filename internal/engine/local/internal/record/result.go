@@ -17,14 +17,14 @@ type ResultKind uint8
 const (
 	// Answered: the action has a value, or a refusal without doubt.
 	Answered ResultKind = iota
-	// TryFailed: a try has ended without an answer, and the next one is due at Due.
-	TryFailed
-	// FailedInDoubt: the action is refused or given up, and an earlier try may have happened. The op reply has this
+	// AttemptFailed: an attempt has ended without an answer, and the next one is due at Due.
+	AttemptFailed
+	// FailedInDoubt: the action is refused or given up, and an earlier attempt may have happened. The op reply has this
 	// kind if an answer of a join is in doubt.
 	FailedInDoubt
-	// Unanswered: a try begins, or has ended with its attempt.
+	// Unanswered: an action attempt begins, or has ended with its attempt.
 	Unanswered
-	// Withdrawn: the try that Unanswered has announced does not begin.
+	// Withdrawn: the attempt that Unanswered has announced does not begin.
 	Withdrawn
 
 	// The kinds that concern the whole step.
@@ -34,7 +34,7 @@ const (
 	Rests
 	// Announces: see engine.Effects.Announces.
 	Announces
-	// TriesNow: an operator has made the next attempt and the next tries due.
+	// TriesNow: an operator has made the next attempt and the next action attempts due.
 	TriesNow
 )
 
@@ -46,7 +46,7 @@ func (x *ProgressOp) SavesProgress() bool { return x.Kind == Unanswered && len(x
 
 // ResultOp returns the op for a result of an invocation.
 func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
-	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Tries: r.Tries, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
+	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Attempts: r.Attempts, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
 	x.Streak, x.OnRelease, x.Since, x.KeyLife = r.Streak, r.OnRelease, r.Since, r.KeyLife
 	x.NotDone, x.AtMostOnce, x.Unreplied, x.Lasts = r.NotDone, r.AtMostOnce, r.Unreplied, r.Lasts
 	flags := resultFlags{doubt: r.Doubt}
@@ -89,7 +89,7 @@ func (f resultFlags) kind(x *ProgressOp) ResultKind {
 	case f.doubt:
 		return FailedInDoubt
 	case !x.Due.IsZero() && x.Out.Failure != nil:
-		return TryFailed
+		return AttemptFailed
 	}
 	return Answered
 }
@@ -97,7 +97,7 @@ func (f resultFlags) kind(x *ProgressOp) ResultKind {
 // resultFields writes the fields that only the op result has.
 func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Flag(15, x.Kind.InDoubt())
-	w.Uint(16, uint64(x.Tries))
+	w.Uint(16, uint64(x.Attempts))
 	w.Uint(17, uint64(max(0, slices.Index(idleKinds[:], x.Kind))))
 	w.Uint(18, uint64(x.Attempt))
 	w.Flag(19, x.Kind == TriesNow)
@@ -119,7 +119,7 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 	case 15:
 		flags.doubt = d.Num != 0
 	case 16:
-		x.Tries = uint32(d.Num)
+		x.Attempts = uint32(d.Num)
 	case 17:
 		flags.idle = d.Num
 	case 18:

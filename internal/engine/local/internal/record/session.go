@@ -11,9 +11,9 @@ import (
 // Lasting is the recorded state of a session that the next opening can resume.
 type Lasting struct {
 	Proof []byte // SHA-256 of the session's secret
-	Home  uint64 // the engine's process, if the component is in it; else 0
+	Home  uint64 // the engine's process, if the worker is in it; else 0
 	// Until is the last record of the epoch in which the session was last served, once that
-	// epoch is over. A component that has heard of a later record has seen a lost one.
+	// epoch is over. A worker that has heard of a later record has seen a lost one.
 	Until engine.Position
 	Calls []uint64 // numbers of the recorded calls that may be sent again, ascending
 }

@@ -46,7 +46,7 @@ const (
 
 // The kinds that only serve operators.
 const (
-	// BegunBy: a component with the version Name has begun the run.
+	// BegunBy: a worker with the version Name has begun the run.
 	BegunBy WorkflowKind = iota + 20
 	// Erased: the erased run ID, which has ended at When, keeps its id until Due.
 	Erased
@@ -56,7 +56,7 @@ const (
 // the run. Out.Value lists the ended children whose ids become free.
 const Redoes WorkflowKind = 24
 
-// PutsBack suspends a woken run again, since its components have no room. The run is due at When. It may be a start that has not begun.
+// PutsBack suspends a woken run again, since its workers have no room. The run is due at When. It may be a start that has not begun.
 const PutsBack WorkflowKind = 28
 
 // Restates marks an op loaded with the whole row of a run that is in memory, and whose step is about to end.
@@ -67,7 +67,7 @@ const (
 	// DescribesRelease has the version in Name, the rank in ID.Lo, and the types in Body. Shielded is true for a barred release.
 	// Attempt is 1 for a current release and 2 for a retiring release.
 	DescribesRelease WorkflowKind = iota + 40
-	// ContinuedBy: a component with the version Name has continued the run.
+	// ContinuedBy: a worker with the version Name has continued the run.
 	ContinuedBy
 	// DiffersOn: the replay on the version Name differs at the step Method.
 	DiffersOn

@@ -41,17 +41,17 @@ func (s saved) get(key []byte) ([]byte, error) {
 	return nil, store.ReadFailed(s.it.Error())
 }
 
-func ledgerKey(cell, entry string) []byte {
-	return keys.AppendCell(keys.AppendActor(make([]byte, 0, 64), ledger.Actor), &engine.Key{Cell: cell, Entry: entry, InMap: true})
+func ledgerKey(field, entry string) []byte {
+	return keys.AppendField(keys.AppendActor(make([]byte, 0, 64), ledger.Actor), &engine.Key{Field: field, Entry: entry, InMap: true})
 }
 
-func (s saved) Lookup(cell, key string) ([]byte, error) { return s.get(ledgerKey(cell, key)) }
+func (s saved) Lookup(field, key string) ([]byte, error) { return s.get(ledgerKey(field, key)) }
 
-func (s saved) Head(cell, key string) ([]byte, error) { return s.Lookup(cell, key) }
+func (s saved) Head(field, key string) ([]byte, error) { return s.Lookup(field, key) }
 
-func (s saved) Scan(cell, from, end string, limit int) (cells []engine.Cell, _ error) {
-	prefix := ledgerKey(cell, "")
-	for ok := s.it.SeekGE(ledgerKey(cell, from)); ok && len(cells) < limit; ok = s.it.Next() {
+func (s saved) Scan(field, from, end string, limit int) (fields []engine.Field, _ error) {
+	prefix := ledgerKey(field, "")
+	for ok := s.it.SeekGE(ledgerKey(field, from)); ok && len(fields) < limit; ok = s.it.Next() {
 		entry, isInMap := bytes.CutPrefix(s.it.Key(), prefix)
 		if !isInMap || end != "" && string(entry) >= end {
 			break
@@ -61,10 +61,10 @@ func (s saved) Scan(cell, from, end string, limit int) (cells []engine.Cell, _ e
 			return nil, err
 		}
 		if value != nil {
-			cells = append(cells, engine.Cell{Key: engine.Key{Cell: cell, Entry: string(entry), InMap: true}, Value: value})
+			fields = append(fields, engine.Field{Key: engine.Key{Field: field, Entry: string(entry), InMap: true}, Value: value})
 		}
 	}
-	return cells, store.ReadFailed(s.it.Error())
+	return fields, store.ReadFailed(s.it.Error())
 }
 
 // unsaved has the changes of the ledger.EndedMaps, the newest first.
@@ -74,14 +74,14 @@ type unsaved map[string][]*overlay.Map
 func unsavedOf(c *flow.Changes, take func(*overlay.Map) *overlay.Map) unsaved {
 	layers := unsaved{}
 	for ; c != nil; c = c.Under {
-		for _, cell := range ledger.EndedMaps {
-			if m, _ := c.Maps.Get(cell); m != nil {
-				layers[cell] = append(layers[cell], take(m))
+		for _, field := range ledger.EndedMaps {
+			if m, _ := c.Maps.Get(field); m != nil {
+				layers[field] = append(layers[field], take(m))
 			}
 			if c.Wiped {
 				cleared := &overlay.Map{}
 				cleared.Clear()
-				layers[cell] = append(layers[cell], cleared)
+				layers[field] = append(layers[field], cleared)
 			}
 		}
 	}
@@ -90,7 +90,7 @@ func unsavedOf(c *flow.Changes, take func(*overlay.Map) *overlay.Map) unsaved {
 
 // entries returns the keys of the runs that may have changed, in order.
 func (u unsaved) entries(s saved) (list []string, _ error) {
-	for cell, layers := range u {
+	for field, layers := range u {
 		for _, m := range layers {
 			for key := range m.Puts("") {
 				list = append(list, key)
@@ -99,11 +99,11 @@ func (u unsaved) entries(s saved) (list []string, _ error) {
 				list = append(list, key)
 			}
 			for from, end := range m.Voids() {
-				cells, err := s.Scan(cell, from, end, math.MaxInt)
+				fields, err := s.Scan(field, from, end, math.MaxInt)
 				if err != nil {
 					return nil, err
 				}
-				for _, c := range cells {
+				for _, c := range fields {
 					list = append(list, c.Entry)
 				}
 			}
@@ -114,8 +114,8 @@ func (u unsaved) entries(s saved) (list []string, _ error) {
 }
 
 // get returns the changed value of an entry, which is nil after a deletion.
-func (u unsaved) get(cell, key string) (value []byte, isChanged bool) {
-	for _, m := range u[cell] {
+func (u unsaved) get(field, key string) (value []byte, isChanged bool) {
+	for _, m := range u[field] {
 		if value, _, isChanged = m.Get(key); isChanged {
 			break
 		}
@@ -129,14 +129,14 @@ type changed struct {
 	unsaved
 }
 
-func (c changed) Lookup(cell, key string) ([]byte, error) {
-	if value, isChanged := c.unsaved.get(cell, key); isChanged {
+func (c changed) Lookup(field, key string) ([]byte, error) {
+	if value, isChanged := c.unsaved.get(field, key); isChanged {
 		return value, nil
 	}
-	return c.saved.Lookup(cell, key)
+	return c.saved.Lookup(field, key)
 }
 
-func (c changed) Head(cell, key string) ([]byte, error) { return c.Lookup(cell, key) }
+func (c changed) Head(field, key string) ([]byte, error) { return c.Lookup(field, key) }
 
 // change has a run as the store has it, and as it is now. Either may be nil.
 type change struct{ before, after *Run }

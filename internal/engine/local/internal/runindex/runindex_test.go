@@ -51,11 +51,11 @@ func (s *site) must(err error) {
 	}
 }
 
-func (s *site) set(cell, key string, value []byte) {
-	m, _ := s.changes.Maps.Get(cell)
+func (s *site) set(field, key string, value []byte) {
+	m, _ := s.changes.Maps.Get(field)
 	if m == nil {
 		m = &overlay.Map{}
-		s.changes.Maps.Set(cell, m)
+		s.changes.Maps.Set(field, m)
 	}
 	if value == nil {
 		m.Delete(key)

@@ -156,21 +156,21 @@ func Build(db *pebble.DB, limit int, rules Rules) (isBuilt bool, _ error) {
 	b := db.NewBatch()
 	defer func() { _ = b.Close() }()
 	err := write(db, b, rules, func(s saved, h *head, d difference) error {
-		cells, err := s.Scan(ledger.EndedMaps[0], h.builtBelow, "", limit)
+		fields, err := s.Scan(ledger.EndedMaps[0], h.builtBelow, "", limit)
 		var pacer pace.Pacer
 		var scanned overlay.Map // spares each run a look-up
 		reader := changed{s, unsaved{ledger.EndedMaps[0]: {&scanned}}}
-		for i := 0; i < len(cells) && err == nil; i++ {
+		for i := 0; i < len(fields) && err == nil; i++ {
 			var c change
 			pacer.Step()
-			scanned.Set(cells[i].Entry, cells[i].Value)
-			if c.after, err = rules.runIn(reader, cells[i].Entry, h); ledger.IsUnreadable(err) { // Save drops the index when that run goes
+			scanned.Set(fields[i].Entry, fields[i].Value)
+			if c.after, err = rules.runIn(reader, fields[i].Entry, h); ledger.IsUnreadable(err) { // Save drops the index when that run goes
 				err = nil
 			}
 			d.note(c)
-			h.builtBelow = cells[i].Entry + "\x00"
+			h.builtBelow = fields[i].Entry + "\x00"
 		}
-		if isBuilt = len(cells) < limit; isBuilt {
+		if isBuilt = len(fields) < limit; isBuilt {
 			h.builtBelow = everything
 		}
 		return err

@@ -58,11 +58,11 @@ func (s *Store) MapNames(names []string, a engine.Actor) (_ []string, err error)
 	}
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for ok := it.First(); ok; {
-		k, whole := keys.CutCell(it.Key()[len(actor):])
+		k, whole := keys.CutField(it.Key()[len(actor):])
 		if !whole {
 			return nil, ReadFailed(record.ErrBad)
 		}
-		names = append(names, k.Cell)
+		names = append(names, k.Field)
 		k.Entry = ""
 		ok = it.SeekGE(keys.After(keys.AppendPrefix(slices.Clip(actor), &k)))
 	}

@@ -12,7 +12,7 @@ const (
 	cacheSteps      = 64          // the cache grows and shrinks by this share of its size
 	firstSteps      = 8           // are in use at first, and at least
 	leastCacheBytes = 256 << 10   // are in use whatever the steps
-	growth          = 4           // is the number of bytes by which the cache grows for a byte that is read again, so that a new keeper soon has its room
+	growth          = 4           // is the number of bytes by which the cache grows for a byte that is read again, so that a new leader soon has its room
 	shrinkEvery     = time.Minute // the cache then gives up a step
 	// bytesPerTrace sizes the table of the blocks that were read. The table remembers twice as many blocks of 4 KiB as the cache can hold.
 	bytesPerTrace, mostTraces = 2 << 10, 1 << 20

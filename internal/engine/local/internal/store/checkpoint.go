@@ -44,7 +44,7 @@ func RecordsOf(db pebble.Reader) (marker, newest engine.Position, err error) {
 
 // SaveChanges puts the changes of an actor into a batch.
 func SaveChanges(b *Batch, a engine.Actor, c *flow.Changes) error {
-	base := keys.AppendActor(make([]byte, 0, 128), a) // the keys of its cells are written behind it, one after the other
+	base := keys.AppendActor(make([]byte, 0, 128), a) // the keys of its durable fields are written behind it, one after the other
 	if c.Wiped {
 		if err := b.deleteRange(base, keys.After(base)); err != nil {
 			return err
@@ -53,8 +53,8 @@ func SaveChanges(b *Batch, a engine.Actor, c *flow.Changes) error {
 	if err := savePart(b, keys.AppendPrefix(base, &engine.Key{}), &c.Flat); err != nil {
 		return err
 	}
-	for cell, m := range c.Maps.From("") {
-		if err := savePart(b, keys.AppendPrefix(base, &engine.Key{Cell: cell, InMap: true}), m); err != nil {
+	for field, m := range c.Maps.From("") {
+		if err := savePart(b, keys.AppendPrefix(base, &engine.Key{Field: field, InMap: true}), m); err != nil {
 			return err
 		}
 	}
@@ -64,14 +64,14 @@ func SaveChanges(b *Batch, a engine.Actor, c *flow.Changes) error {
 // PutBytes estimates the bytes that SaveChanges adds to a batch for the values that are written.
 func PutBytes(a engine.Actor, c *flow.Changes) (n int) {
 	const perEntry = 12 // the kind, the lengths, and the separators in the key
-	add := func(cell string, m *overlay.Map) {
+	add := func(field string, m *overlay.Map) {
 		for name, value := range m.Puts("") {
-			n += len(a.Type) + len(a.ID) + len(cell) + len(name) + len(value) + perEntry
+			n += len(a.Type) + len(a.ID) + len(field) + len(name) + len(value) + perEntry
 		}
 	}
 	add("", &c.Flat)
-	for cell, m := range c.Maps.From("") {
-		add(cell, m)
+	for field, m := range c.Maps.From("") {
+		add(field, m)
 	}
 	return n
 }

@@ -40,8 +40,8 @@ func NewCopier(snap *pebble.Snapshot) *Copier {
 	c := &Copier{snap: snap, Lapses: map[engine.ID]time.Time{}}
 	for _, o := range ledger.TimeOrders {
 		order := &runOrder{TimeOrder: o, index: PrefixOf(o.Index)}
-		for _, cell := range o.Maps {
-			order.prefixes = append(order.prefixes, PrefixOf(cell))
+		for _, field := range o.Maps {
+			order.prefixes = append(order.prefixes, PrefixOf(field))
 		}
 		c.orders = append(c.orders, order)
 	}
@@ -118,7 +118,7 @@ func (c *Copier) read(o *runOrder, run *listedRun) (err error) {
 	}
 	defer func() { err = errors.Join(err, ReadFailed(it.Close())) }()
 	for i, prefix := range o.prefixes {
-		key, hasSeveral := append(prefix, run.Key...), o.Maps[i] == ledger.PartsMap.Cell
+		key, hasSeveral := append(prefix, run.Key...), o.Maps[i] == ledger.PartsMap.Field
 		var ok bool
 		if !hasSeveral {
 			ok = it.SeekPrefixGE(key)
@@ -213,7 +213,7 @@ func (c *Copier) hasListed(it *pebble.Iterator, o *runOrder, inMap int, run []by
 	if !it.SeekPrefixGE(append(o.prefixes[0], run...)) {
 		return false, ReadFailed(it.Error())
 	}
-	if o.Maps[inMap] == ledger.PartsMap.Cell {
+	if o.Maps[inMap] == ledger.PartsMap.Field {
 		if _, isSplit := ledger.SeriesOf(it.Value()); !isSplit { // the parts are those of an earlier series
 			return false, nil
 		}

@@ -16,7 +16,7 @@ import (
 // Ids are used again, lapses are outdated or missing, and parts outlast their rows. Few ids share all counts of the Copier.
 func TestCopierListsEachEntryOnce(t *testing.T) {
 	s, r, changes := openLogged(t), rand.New(rand.NewPCG(3, 4)), map[string][]byte{}
-	set := func(cell, key string, value []byte) { changes[string(PrefixOf(cell))+key] = value }
+	set := func(field, key string, value []byte) { changes[string(PrefixOf(field))+key] = value }
 	l, stored := ledger.New(set, set, func() {}), map[engine.ID]engine.Cursor{}
 	for round := range 40 {
 		for n := range 20 {

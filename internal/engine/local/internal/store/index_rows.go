@@ -21,7 +21,7 @@ import (
 // The rows of indexes in the store. A number is that of an index, and a key is a ScalarKey.
 //
 //	'x'                     -> indexHead, as JSON
-//	'x' number 'a' id       -> the values of the actor's indexed cells
+//	'x' number 'a' id       -> the values of the actor's indexed durable fields
 //	'x' number 'c' key      -> the number of actors (uvarint), and the value
 //	'x' number 'e' key id   -> the value
 const (

@@ -27,7 +27,7 @@ func openGuarded(files vfs.FS, inject func(errorfs.Op) error) (*Store, error) {
 	})
 }
 
-// A disk fails, or a keeper loses its shelf, at each write of an opening. The opening returns, and loses nothing.
+// A disk fails, or a leader loses its shelf, at each write of an opening. The opening returns, and loses nothing.
 func TestOpenReturnsWhenWritesFail(t *testing.T) {
 	for allowed, failed := int64(0), true; failed; allowed++ {
 		files := vfs.NewMem()

@@ -30,8 +30,8 @@ type Unsaved struct {
 func (u *Unsaved) Add(a engine.Actor, c *flow.Changes, most int) {
 	base := keys.Actor(a)
 	u.addPart(keys.AppendPrefix(slices.Clip(base), &engine.Key{}), &c.Flat, most)
-	for cell, m := range c.Maps.From("") {
-		u.addPart(keys.AppendPrefix(slices.Clip(base), &engine.Key{Cell: cell, InMap: true}), m, most)
+	for field, m := range c.Maps.From("") {
+		u.addPart(keys.AppendPrefix(slices.Clip(base), &engine.Key{Field: field, InMap: true}), m, most)
 	}
 }
 

@@ -29,21 +29,21 @@ type loggedMap struct {
 	tag    byte   // follows keys.Values
 	prefix []byte // of the keys of its entries
 	from   int    // is the size of the smallest value in the log
-	cell   string
+	field  string
 }
 
-func newLoggedMap(tag byte, cell string, from int) loggedMap {
-	return loggedMap{tag, PrefixOf(cell), from, cell}
+func newLoggedMap(tag byte, field string, from int) loggedMap {
+	return loggedMap{tag, PrefixOf(field), from, field}
 }
 
 // PrefixOf returns the beginning of the keys of a map of the ledger.
-func PrefixOf(cell string) []byte {
-	return slices.Clip(keys.AppendPrefix(keys.Actor(ledger.Actor), &engine.Key{Cell: cell, InMap: true}))
+func PrefixOf(field string) []byte {
+	return slices.Clip(keys.AppendPrefix(keys.Actor(ledger.Actor), &engine.Key{Field: field, InMap: true}))
 }
 
 // headOf returns the head of a value of the map, or nil.
 func (m *loggedMap) headOf(value []byte) []byte {
-	if m.cell != ledger.EndedMaps[0] {
+	if m.field != ledger.EndedMaps[0] {
 		return nil
 	}
 	return ledger.HeadOfEndedRun(value)
@@ -52,13 +52,13 @@ func (m *loggedMap) headOf(value []byte) []byte {
 // entryOf returns the entry of the ledger for a key of the value log.
 func entryOf(logKey []byte) engine.Key {
 	m := loggedMaps[slices.IndexFunc(loggedMaps, func(m loggedMap) bool { return m.tag == logKey[1] })]
-	return engine.Key{Cell: m.cell, Entry: string(logKey[2+8:]), InMap: true}
+	return engine.Key{Field: m.field, Entry: string(logKey[2+8:]), InMap: true}
 }
 
 // A value in the log costs each reader one more look-up. The steps of an ended run are seldom read, while its result is often read,
 // and each wake of a run reads all parts.
 var loggedMaps = []loggedMap{
-	newLoggedMap('p', ledger.PartsMap.Cell, 16<<10),
+	newLoggedMap('p', ledger.PartsMap.Field, 16<<10),
 	newLoggedMap('r', ledger.EndedMaps[0], 16<<10),
 	newLoggedMap('s', ledger.EndedMaps[1], 1<<10),
 }

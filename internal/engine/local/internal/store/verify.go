@@ -113,7 +113,7 @@ func VerifyDirectory(ctx context.Context, dir string) (bytes int64, _ error) {
 	})
 }
 
-// VerifyShelf checks the store on a shelf. A keeper may run meanwhile. If ctx ends, the error is its cause.
+// VerifyShelf checks the store on a shelf. A leader may run meanwhile. If ctx ends, the error is its cause.
 func VerifyShelf(ctx context.Context, s shelf.Shelf) error {
 	const dir = "/state"
 	_, err := verify(ctx, func() (listing, error) {

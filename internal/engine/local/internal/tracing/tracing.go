@@ -222,7 +222,7 @@ func (x *traced) writes(b []byte) error {
 	if err := w.Decode(b, &x.f.Names); err != nil {
 		return err
 	}
-	e := trace.Event{Kind: trace.Write, Actor: w.Actor.Traced(), Cells: engine.TraceWrites(w.Writes)}
+	e := trace.Event{Kind: trace.Write, Actor: w.Actor.Traced(), Fields: engine.TraceWrites(w.Writes)}
 	if !w.By.IsZero() {
 		by := x.about("", w.By)
 		e.Actor, e.By = by.Actor, by.Attempt

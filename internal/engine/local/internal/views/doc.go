@@ -9,7 +9,7 @@
 //   - Requests that have just ended are in the journal and its index of outcomes, which [Source] and [Ended] read.
 //   - Older requests are in [History], which holds excerpts of the deleted parts of the journal.
 //
-// An excerpt keeps the ops about invocations at their positions, without the values of cells. So the code that reads the
+// An excerpt keeps the ops about invocations at their positions, without the values of durable fields. So the code that reads the
 // journal reads the history too. Both are divided into blocks, each with a filter of the ids and names in it, so that
 // the story of one order reads a few blocks and not the whole week.
 //

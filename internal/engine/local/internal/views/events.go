@@ -20,10 +20,10 @@ type Teller struct {
 	v        *Views
 	filter   *engine.EventFilter
 	names    record.Names
-	sessions map[uint64]string                   // names of components
+	sessions map[uint64]string                   // names of workers
 	places   map[engine.ID]place                 // the present steps of the invocations read
 	wants    func(protowire.Number, []byte) bool // selects the ops to decode; nil: all
-	values   map[cellOf][]byte                   // the last ones read, if the filter asks for values
+	values   map[fieldOf][]byte                  // the last ones read, if the filter asks for values
 	size     int                                 // counts the bytes that were put into values
 
 	at  engine.Position
@@ -31,14 +31,14 @@ type Teller struct {
 	out []engine.Event
 }
 
-// cellOf names a value of the state.
-type cellOf struct {
+// fieldOf names a value of the state.
+type fieldOf struct {
 	actor engine.Actor
 	key   engine.Key
 }
 
 func makeTeller(v *Views, f *engine.EventFilter) Teller {
-	return Teller{v: v, filter: f, sessions: map[uint64]string{}, places: map[engine.ID]place{}, values: map[cellOf][]byte{}}
+	return Teller{v: v, filter: f, sessions: map[uint64]string{}, places: map[engine.ID]place{}, values: map[fieldOf][]byte{}}
 }
 
 // NewTeller returns a Teller for a stream of events, which knows the names of the living sessions.
@@ -275,7 +275,7 @@ func (t *Teller) changes(e *engine.Event, b []byte) error {
 		return err
 	}
 	for i, w := range x.Writes {
-		at := cellOf{e.Actor, w.Key}
+		at := fieldOf{e.Actor, w.Key}
 		c := engine.Change{Write: w, Old: t.values[at]}
 		t.size += len(w.Value) + 128
 		switch {
@@ -300,12 +300,12 @@ func (t *Teller) lost(b []byte) error {
 		return err
 	}
 	for _, s := range l.Sessions {
-		t.add(engine.Event{Kind: l.Kind(), Time: l.When, Session: s, Component: t.sessions[s]})
+		t.add(engine.Event{Kind: l.Kind(), Time: l.When, Session: s, Worker: t.sessions[s]})
 		delete(t.sessions, s)
 	}
 	for _, c := range l.Counted {
 		e := t.about(engine.EventRetry, c.ID, 0)
-		e.Time, e.Attempt, e.Failure = l.When, c.Attempts, flow.ComponentLost
+		e.Time, e.Attempt, e.Failure = l.When, c.Attempts, flow.WorkerLost
 		t.add(e)
 	}
 	for _, id := range l.Orphans {
@@ -332,7 +332,7 @@ func (t *Teller) joined(b []byte) error {
 		return err
 	}
 	t.sessions[j.Number] = j.Name
-	t.add(engine.Event{Kind: engine.EventJoin, Session: j.Number, Component: j.Name, Types: j.Types, Version: j.Version})
+	t.add(engine.Event{Kind: engine.EventJoin, Session: j.Number, Worker: j.Name, Types: j.Types, Version: j.Version})
 	return nil
 }
 
@@ -406,18 +406,18 @@ func (t *Teller) progress(op protowire.Number, b []byte) error {
 	}
 	if op == record.OpResult {
 		switch x.Kind {
-		case record.Answered, record.TryFailed:
+		case record.Answered, record.AttemptFailed:
 		case record.TriesNow:
 			kind, x.Due = engine.EventTryNow, time.Time{}
 		case record.FailedInDoubt:
-			x.Due = time.Time{} // no try follows
+			x.Due = time.Time{} // no attempt follows
 		default:
 			return nil
 		}
 	}
 	e := t.about(kind, x.Invocation, 0)
 	e.Name, e.Time, e.Due, e.Ran = x.Name, x.When, x.Due, x.Ran
-	e.Attempt = x.Tries
+	e.Attempt = x.Attempts
 	if e.Method == "" { // it was in the store when the tail began
 		e.Actor, e.Method = x.Actor, x.Method
 	}

@@ -16,7 +16,7 @@ import (
 )
 
 // Before a file of the journal (a cycle) is deleted, its ops about invocations are copied into the history (package chronicle),
-// without the values of cells and the long results of actions. The ops keep their positions, so the same code reads the journal and the history (records.go). The history
+// without the values of durable fields and the long results of actions. The ops keep their positions, so the same code reads the journal and the history (records.go). The history
 // has ops, and not one row for each invocation, since a row would show only the last step. Only operators read the history.
 
 // Each block of the history has a filter of keys, so that a search skips most blocks. A block has the key of each id in its ops.
@@ -84,7 +84,7 @@ func (x *excerpt) record(at queue.Index, b []byte) error {
 		x.pace.Step()
 		switch {
 		case d.Field == record.OpWrites:
-			x.cellNames(d.Body)
+			x.fieldNames(d.Body)
 			continue
 		case d.Field == record.OpLost:
 			d.Err = x.lost(d.Body)
@@ -116,8 +116,8 @@ func aboutInvocation(op protowire.Number) bool {
 	return record.IsProgress(op)
 }
 
-// cellNames keeps the names of the cells that a step has written.
-func (x *excerpt) cellNames(op []byte) {
+// fieldNames keeps the names of the durable fields that a step has written.
+func (x *excerpt) fieldNames(op []byte) {
 	by, w := idIn(op, 1), &x.kept
 	if by.IsZero() {
 		return

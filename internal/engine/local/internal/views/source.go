@@ -78,7 +78,7 @@ type Unended interface {
 	IndexEndedRuns() error
 	// KeepsRuns reports whether the ledger may have waiting or ended runs of a type, or of any type if that is empty.
 	KeepsRuns(typ string) (bool, error)
-	// Workflows returns the workflows that components host, in no order.
+	// Workflows returns the workflows that workers host, in no order.
 	Workflows() []string
 	// TakeCensus fills an empty census.
 	TakeCensus(c *report.Census)

@@ -30,7 +30,7 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 	if !in.Request.IsRun() {
 		return nil, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("it is not a run of a workflow: `pawl invocations history` shows what a method did")}
 	}
-	if run == nil && in.Status != engine.StatusDone { // the history also has the failed tries
+	if run == nil && in.Status != engine.StatusDone { // the history also has the failed attempts
 		run, err = v.src.EndedRow(id)
 	}
 	if run == nil && err == nil {

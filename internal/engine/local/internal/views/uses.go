@@ -18,9 +18,9 @@ type Data interface {
 	EachStored(ctx context.Context, visit func(row []byte) error) error
 	EachReminder(typ string, visit func(*engine.Reminder)) error
 	ActorsFrom(typ, from string, limit int) (ids []string, _ error)
-	Cells(engine.Actor) ([]engine.Cell, error)
+	Fields(engine.Actor) ([]engine.Field, error)
 	MapNames(engine.Actor) ([]string, error)
-	Entries(a engine.Actor, name, from string, limit int) ([]engine.Cell, error)
+	Entries(a engine.Actor, name, from string, limit int) ([]engine.Field, error)
 }
 
 // survey finds the names of one actor type in all recorded data, while the engine continues.
@@ -30,7 +30,7 @@ type survey struct {
 	typ  string // "": it finds the types that invocations and their undos name
 }
 
-// Uses returns the methods, cells and maps of a type that the data need.
+// Uses returns the methods, durable fields and maps of a type that the data need.
 func Uses(ctx context.Context, data Data, typ string) ([]*report.Use, error) {
 	s := &survey{data: data, typ: typ}
 	data.EachInMemory(s.invocation)
@@ -102,13 +102,13 @@ func (s *survey) state(ctx context.Context) error {
 }
 
 func (s *survey) actor(ctx context.Context, a engine.Actor) error {
-	cells, err := s.data.Cells(a)
+	fields, err := s.data.Fields(a)
 	if err != nil {
 		return err
 	}
 	where := "the state of " + a.String()
-	for _, c := range cells {
-		s.Add(report.UseCell, c.Cell, where, c.Value)
+	for _, c := range fields {
+		s.Add(report.UseField, c.Field, where, c.Value)
 	}
 	names, err := s.data.MapNames(a)
 	for _, name := range names {
@@ -123,12 +123,12 @@ func (s *survey) actor(ctx context.Context, a engine.Actor) error {
 func (s *survey) entries(ctx context.Context, a engine.Actor, name string) error {
 	const page = 32
 	for from := ""; ; {
-		cells, err := s.data.Entries(a, name, from, page)
-		for _, c := range cells {
+		fields, err := s.data.Entries(a, name, from, page)
+		for _, c := range fields {
 			s.Add(report.UseMap, name, fmt.Sprintf("the entry %q of %v", c.Entry, a), c.Value)
 			from = c.Entry + "\x00"
 		}
-		if err = cmp.Or(err, ctx.Err()); err != nil || len(cells) < page {
+		if err = cmp.Or(err, ctx.Err()); err != nil || len(fields) < page {
 			return err
 		}
 	}

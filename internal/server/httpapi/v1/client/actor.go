@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
-func cellPath(a engine.Actor, key, entry string) string {
+func fieldPath(a engine.Actor, key, entry string) string {
 	path := v1.ActorPath(a) + "/state/" + v1.Segment(key)
 	if entry != "" {
 		path += "/" + v1.Segment(entry)
@@ -18,15 +18,15 @@ func cellPath(a engine.Actor, key, entry string) string {
 	return path
 }
 
-// SetCell sets a cell, or the entry of a map if entry is not empty, to JSON.
-func (c *Client) SetCell(ctx context.Context, a engine.Actor, key, entry string, value []byte) error {
-	_, _, err := c.do(ctx, http.MethodPut, cellPath(a, key, entry), nil, nil, value)
+// SetField sets a durable field, or the entry of a map if entry is not empty, to JSON.
+func (c *Client) SetField(ctx context.Context, a engine.Actor, key, entry string, value []byte) error {
+	_, _, err := c.do(ctx, http.MethodPut, fieldPath(a, key, entry), nil, nil, value)
 	return err
 }
 
-// DropCell removes a cell, all of a map, or one entry of it.
-func (c *Client) DropCell(ctx context.Context, a engine.Actor, key, entry string) error {
-	_, _, err := c.do(ctx, http.MethodDelete, cellPath(a, key, entry), nil, nil, nil)
+// DropField removes a durable field, all of a map, or one entry of it.
+func (c *Client) DropField(ctx context.Context, a engine.Actor, key, entry string) error {
+	_, _, err := c.do(ctx, http.MethodDelete, fieldPath(a, key, entry), nil, nil, nil)
 	return err
 }
 

@@ -122,7 +122,7 @@ func (c *Client) over(dial func(context.Context) (net.Conn, error)) {
 }
 
 // overTCP speaks to the port that the engine names. One named by pawl:// speaks
-// TLS if the name says something of it, as for a component that joins.
+// TLS if the name says something of it, as for a worker that joins.
 func (c *Client) overTCP(name string) error {
 	u, err := engine.ParseURL(name)
 	if err != nil {
@@ -132,9 +132,9 @@ func (c *Client) overTCP(name string) error {
 	if err != nil {
 		return err
 	}
-	component := u.Scheme == "pawl"
-	if component {
-		if err := c.asComponent(u, q); err != nil {
+	worker := u.Scheme == "pawl"
+	if worker {
+		if err := c.asWorker(u, q); err != nil {
 			return err
 		}
 	}
@@ -143,7 +143,7 @@ func (c *Client) overTCP(name string) error {
 		return err
 	}
 	for u.Host = range strings.SplitSeq(u.Host, ",") {
-		if component && u.Port() == "" {
+		if worker && u.Port() == "" {
 			u.Host = net.JoinHostPort(u.Hostname(), standardPort)
 		}
 		c.bases = append(c.bases, u.Scheme+"://"+u.Host+strings.TrimSuffix(u.EscapedPath(), "/"))
@@ -153,15 +153,15 @@ func (c *Client) overTCP(name string) error {
 	return nil
 }
 
-// asComponent turns the URL of a component's engine into that of its /v1.
-func (c *Client) asComponent(u *url.URL, q url.Values) error {
+// asWorker turns the URL of a worker's engine into that of its /v1.
+func (c *Client) asWorker(u *url.URL, q url.Values) error {
 	if file := q.Get("token_file"); file != "" {
 		if err := c.Token.Read(file); err != nil {
 			return fmt.Errorf("parameter token_file: %w", err)
 		}
 	}
 	q.Del("token_file")
-	q.Del("rejoin") // only components use it
+	q.Del("rejoin") // only workers use it
 	u.Scheme = "http"
 	if len(q) > 0 {
 		u.Scheme = "https"

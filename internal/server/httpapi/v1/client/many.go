@@ -41,9 +41,9 @@ func posted[T any](ctx context.Context, c *Client, path string, in any) (out T, 
 	return out, decode(b, &out)
 }
 
-// Drain tells a component to finish its running attempts, to give the rest back and to end.
-// Grace limits the time for these attempts; 0 means the component's own setting.
-func (c *Client) Drain(ctx context.Context, component string, grace time.Duration) error {
+// Drain tells a worker to finish its running attempts, to give the rest back and to end.
+// Grace limits the time for these attempts; 0 means the worker's own setting.
+func (c *Client) Drain(ctx context.Context, worker string, grace time.Duration) error {
 	var in v1.Drain
 	if grace > 0 {
 		in.Grace = grace.String()
@@ -52,7 +52,7 @@ func (c *Client) Drain(ctx context.Context, component string, grace time.Duratio
 	if err != nil {
 		return fmt.Errorf("encode drain: %w", err)
 	}
-	_, _, err = c.do(ctx, http.MethodPost, "/v1/components/"+v1.Segment(component)+"/drain", nil, nil, b)
+	_, _, err = c.do(ctx, http.MethodPost, "/v1/components/"+v1.Segment(worker)+"/drain", nil, nil, b)
 	return err
 }
 

@@ -123,7 +123,7 @@ func (c *Client) Resume(ctx context.Context, id string, in v1.Resume) (Act, erro
 	return c.act(ctx, id, "resume", in)
 }
 
-// TryNow begins the next attempt or try of a retrying invocation, after it has cleared the saved progress of some actions.
+// TryNow begins the next attempt of a retrying invocation, after it has cleared the saved progress of some actions.
 func (c *Client) TryNow(ctx context.Context, id string, clearProgress ...string) (Act, error) {
 	return c.act(ctx, id, "retry", v1.Retry{ClearProgress: clearProgress})
 }
@@ -165,16 +165,16 @@ func (c *Client) Unpause(ctx context.Context, a engine.Actor) error {
 	return err
 }
 
-// State lists the cells of an actor.
-func (c *Client) State(ctx context.Context, a engine.Actor) ([]v1.Cell, error) {
-	var p v1.Page[v1.Cell]
+// State lists the durable fields of an actor.
+func (c *Client) State(ctx context.Context, a engine.Actor) ([]v1.Field, error) {
+	var p v1.Page[v1.Field]
 	err := c.get(ctx, v1.ActorPath(a)+"/state", nil, &p)
 	return p.Items, err
 }
 
-// Cell returns the value of a cell, or of the entry of a map if entry is not
-// empty. For a map it returns the JSON of a v1.Cell with its entries.
-func (c *Client) Cell(ctx context.Context, a engine.Actor, key, entry string) ([]byte, error) {
+// Field returns the value of a durable field, or of the entry of a map if entry is not
+// empty. For a map it returns the JSON of a v1.Field with its entries.
+func (c *Client) Field(ctx context.Context, a engine.Actor, key, entry string) ([]byte, error) {
 	path := v1.ActorPath(a) + "/state/" + v1.Segment(key)
 	if entry != "" {
 		path += "/" + v1.Segment(entry)
@@ -183,9 +183,9 @@ func (c *Client) Cell(ctx context.Context, a engine.Actor, key, entry string) ([
 	return b, err
 }
 
-// Components lists the members, with the counts of the engine.
-func (c *Client) Components(ctx context.Context) (v1.Components, error) {
-	var out v1.Components
+// Workers lists the members, with the counts of the engine.
+func (c *Client) Workers(ctx context.Context) (v1.Workers, error) {
+	var out v1.Workers
 	err := c.get(ctx, "/v1/components", nil, &out)
 	return out, err
 }
@@ -193,7 +193,7 @@ func (c *Client) Components(ctx context.Context) (v1.Components, error) {
 // Types lists the actor types that are hosted, stored or waited for.
 func (c *Client) Types(ctx context.Context) ([]v1.Type, error) {
 	var p v1.Page[v1.Type]
-	// Commands check a name first, and must not wait for another shard. Only a type that no component hosts may be missing.
+	// Commands check a name first, and must not wait for another shard. Only a type that no worker hosts may be missing.
 	_, b, err := c.do(ctx, http.MethodGet, "/v1/types", nil, http.Header{v1.HeaderPartial: {"true"}}, nil)
 	if err == nil {
 		err = decode(b, &p)
@@ -251,7 +251,7 @@ func (c *Client) FindActors(ctx context.Context, parameters map[string]string, m
 	return pages[v1.Actor](ctx, c, "/v1/actors", valuesOf(parameters), most, pageSize)
 }
 
-// CountActors counts the actors of a type for at most most values of an indexed cell; 0: all.
+// CountActors counts the actors of a type for at most most values of an indexed durable field; 0: all.
 func (c *Client) CountActors(ctx context.Context, typ, by string, most int) iter.Seq2[v1.Tally, error] {
 	return pages[v1.Tally](ctx, c, "/v1/actors:count", url.Values{"type": {typ}, "by": {by}}, most, pageSize)
 }

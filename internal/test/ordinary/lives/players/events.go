@@ -65,7 +65,7 @@ func gather(ctx context.Context, s lives.Step) error {
 	return events.Reply(ctx, lives.Passed)
 }
 
-// sendPaged is the code of the action of a step. It begins with the pages that no earlier try has committed.
+// sendPaged is the code of the action of a step. It begins with the pages that no earlier attempt has committed.
 func sendPaged(ctx context.Context, s lives.Step) (string, error) {
 	page, err := pawl.SavedProgress[int](ctx)
 	for ; s.Paged && page < s.Order.Sum && err == nil; page++ {

@@ -115,7 +115,7 @@ func (p *play) step(ctx context.Context, s lives.Step) (err error) {
 	return err
 }
 
-// isInDoubt is true for a refusal that follows saved progress or a try without an answer, which is no errRefused.
+// isInDoubt is true for a refusal that follows saved progress or an attempt without an answer, which is no errRefused.
 func isInDoubt(err error) bool {
 	return errors.Is(err, pawl.ErrOutcomeUnknown) && !errors.Is(err, pawl.ErrCanceled)
 }

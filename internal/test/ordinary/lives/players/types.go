@@ -37,11 +37,11 @@ func (narrowerPrice) sum() int  { return 0 }
 // learn does a step Deposit or Quote, and returns the sum.
 func learn(ctx context.Context, s lives.Step) (int, error) {
 	switch s.Form {
-	case lives.MemberRenamed:
+	case lives.FieldRenamed:
 		return learnAs(ctx, s, renamedPrice{Amount: lives.Price})
-	case lives.MemberAdded:
+	case lives.FieldAdded:
 		return learnAs(ctx, s, widerPrice{price: price{Cents: lives.Price}, Currency: "EUR"})
-	case lives.MemberDropped:
+	case lives.FieldDropped:
 		return learnAs(ctx, s, narrowerPrice{})
 	}
 	return learnAs(ctx, s, price{Cents: lives.Price})
@@ -85,7 +85,7 @@ func refundOf[T goods](id string) pawl.UndoFunc[T, pawl.None] {
 }
 
 func sell(ctx context.Context, s lives.Step) error {
-	if s.Form == lives.MemberAdded {
+	if s.Form == lives.FieldAdded {
 		return sellAs(ctx, s, discountedSale{sale{s.Order}, s.Order.Sum - lives.Price})
 	}
 	return sellAs(ctx, s, sale{s.Order})
@@ -103,7 +103,7 @@ func sellAs[T goods](ctx context.Context, s lives.Step, in T) error {
 func registerRefunds(app *pawl.App, programs map[string]lives.Code) {
 	for id, code := range programs {
 		switch s, sells := code.Find(func(s lives.Step) bool { return s.Verb == lives.Sell }); {
-		case sells && s.Form == lives.MemberAdded:
+		case sells && s.Form == lives.FieldAdded:
 			registerRefund[discountedSale](app, id)
 		case sells:
 			registerRefund[sale](app, id)

@@ -47,7 +47,7 @@ function Line({ of: s, x, depth, look = '', name, remark, ...rest }) {
         <${Status} of=${s.status}><span class="unseen">${s.status}</span><//> <span class="medium step-name">${name}</span> <span class="third">${s.kind}</span>
       </span>
       <span class="remark second">${remark}</span>
-      <span class="right second">${s.tries > 1 && html`<span class="amber">${s.tries} tries </span>`}${took > 0 && duration(took)}</span>
+      <span class="right second">${s.tries > 1 && html`<span class="amber">${s.tries} attempts </span>`}${took > 0 && duration(took)}</span>
       <span class="span-of-step">${s.began && html`<i data-kind=${s.kind} data-status=${s.status} style=${{ left: x(time(s.began)) + '%', width: x(endOf(s)) - x(time(s.began)) + '%' }} />`}</span>
     <//>`
 }
