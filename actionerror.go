@@ -5,6 +5,7 @@ import (
 	"errors"
 	"reflect"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/internal/codec/errcodec"
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
@@ -47,8 +48,11 @@ func (a *action) failureOf(err error) *engine.Failure {
 	return f
 }
 
-// errorTypeName leaves the path of the package out, which changes with the major version of a library.
-func errorTypeName(t reflect.Type) string { return t.String() }
+// errorTypeName leaves the path of the package out, which changes with the major version of a library. Records name Pawl's
+// own types engine.Error and engine.Code.
+func errorTypeName(t reflect.Type) string {
+	return strings.Replace(t.String(), "pawltype.", "engine.", 1)
+}
 
 func (e *AppError) returned() (list []returnedError) {
 	if e.Code == "" && e.Message == returnedErrors {

@@ -6,22 +6,23 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/view"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // Status is the state of an invocation.
-type Status = engine.Status
+type Status = pawltype.Status
 
 // The values of Status.
 const (
-	StatusScheduled = engine.StatusScheduled // a delayed request that is not due yet
-	StatusQueued    = engine.StatusQueued    // it waits for its turn
-	StatusRunning   = engine.StatusRunning   // its method runs
-	StatusWaiting   = engine.StatusWaiting   // it waits for a call or an event, or is a workflow that waits on disk
-	StatusRetrying  = engine.StatusRetrying  // an attempt has failed; the next one is due, or runs
-	StatusParked    = engine.StatusParked    // paused until a fix or an operator's command; Why has the cause
-	StatusFailed    = engine.StatusFailed    // ended with an error, which its caller has received
-	StatusDone      = engine.StatusDone      // ended with a value
-	StatusCanceled  = engine.StatusCanceled  // canceled by code, by an operator, or because its caller failed
+	StatusScheduled = pawltype.StatusScheduled // a delayed request that is not due yet
+	StatusQueued    = pawltype.StatusQueued    // it waits for its turn
+	StatusRunning   = pawltype.StatusRunning   // its method runs
+	StatusWaiting   = pawltype.StatusWaiting   // it waits for a call or an event, or is a workflow that waits on disk
+	StatusRetrying  = pawltype.StatusRetrying  // an attempt has failed; the next one is due, or runs
+	StatusParked    = pawltype.StatusParked    // paused until a fix or an operator's command; Why has the cause
+	StatusFailed    = pawltype.StatusFailed    // ended with an error, which its caller has received
+	StatusDone      = pawltype.StatusDone      // ended with a value
+	StatusCanceled  = pawltype.StatusCanceled  // canceled by code, by an operator, or because its caller failed
 )
 
 // Invocation describes a run of a workflow or a request to an actor, with its current or last step. The HTTP API and
@@ -102,7 +103,7 @@ type Invocation struct {
 
 // Part is an event or a child that an invocation waits for. It has the Name, and for a child the id of its invocation
 // in the field Delegate.
-type Part = view.Part
+type Part = pawltype.Part
 
 func invocationOf(info *engine.Info) Invocation {
 	inv := Invocation(view.Of(info))

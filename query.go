@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/view"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // Query filters a list of invocations or runs. An empty field matches everything. A query with ID, Since or Until also
@@ -31,12 +32,12 @@ type Query struct {
 }
 
 // TimeOf names a time of an invocation, for [Query.By].
-type TimeOf = engine.TimeOf
+type TimeOf = pawltype.TimeOf
 
 // The values of TimeOf.
 const (
-	ByCreated = engine.TimeOfCreation
-	ByEnded   = engine.TimeOfEnd // it selects no invocation that is open or parked
+	ByCreated = pawltype.TimeOfCreation
+	ByEnded   = pawltype.TimeOfEnd // it selects no invocation that is open or parked
 )
 
 func (q Query) forEngine(s engine.Session) (engine.Query, error) {

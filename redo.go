@@ -4,14 +4,15 @@ import (
 	"context"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // RedoPlan says what [Admin.Redo] will do with each step of a run, and with its children.
-type RedoPlan = engine.RedoPlan
+type RedoPlan = pawltype.RedoPlan
 
 // RedoChoices says, for steps without an undo or a [Declaration], whether a redo keeps or repeats them. See
 // [Admin.PlanRedoWith].
-type RedoChoices = engine.RedoChoices
+type RedoChoices = pawltype.RedoChoices
 
 // PlanRedoWith is [Admin.PlanRedo] with your choice of the steps that keep their results, and of those that run again.
 // Pass the plan to [Admin.Redo].

@@ -182,7 +182,7 @@ func withoutRunMethod(run *dispatch.Run, err error) error {
 	if !ok || run != nil || e.Method != engine.WorkflowMethod {
 		return err
 	}
-	return engine.OmitMethod(e)
+	return e.WithoutMethod()
 }
 
 // resultOf decodes an outcome into the result or the error of a method.

@@ -12,7 +12,7 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
-	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 )
 
@@ -99,7 +99,7 @@ func (c *commands) followEvents(ctx context.Context, cl *client.Client, f *clien
 			return err
 		}
 		if !away {
-			fmt.Fprintln(c.Errs, c.Paint(cli.Yellow, "pawl: ")+engine.Unprefixed(err.Error())+"; waiting for it to come back")
+			fmt.Fprintln(c.Errs, c.Paint(cli.Yellow, "pawl: ")+wording.Unprefixed(err.Error())+"; waiting for it to come back")
 			away = true
 		}
 		select {

@@ -13,7 +13,8 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/contract/wording"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/worker/live"
 )
@@ -88,7 +89,7 @@ func (c *commands) persist(cmd *cobra.Command, typ string, stream func(ctx conte
 				return err
 			}
 			if !away {
-				fmt.Fprintln(c.Errs, c.Paint(cli.Yellow, "pawl: ")+engine.Unprefixed(err.Error())+"; waiting for it to come back")
+				fmt.Fprintln(c.Errs, c.Paint(cli.Yellow, "pawl: ")+wording.Unprefixed(err.Error())+"; waiting for it to come back")
 			}
 			away = true
 			select {

@@ -95,7 +95,7 @@ type QueueConfig struct {
 	// its own in it, replica.promises above all, which is no hint.
 	Dir string
 	// Replica says which hosts copy it and when an entry counts; Self is filled in.
-	Replica core.Config
+	Replica Settings
 	// Queue are the settings of the queue. Durability must not be EveryAppend: wait
 	// with WaitDurable, or set FlushToCount. CycleBytes must be the same at all
 	// hosts.

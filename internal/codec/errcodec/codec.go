@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 )
 
 // Codec knows the error types of package pawl. They stay there, since programs and records have their names.
@@ -149,7 +150,7 @@ func (c *Codec) causeOf(f *engine.Failure) error {
 	switch {
 	case len(f.Causes) > 0:
 		causes := c.errorsOf(f.Causes)
-		first := engine.Unprefixed(causes[0].Error())
+		first := wording.Unprefixed(causes[0].Error())
 		switch {
 		case len(causes) == 1 && (f.Message == "" || f.Message == first):
 			return causes[0]

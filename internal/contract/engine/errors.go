@@ -2,64 +2,44 @@ package engine
 
 import (
 	"errors"
-	"strings"
 
-	"github.com/pawl-go/pawl/internal/contract/wording"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
-// Code is one of a closed set of errors. A Code is itself an error, so it can be used
-// as a sentinel: errors.Is(err, ErrParked). Go, /v1 and the logs use the same words.
-type Code string
+// Code and Error are those that applications see.
+type (
+	Code  = pawltype.Code
+	Error = pawltype.Error
+)
 
-// prefix begins the text of every error with a code.
-const prefix = "pawl: "
-
-// Error returns the code as a message.
-func (c Code) Error() string { return prefix + string(c) }
-
-// Unprefixed returns the text of an error without the prefix "pawl: ", also where a wrapped
-// error has it. Use it for a text that becomes part of another one.
-func Unprefixed(text string) string {
-	return strings.ReplaceAll(strings.TrimPrefix(text, prefix), ": "+prefix, ": ")
-}
-
-// explain returns "code: cause". It does not repeat a code with which the cause begins.
-func (c Code) explain(cause string) string {
-	cause = Unprefixed(cause)
-	if cause == "" || cause == string(c) {
-		return string(c)
-	}
-	return string(c) + ": " + strings.TrimPrefix(cause, string(c)+": ")
-}
-
-// The codes. Package pawl, which exports them under the same names, explains each.
+// The codes.
 const (
-	ErrNoApp          Code = "no_app"
-	ErrBadMethod      Code = "bad_method"
-	ErrNoMethod       Code = "no_method"
-	ErrNoHost         Code = "no_host"
-	ErrTooLarge       Code = "too_large"
-	ErrTooDeep        Code = "too_deep"
-	ErrOverloaded     Code = "overloaded"
-	ErrDeadlock       Code = "deadlock"
-	ErrParked         Code = "parked"
-	ErrCanceled       Code = "canceled"
-	ErrOutcomeUnknown Code = "outcome_unknown"
-	ErrUnavailable    Code = "unavailable"
-	ErrFenced         Code = "fenced"
-	ErrEnded          Code = "ended"
-	ErrNotInMethod    Code = "not_in_method"
-	ErrTailCall       Code = "tail_call"
-	ErrTailMisuse     Code = "tail_misuse"
-	ErrReadOnly       Code = "read_only"
-	ErrBadState       Code = "bad_state"
-	ErrBadPayload     Code = "bad_payload"
-	ErrNotFound       Code = "not_found"
-	ErrKeyReused      Code = "key_reused"
-	ErrExpired        Code = "expired"
-	ErrAnswered       Code = "answered"
-	ErrNoReply        Code = "no_reply"
-	ErrOtherGroup     Code = "other_group"
+	ErrNoApp          = pawltype.ErrNoApp
+	ErrBadMethod      = pawltype.ErrBadMethod
+	ErrNoMethod       = pawltype.ErrNoMethod
+	ErrNoHost         = pawltype.ErrNoHost
+	ErrTooLarge       = pawltype.ErrTooLarge
+	ErrTooDeep        = pawltype.ErrTooDeep
+	ErrOverloaded     = pawltype.ErrOverloaded
+	ErrDeadlock       = pawltype.ErrDeadlock
+	ErrParked         = pawltype.ErrParked
+	ErrCanceled       = pawltype.ErrCanceled
+	ErrOutcomeUnknown = pawltype.ErrOutcomeUnknown
+	ErrUnavailable    = pawltype.ErrUnavailable
+	ErrFenced         = pawltype.ErrFenced
+	ErrEnded          = pawltype.ErrEnded
+	ErrNotInMethod    = pawltype.ErrNotInMethod
+	ErrTailCall       = pawltype.ErrTailCall
+	ErrTailMisuse     = pawltype.ErrTailMisuse
+	ErrReadOnly       = pawltype.ErrReadOnly
+	ErrBadState       = pawltype.ErrBadState
+	ErrBadPayload     = pawltype.ErrBadPayload
+	ErrNotFound       = pawltype.ErrNotFound
+	ErrKeyReused      = pawltype.ErrKeyReused
+	ErrExpired        = pawltype.ErrExpired
+	ErrAnswered       = pawltype.ErrAnswered
+	ErrNoReply        = pawltype.ErrNoReply
+	ErrOtherGroup     = pawltype.ErrOtherGroup
 )
 
 // CodeUnusedEffect is the code of the failure of a report: see [Request.IsReport].
@@ -98,78 +78,6 @@ const CodeUnknownField = "unknown_field"
 
 // CodeMachineClock is the code of the report of a workflow whose bundled code reads the machine's clock.
 const CodeMachineClock = "machine_clock"
-
-// Retryable reports whether a method that returns an error of this code, unwrapped, is
-// run again: the error is not caused by the request itself.
-func (c Code) Retryable() bool {
-	switch c {
-	case ErrNoHost, ErrOverloaded, ErrUnavailable, ErrOutcomeUnknown:
-		return true
-	}
-	return false
-}
-
-// OutcomeUnknown reports whether the request may have had effects.
-func (c Code) OutcomeUnknown() bool { return c == ErrOutcomeUnknown || c == ErrFenced }
-
-// Error is an error with a code and its place. Fields that do not apply are empty.
-type Error struct {
-	Code       Code
-	Invocation string // the id; for ErrOutcomeUnknown the one to attach to
-	Actor      string // Type/ID
-	Method     string
-	Err        error // the detail or cause
-
-	omitsMethod bool
-}
-
-// OmitMethod returns a copy of an error whose text does not name the method.
-func OmitMethod(e *Error) *Error {
-	short := *e
-	short.omitsMethod = true
-	return &short
-}
-
-// Error returns "pawl: code: cause (Type/ID.Method, invocation ID)". The text has one prefix,
-// however many errors it wraps.
-func (e *Error) Error() string {
-	cause := ""
-	if e.Err != nil {
-		cause = e.Err.Error()
-	}
-	if name, _, found := strings.Cut(cause, wording.IsParked); found && e.isParked(name) {
-		return prefix + cause // it has the code, the place, and a command with the id
-	}
-	var place []string
-	switch {
-	case e.Actor != "" && e.Method != "" && !e.omitsMethod:
-		place = append(place, e.Actor+"."+e.Method)
-	case e.Actor != "":
-		place = append(place, e.Actor)
-	}
-	if e.Invocation != "" {
-		place = append(place, "invocation "+e.Invocation)
-	}
-	text := prefix + e.Code.explain(cause)
-	if place == nil {
-		return text
-	}
-	return text + " (" + strings.Join(place, ", ") + ")"
-}
-
-// isParked reports whether e says that the invocation with a name is parked.
-func (e *Error) isParked(name string) bool {
-	return e.Code == ErrParked && e.Actor != "" && (name == e.Actor || name == e.Actor+"."+e.Method)
-}
-
-// Unwrap returns the cause.
-func (e *Error) Unwrap() error { return e.Err }
-
-// Is makes errors.Is(err, ErrParked) work for any Error of that code.
-func (e *Error) Is(target error) bool {
-	c, ok := target.(Code)
-	return ok && c == e.Code
-}
 
 // CodeOf returns the code of the outermost Error or Code in err's tree, or "".
 func CodeOf(err error) Code {

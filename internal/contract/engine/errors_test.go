@@ -4,6 +4,8 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+
+	"github.com/pawl-go/pawl/internal/contract/wording"
 )
 
 // TestErrorTexts: a text has one prefix, no code twice, and the cause before the place.
@@ -18,7 +20,7 @@ func TestErrorTexts(t *testing.T) {
 		{FailureOf(placed).Text(), "unavailable: disk full"},
 		{FailureOf(ErrDeadlock).Text(), "deadlock"},
 		{Parked(r, FailureOf(full)).Text(), "parked: unavailable: disk full; given up: an operator can resume, answer, skip or cancel it"},
-		{Unprefixed("exec /bin/pawl: permission denied"), "exec /bin/pawl: permission denied"},
+		{wording.Unprefixed("exec /bin/pawl: permission denied"), "exec /bin/pawl: permission denied"},
 	} {
 		if c.got != c.want {
 			t.Errorf("got  %s\nwant %s", c.got, c.want)

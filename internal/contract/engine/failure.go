@@ -75,12 +75,12 @@ func FailureOf(err error) *Failure {
 		f := Fail(e.Code, "")
 		f.Invocation, f.Actor, f.Method = e.Invocation, e.Actor, e.Method
 		if e.Err != nil {
-			f.Message = Unprefixed(e.Err.Error())
+			f.Message = wording.Unprefixed(e.Err.Error())
 		}
 		return f
 	}
 	if code := CodeOf(err); code != "" {
-		return Fail(code, Unprefixed(err.Error()))
+		return Fail(code, wording.Unprefixed(err.Error()))
 	}
 	return &Failure{Message: err.Error()}
 }

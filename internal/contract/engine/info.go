@@ -1,37 +1,31 @@
 package engine
 
-import "time"
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/pawltype"
+)
 
 // Status is the state of an invocation.
-type Status string
+type Status = pawltype.Status
 
-// The statuses of an invocation: the same words in Go, on /v1 and on the command line.
+// The statuses.
 const (
-	StatusScheduled Status = "scheduled" // a delayed tell whose time has not come
-	StatusQueued    Status = "queued"    // its step has not begun
-	StatusRunning   Status = "running"   // its method runs
-	StatusWaiting   Status = "waiting"   // it has begun, and waits for the outcome of a call, an answer, a permit or the end of a sleep
-	StatusRetrying  Status = "retrying"  // an attempt has failed; the next one is due, or running
-	StatusParked    Status = "parked"    // an operator must act: it was given up, or is a tell that ended with an error
-	StatusFailed    Status = "failed"    // ended with an error, which its caller has received
-	StatusDone      Status = "done"      // ended with a value
-	StatusCanceled  Status = "canceled"  // ended by a cancel, by an operator, or because its caller has failed
+	StatusScheduled = pawltype.StatusScheduled
+	StatusQueued    = pawltype.StatusQueued
+	StatusRunning   = pawltype.StatusRunning
+	StatusWaiting   = pawltype.StatusWaiting
+	StatusRetrying  = pawltype.StatusRetrying
+	StatusParked    = pawltype.StatusParked
+	StatusFailed    = pawltype.StatusFailed
+	StatusDone      = pawltype.StatusDone
+	StatusCanceled  = pawltype.StatusCanceled
 )
 
 // Statuses holds all statuses, in the order of an invocation's life.
 var Statuses = []Status{
 	StatusScheduled, StatusQueued, StatusRunning, StatusWaiting, StatusRetrying,
 	StatusParked, StatusFailed, StatusDone, StatusCanceled,
-}
-
-// Over reports whether an invocation of this status has its final outcome.
-func (s Status) Over() bool {
-	return s == StatusDone || s == StatusFailed || s == StatusCanceled
-}
-
-// InFlow reports whether an invocation of this status continues by itself.
-func (s Status) InFlow() bool {
-	return s == StatusQueued || s == StatusRunning || s == StatusWaiting || s == StatusRetrying
 }
 
 // Info describes an invocation.

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/human"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // Query selects invocations; zero fields select all.
@@ -40,13 +41,13 @@ type Query struct {
 	Behind Cursor // those after it in the list; zero: from the newest on
 }
 
-// TimeOf names a time of an invocation. Adjacent ranges of one such time have no invocation in common.
-type TimeOf string
+// TimeOf names a time of an invocation.
+type TimeOf = pawltype.TimeOf
 
 // The times.
 const (
-	TimeOfCreation TimeOf = "created"
-	TimeOfEnd      TimeOf = "ended" // an invocation that is open or parked is in no range
+	TimeOfCreation = pawltype.TimeOfCreation
+	TimeOfEnd      = pawltype.TimeOfEnd
 )
 
 // Only restricts a query to one sort of invocations.

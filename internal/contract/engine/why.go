@@ -150,12 +150,12 @@ var exception = regexp.MustCompile(`^([\w$]+\.)*[A-Z][\w$]*[a-z][\w$]*(:|$)`)
 // Text returns the failure in a line for people: its code, if it has one, and its
 // message.
 func (f *Failure) Text() string {
-	message, _, _ := strings.Cut(Unprefixed(f.Message), "\n")
+	message, _, _ := strings.Cut(wording.Unprefixed(f.Message), "\n")
 	switch {
 	case f.Kind == FailurePanic && !exception.MatchString(message):
 		return "panic: " + message
 	case f.Code != "":
-		return Code(f.Code).explain(message)
+		return wording.Coded(f.Code, message)
 	}
 	return message
 }

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // Offer describes an unused offer. pawl.UnusedOffer has the same fields, and their comments.
@@ -24,10 +25,7 @@ func OfferOf(o *engine.Offer) Offer {
 }
 
 // Part is a question or a delegate that a step waits for.
-type Part struct {
-	Name     string `json:"name"`
-	Delegate string `json:"delegate,omitempty"` // id of its invocation; empty for a question
-}
+type Part = pawltype.Part
 
 // addProgress describes the wait of an invocation for many, and the link of a delegate to its step.
 func (out *Invocation) addProgress(in *engine.Info) {

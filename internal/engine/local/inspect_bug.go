@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/engine/bug"
 	"github.com/pawl-go/pawl/internal/sys/tripwire"
 )
@@ -49,5 +50,5 @@ func (e *Engine) examineQueries() []engine.Finding {
 	if last == nil || e.set.Now().Sub(last.at) > failedQueryFor {
 		return nil
 	}
-	return []engine.Finding{engine.Found("queries", engine.Warning, "at %s: %s", last.at.Format(time.RFC3339), engine.Unprefixed(last.err.Error()))}
+	return []engine.Finding{engine.Found("queries", engine.Warning, "at %s: %s", last.at.Format(time.RFC3339), wording.Unprefixed(last.err.Error()))}
 }

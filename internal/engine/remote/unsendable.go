@@ -5,6 +5,7 @@ import (
 	"log/slog"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/engine/bug"
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
@@ -44,7 +45,7 @@ func (a *agent) replace(value any, cause error) any {
 }
 
 func parkUndelivered(s engine.Session, d *engine.Delivery, cause error) {
-	why := "its worker cannot receive it: upgrade Pawl in all processes, and resume it: " + engine.Unprefixed(cause.Error())
+	why := "its worker cannot receive it: upgrade Pawl in all processes, and resume it: " + wording.Unprefixed(cause.Error())
 	_, _ = s.Park(engine.Attempt{ID: d.Request.ID, Step: d.Request.Step, N: d.Attempts}, engine.Fail(engine.ErrParked, why)) // else it has moved on
 }
 

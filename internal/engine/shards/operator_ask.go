@@ -10,6 +10,7 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/engine/bug"
 )
 
@@ -142,7 +143,7 @@ func ofShard(shard int, err error) error {
 	if engine.CodeOf(err) != engine.ErrUnavailable {
 		return err
 	}
-	cause := strings.TrimPrefix(engine.Unprefixed(err.Error()), string(engine.ErrUnavailable)+": ")
+	cause := strings.TrimPrefix(wording.Unprefixed(err.Error()), string(engine.ErrUnavailable)+": ")
 	return &engine.Error{Code: engine.ErrUnavailable, Err: &shardError{fmt.Sprintf("shard %d: %s", shard, cause), err}}
 }
 

@@ -128,7 +128,7 @@ func problemOf(f *engine.Failure) *Problem {
 // Refusal returns an error of Pawl for the application.
 func Refusal(err error) *Problem {
 	code := cmp.Or(engine.CodeOf(err), engine.ErrUnavailable)
-	text := strings.TrimPrefix(engine.Unprefixed(err.Error()), string(code)+": ")
+	text := strings.TrimPrefix(wording.Unprefixed(err.Error()), string(code)+": ")
 	return &Problem{
 		Code: string(code), Message: wording.Plain(text), Pawl: true,
 		Unknown: code == engine.ErrCanceled && errors.Is(err, engine.ErrOutcomeUnknown),

@@ -23,7 +23,7 @@ const module = "github.com/pawl-go/pawl"
 
 // forUsers are the packages that applications are meant to import. docs/compatibility.md names them too.
 var forUsers = []string{
-	"", "pawltest", "database", "outbox", "engine/kafka", "engine/postgres", "service",
+	"", "pawltest", "pawltype", "database", "outbox", "engine/kafka", "engine/postgres", "service",
 	"queue", "queue/disk", "queue/memfs", "queue/replica", "queue/replica/config", "queue/replica/gauges",
 	"mesh", "mesh/gauges", "mesh/gossip", "mesh/meshtest",
 }

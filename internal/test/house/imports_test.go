@@ -15,7 +15,7 @@ var groups = []group{
 	{"sys", "internal/sys queue/disk", ""},
 	{"mesh", "mesh", "sys"},
 	{"queue", "queue service internal/replica", "sys"},
-	{"contract", "internal/contract", "sys"},
+	{"contract", "internal/contract pawltype", "sys"},
 	{"codec", "internal/codec", "contract"},
 	{"rules", "internal/rules", "codec"},
 	{"report", "internal/report", "rules"},

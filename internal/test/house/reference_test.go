@@ -36,7 +36,7 @@ func TestReferencesNameFunctions(t *testing.T) {
 }
 
 func TestReferencesNameCodes(t *testing.T) {
-	for _, m := range regexp.MustCompile(`(Err\w+) +Code = "(\w+)"`).FindAllStringSubmatch(read(t, "internal/contract/engine/errors.go"), -1) {
+	for _, m := range regexp.MustCompile(`(Err\w+) +Code = "(\w+)"`).FindAllStringSubmatch(read(t, "pawltype/errors.go"), -1) {
 		if !names(read(t, "docs/reference/errors.md"), m[2]) {
 			t.Errorf("docs/reference/errors.md lacks %s", m[2])
 		}

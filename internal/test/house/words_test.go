@@ -77,9 +77,9 @@ func exportedNames(t *testing.T) []string {
 
 // Each error code is explained in errors.go, where a search for its word finds it.
 func TestCodesAreExplained(t *testing.T) {
-	codes := regexp.MustCompile(`(Err\w+) +Code = "(\w+)"`).FindAllStringSubmatch(read(t, "internal/contract/engine/errors.go"), -1)
+	codes := regexp.MustCompile(`(Err\w+) +Code = "(\w+)"`).FindAllStringSubmatch(read(t, "pawltype/errors.go"), -1)
 	if len(codes) < 20 {
-		t.Fatalf("found %d codes in internal/contract/engine/errors.go: has its form changed?", len(codes))
+		t.Fatalf("found %d codes in pawltype/errors.go: has its form changed?", len(codes))
 	}
 	for _, m := range codes {
 		if want := "// " + m[1] + " (" + m[2] + ") means that "; !strings.Contains(read(t, "errors.go"), want) {

@@ -42,7 +42,7 @@ func (a *Action) hintForAction() errmark.Hint {
 
 // parkingMistake returns the error for an action whose code has misused Pawl. No retry ends such an error, and its own text says what to change.
 func (a *Action) parkingMistake(cause *engine.Failure) *engine.Failure {
-	message, fixes, _ := strings.Cut(engine.Unprefixed(cause.Message), "\n")
+	message, fixes, _ := strings.Cut(wording.Unprefixed(cause.Message), "\n")
 	if !strings.Contains(message, strconv.Quote(a.name)) {
 		message = fmt.Sprintf("action %q cannot continue: %s", a.name, cause.Text())
 	}

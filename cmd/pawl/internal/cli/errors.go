@@ -12,7 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
-	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/sys/shell"
 	"github.com/pawl-go/pawl/queue"
@@ -60,7 +60,7 @@ func (c *CLI) Explain(err error) v1.Exit {
 	if locked, ok := errors.AsType[*queue.LockedError](err); ok {
 		err = locked // it names the directory and the process; the layers above only repeat them
 	}
-	fmt.Fprintln(c.Errs, c.Paint(Red, "pawl: ")+VisibleLines(wording.Plain(engine.Unprefixed(err.Error()))))
+	fmt.Fprintln(c.Errs, c.Paint(Red, "pawl: ")+VisibleLines(wording.Plain(wording.Unprefixed(err.Error()))))
 	if p, ok := errors.AsType[*v1.Problem](err); ok && p.Stack != "" {
 		fmt.Fprintln(c.Errs, VisibleLines(strings.TrimRight(p.Stack, "\n")))
 	}
