@@ -8,6 +8,8 @@ import (
 	"reflect"
 	"sync/atomic"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // If a commit is canceled while it waits for a synchronous replica, PostgreSQL answers with success and a warning. Only the primary has
@@ -74,15 +76,13 @@ AND current_setting('synchronous_commit') NOT IN ('off', 'local') THEN COALESCE(
 // awaitReplicas follows a commit whose driver hides notices. The position includes later commits, so the replicas get two seconds to reach it.
 func awaitReplicas(ctx context.Context, conn *sql.Conn) error {
 	var position sql.NullString
-	for pause := time.Millisecond; pause < 4*time.Second; pause *= 2 {
+	waits := backoff.Doubling{Wait: time.Millisecond, Most: 4 * time.Second}
+	for waits.Wait < waits.Most {
 		var reached bool
 		if err := conn.QueryRowContext(ctx, replicasHave, position).Scan(&position, &reached); err != nil || reached {
 			return err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
-		}
+		_ = backoff.Sleep(ctx, waits.Next()) // the next query fails if ctx has ended
 	}
 	return errUnconfirmed
 }

@@ -7,8 +7,8 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"time"
 
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 	"github.com/pawl-go/pawl/mesh/internal/roster"
 	"github.com/pawl-go/pawl/mesh/internal/wire"
@@ -153,18 +153,15 @@ func (n *Node) identity(stream int, target string) wire.Identity {
 // failures it ends the link.
 func (n *Node) redialLane(l *link, s *stream) {
 	s.users.Wait()
-	delay := n.cfg.Timing.RedialMin
+	waits := backoff.Doubling{Wait: n.cfg.Timing.RedialMin, Most: n.cfg.Timing.RedialMin << roster.Attempts}
 	var err error
 	for range roster.Attempts {
 		if err = n.redialOnce(l, s); err == nil || l.ctx.Err() != nil || l.isParting() {
 			return
 		}
-		select {
-		case <-time.After(delay):
-		case <-l.ctx.Done():
+		if backoff.Sleep(l.ctx, waits.Next()) != nil {
 			return
 		}
-		delay *= 2
 	}
 	l.fail(fmt.Errorf("lane %d: %w", s.index, err))
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -64,7 +65,7 @@ func (r *Relay) Run(ctx context.Context) {
 			r.Logger.Warn("outbox: rows wait because the relay cannot send them; it keeps retrying", "failures", failures, "error", err)
 		}
 		if moved == 0 {
-			pause(ctx, r.Every)
+			_ = backoff.Sleep(ctx, r.Every) // the loop checks ctx
 		}
 	}
 }

@@ -5,9 +5,9 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // looksPerExamination spaces the examinations, which may read the whole table.
@@ -16,7 +16,7 @@ const looksPerExamination = 20
 // watch keeps an invocation of Check pending while something is wrong. The engine reports that invocation like any
 // other that keeps failing: in its problems, metrics and alerts.
 func (r *Relay) watch(ctx context.Context) {
-	for ; ctx.Err() == nil; pause(ctx, looksPerExamination*r.Every) {
+	for looks := ctx.Err() == nil; looks; looks = backoff.Sleep(ctx, looksPerExamination*r.Every) == nil {
 		if r.failing.Load() || r.examine(ctx) != nil {
 			_, _ = pawl.Call(ctx, pawl.Actor[*mover]("watch"), (*mover).Check, pawl.None{}) // after an error, the next round calls again
 		}
@@ -70,11 +70,4 @@ func (r *Relay) examineOwners(ctx context.Context, s share) error {
 			"or delete an application that is gone from pawl_outbox_relays", s.app, s.others)
 	}
 	return err
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(d):
-	}
 }

@@ -22,6 +22,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/engine/local/memdisk"
 	"github.com/pawl-go/pawl/internal/spec/check"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/outboxfeed"
 	"github.com/pawl-go/pawl/queue"
@@ -240,7 +241,7 @@ const settleLimit = time.Hour
 // pending after an hour of virtual time, the test fails.
 func (w *World) Settle() {
 	w.Helper()
-	begun, wait := w.now(), time.Millisecond
+	begun, waits := w.now(), backoff.Doubling{Wait: time.Millisecond, Most: time.Second}
 	for {
 		w.ask(true, func() {})
 		stats, err := w.client.operator().Stats(w.client.ctx)
@@ -250,8 +251,7 @@ func (w *World) Settle() {
 		if w.now()-begun > settleLimit {
 			w.Fatalf("Settle: after %v these are still pending: %s", settleLimit, w.pendingNames())
 		}
-		time.Sleep(wait)
-		wait = min(2*wait, time.Second)
+		time.Sleep(waits.Next())
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"runtime"
 	"runtime/debug"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // A tailer waits for another process in four stages. It spins on the first word of the next entry as
@@ -50,7 +52,7 @@ func (t *Tailer) poll(ctx context.Context, try func() (bool, error)) error {
 		return err
 	}
 	var timer *time.Timer
-	pause, checked := pollFirst, began
+	waits, checked := backoff.Doubling{Wait: pollFirst, Most: pollMost}, began
 	for {
 		if ok, err := try(); ok || err != nil {
 			t.spin.learn(time.Since(began))
@@ -72,14 +74,13 @@ func (t *Tailer) poll(ctx context.Context, try func() (bool, error)) error {
 			continue
 		}
 		if timer == nil {
-			timer = time.NewTimer(pause)
+			timer = time.NewTimer(waits.Next())
 			defer timer.Stop()
 		} else {
-			timer.Reset(pause)
+			timer.Reset(waits.Next())
 		}
 		select {
 		case <-timer.C:
-			pause = min(pause*2, pollMost)
 		case <-ctx.Done():
 			return t.ended(ctx)
 		}

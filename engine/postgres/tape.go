@@ -13,6 +13,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 
 	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // table implements tape.Tape on the table pawl.log and its ring.
@@ -84,11 +85,12 @@ func (t *table) note(f tape.Frame) {
 
 // try repeats a statement while the server is away or full, and logs that once a minute.
 func (t *table) try(ctx context.Context, pool *pgxpool.Pool, statement func(context.Context) error) error {
-	for wait := t.firstWait; ; {
-		bounded, stop := t.within(ctx, wait)
+	waits := backoff.Doubling{Wait: t.firstWait, Most: t.answerWait}
+	for {
+		bounded, stop := t.within(ctx, waits.Wait)
 		err := statement(bounded)
 		if bounded.Err() != nil { // the server may only be slow
-			wait = min(2*wait, t.answerWait)
+			waits.Next()
 		}
 		stop()
 		if !passing(err) || ctx.Err() != nil || t.life.Err() != nil {

@@ -15,6 +15,7 @@ import (
 
 	"github.com/hashicorp/memberlist"
 
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/mesh"
 )
 
@@ -143,7 +144,7 @@ func (m *Members) ask(ctx context.Context, addrs []string) error {
 func (m *Members) tend(ctx context.Context, told *teller) {
 	defer close(m.ended)
 	defer told.close()
-	delay, joined := seedRetry, false
+	waits, joined := backoff.Doubling{Wait: seedRetry, Most: retellTime}, false
 	for {
 		err := m.ask(ctx, m.missing(ctx, told))
 		switch {
@@ -154,16 +155,12 @@ func (m *Members) tend(ctx context.Context, told *teller) {
 			told.log.Warn("gossip not joined yet", "err", err)
 		}
 		if joined || len(m.cfg.Seeds) == 0 {
-			delay = retellTime
+			waits.Wait = retellTime
 		}
-		wait := time.NewTimer(delay - time.Duration(rand.Int64N(int64(delay/4)))) // not all at once
-		select {
-		case <-wait.C:
-		case <-ctx.Done():
-			wait.Stop()
+		delay := waits.Next()
+		if backoff.Sleep(ctx, delay-time.Duration(rand.Int64N(int64(delay/4)))) != nil { // not all at once
 			return
 		}
-		delay = min(2*delay, retellTime)
 		told.retell()
 	}
 }

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // Writer writes acts through a session, which may be [engine.Sharded]. The zero value is ready, and safe for concurrent use.
@@ -31,7 +32,9 @@ func (w *Writer) Write(ctx context.Context, s engine.Session, a *Act) error {
 	if len(shards) == 1 {
 		return s.Operator().Write(ctx, Actor(0, 1), writes)
 	}
-	for first, patience := int(w.shard.Load()), shardPatience; ; patience *= 2 {
+	first, timeouts := int(w.shard.Load()), backoff.Doubling{Wait: shardPatience, Most: time.Hour}
+	for {
+		patience := timeouts.Next()
 		var err error
 		waits := false
 		for i := range shards {

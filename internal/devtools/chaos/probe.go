@@ -12,6 +12,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // Probe is a question to the application: a URL, written as a text, or a command, written as
@@ -73,7 +75,7 @@ func (p Probe) await(ctx context.Context) error {
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
-		if err := sleep(ctx, 20*time.Millisecond); err != nil {
+		if err := backoff.Sleep(ctx, 20*time.Millisecond); err != nil {
 			return fmt.Errorf("the application does not work: %w (works: %w)", err, last)
 		}
 	}
@@ -117,13 +119,4 @@ func request(ctx context.Context, method, url string, body []byte) ([]byte, erro
 		return nil, fmt.Errorf("%s: %s: %.2000s", url, res.Status, bytes.TrimSpace(out))
 	}
 	return out, err
-}
-
-func sleep(ctx context.Context, d time.Duration) error {
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }

@@ -5,6 +5,8 @@ import (
 	"errors"
 	"strings"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 const (
@@ -56,7 +58,7 @@ func (r *run) outage(ctx context.Context, b Blow, latest time.Duration, f *Failu
 		first = first[:1]
 	}
 	r.announce(ctx, Event{Phase: Coming, Kind: b.Kind, Nodes: b.Nodes})
-	if err := sleep(ctx, share(lead, b.lead)); err != nil {
+	if err := backoff.Sleep(ctx, share(lead, b.lead)); err != nil {
 		return err
 	}
 	detected := r.watch.begin()
@@ -67,7 +69,7 @@ func (r *run) outage(ctx context.Context, b Blow, latest time.Duration, f *Failu
 		f.Kind = One
 	}
 	if f.Kind != One && f.Kind != Stop {
-		if err := sleep(ctx, b.down); err != nil {
+		if err := backoff.Sleep(ctx, b.down); err != nil {
 			return err
 		}
 		if err := r.start(); err != nil {
@@ -114,7 +116,7 @@ func (r *run) second(ctx context.Context, b Blow, detected <-chan struct{}, late
 	}()
 	select {
 	case <-detected:
-		_ = sleep(outage, share(r.recoveries[f.Leader], b.second)) // checked below
+		_ = backoff.Sleep(outage, share(r.recoveries[f.Leader], b.second)) // checked below
 	case <-time.After(latest):
 	case <-outage.Done():
 	}
@@ -124,7 +126,7 @@ func (r *run) second(ctx context.Context, b Blow, detected <-chan struct{}, late
 // settle brings the nodes back, lets the application work for a while, and checks it.
 func (r *run) settle(ctx context.Context, b Blow, f *Failure) error {
 	if b.Kind == One || b.Kind == Stop {
-		if err := sleep(ctx, b.down); err != nil {
+		if err := backoff.Sleep(ctx, b.down); err != nil {
 			return err
 		}
 	}
@@ -138,7 +140,7 @@ func (r *run) settle(ctx context.Context, b Blow, f *Failure) error {
 		return err
 	}
 	r.announce(ctx, Event{Phase: Back, Kind: b.Kind, Nodes: b.Nodes})
-	if err := sleep(ctx, b.pause); err != nil {
+	if err := backoff.Sleep(ctx, b.pause); err != nil {
 		return err
 	}
 	if err := r.restore(ctx); err != nil { // a process that was woken may have ended

@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local"
 	"github.com/pawl-go/pawl/internal/engine/remote"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // A leader has a courier for each other shard, a goroutine that sends parcels to that shard's leader.
@@ -80,7 +81,7 @@ func (e *Engine) startCouriers(eng *local.Shared) (stop func()) {
 
 // passOver lets a new leader continue without the shards that are away.
 func (s *siblings) passOver(ctx context.Context, eng *local.Shared) {
-	for pause(ctx, planEvery) && eng.Opens() {
+	for backoff.Sleep(ctx, planEvery) == nil && eng.Opens() {
 		for shard := range s.opened {
 			if shard != eng.Shard().Index && s.away(shard) {
 				eng.GoOnWithout(shard)
@@ -91,7 +92,7 @@ func (s *siblings) passOver(ctx context.Context, eng *local.Shared) {
 
 // carry sends parcels to a shard, over one line after another, until ctx ends.
 func (e *Engine) carry(ctx context.Context, eng *local.Shared, to int) {
-	for logged, wait := "", time.Duration(0); pause(ctx, wait); {
+	for logged, wait := "", time.Duration(0); backoff.Sleep(ctx, wait) == nil; {
 		err := e.carryOnLine(ctx, eng, to)
 		_ = eng.RecordHeard(to) // without the record the next leader waits for that shard
 		if wait = courierPause; errors.Is(err, local.ErrMisfit) || errors.Is(err, errRefused) {

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/engine/local"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/sys/inlet"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 )
@@ -91,7 +92,7 @@ func (d *door) accept(ctx context.Context, l net.Listener) {
 			return
 		}
 		d.publisher.scout.e.opts.Logger.Warn("engine server: accept", "address", l.Addr().String(), "error", err)
-		pause(ctx, 10*time.Millisecond) // out of descriptors: there is no event to wait for
+		_ = backoff.Sleep(ctx, 10*time.Millisecond) // out of descriptors: there is no event to wait for
 	}
 }
 

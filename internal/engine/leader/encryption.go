@@ -8,6 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/encryption"
 	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // Each log has one data key, which its first claim brings. Each frame and the shelf have it in wrapped form (tape/encrypt.go,
@@ -42,7 +43,7 @@ const rotateEvery = time.Second
 // of the shelf, which writeShelf causes.
 func (e *Engine) keepRotating(ctx context.Context, key *encryption.DataKey, writeShelf func()) {
 	var warned string
-	for again := key != nil; again; again = pause(ctx, rotateEvery) {
+	for again := key != nil; again; again = backoff.Sleep(ctx, rotateEvery) == nil {
 		last := key.WrappedBy()
 		isRotated, err := e.cfg.Keys.Rewrap(key)
 		switch {

@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/backup"
 	"github.com/pawl-go/pawl/internal/engine/local"
 	"github.com/pawl-go/pawl/internal/engine/remote"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // A copy of all shards has a line to each leader. At each local.Meeting the leader sends an empty response, and waits for an empty
@@ -35,7 +36,7 @@ func (s *Shards) Export(ctx context.Context, give func(record []byte) error) (er
 		if agreed, err = s.tryExport(ctx, give); agreed {
 			return err
 		}
-		if !pause(ctx, time.Second) {
+		if backoff.Sleep(ctx, time.Second) != nil {
 			break
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // A leader has its key and its working state in memory, so it serves on in conditions under which no other process can start. Callers
@@ -37,7 +38,7 @@ type Rechecked interface {
 // keepFindingFaults lists the faults of the shelf and of the keys, until ctx ends.
 func (e *Engine) keepFindingFaults(ctx context.Context, eng *local.Shared, p *part) {
 	key := p.log.DataKey()
-	for pause(ctx, faultsEvery) {
+	for backoff.Sleep(ctx, faultsEvery) == nil {
 		listShelfFault(eng, p.watched)
 		if key != nil {
 			listKeyFault(eng, e.cfg.Keys, key)
@@ -72,7 +73,7 @@ func listKeyFault(eng *local.Shared, keys *encryption.Keys, key *encryption.Data
 
 // keepRechecking lists the settings of the servers for which the next process would not start, until ctx ends.
 func keepRechecking(ctx context.Context, eng *local.Shared, sys Rechecked) {
-	for pause(ctx, recheckEvery) {
+	for backoff.Sleep(ctx, recheckEvery) == nil {
 		limited, cancel := context.WithTimeout(ctx, recheckEvery)
 		var unsafe []string
 		for _, f := range sys.Recheck(limited) {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/engine/local"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // The store deletes data by writing: first a checkpoint with the deletions, then the files that replace the old ones. A full shelf
@@ -155,7 +156,7 @@ func (e *Engine) keepFreeing(ctx context.Context, eng *local.Shared, s *watchedS
 	if _, can := s.Shelf.(shelf.Overdrawn); !can {
 		return
 	}
-	for lastAdded := int64(math.MaxInt64); pause(ctx, overdraftEvery); {
+	for lastAdded := int64(math.MaxInt64); backoff.Sleep(ctx, overdraftEvery) == nil; {
 		if !errors.Is(s.waiting(), shelf.ErrFull) {
 			continue
 		}

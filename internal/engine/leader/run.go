@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/remote"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	budget "github.com/pawl-go/pawl/internal/sys/memory"
 )
 
@@ -31,7 +32,8 @@ func (e *Engine) attend(ctx context.Context) {
 		defer sys.Attend()()
 	}
 	const least, most = 20 * time.Millisecond, time.Second
-	for wait := least; ; wait = min(2*wait, most) {
+	waits := backoff.Doubling{Wait: least, Most: most}
+	for {
 		p, err := e.part(ctx)
 		if err == nil {
 			err = e.take(ctx, p)
@@ -50,16 +52,16 @@ func (e *Engine) attend(ctx context.Context) {
 			return
 		}
 		if errors.Is(err, errHandedOver) {
-			wait = least / 2
+			waits.Wait = least
 			continue
 		}
 		if errors.Is(err, errKept) {
-			wait = least
+			waits.Wait = least
 		}
 		if errors.Is(err, errCannotKeep) {
 			e.giveUp(err)
 		}
-		if e.complain(err); !pause(ctx, wait) {
+		if e.complain(err); backoff.Sleep(ctx, waits.Next()) != nil {
 			return
 		}
 	}

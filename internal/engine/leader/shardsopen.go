@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local"
 	"github.com/pawl-go/pawl/internal/engine/remote"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // A process opens all shards at the same time, and at first creates nothing. It creates shard 0 only if no shard has data, and another
@@ -178,7 +179,7 @@ func (s *siblings) open(ctx context.Context, o engine.Options, locate Locator) {
 		if p := s.place(shard); ctx.Err() != nil && (p.finding == wrong || isAway(p.problem)) {
 			return // the problem before says more than the end of ctx
 		}
-		if s.note(shard, kind, err); !pause(ctx, wait) {
+		if s.note(shard, kind, err); backoff.Sleep(ctx, wait) != nil {
 			return
 		}
 		if err.Error() != logged {

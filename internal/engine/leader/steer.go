@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/leader/internal/duty"
 	"github.com/pawl-go/pawl/internal/engine/local"
 	"github.com/pawl-go/pawl/internal/engine/shelf"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 const (
@@ -107,7 +108,7 @@ func (s *scout) listen(ctx context.Context, h home, l *link) {
 	// The door of a dead process refuses at once, and the search for the next leader does not wait for the relay.
 	fail := func() { s.update(func() { l.failed = true }) }
 	dial := func(ctx context.Context) (net.Conn, error) { return s.e.ways.dial(ctx, h, true, fail) }
-	for again := true; again; again = pause(ctx, redialEvery) {
+	for again := true; again; again = backoff.Sleep(ctx, redialEvery) == nil {
 		// The worker reports a leader that it cannot reach.
 		_ = subscribe(ctx, dial, h.Token, func() application { return s.apply(h) }, func(b bulletin) {
 			s.update(func() {
@@ -167,14 +168,4 @@ func shelvedHome(ctx context.Context, sys System, keys *encryption.Keys) (home, 
 		return home{}, err
 	}
 	return decodeHome(b)
-}
-
-// pause waits for d, and reports false if ctx ends first.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-time.After(d):
-		return ctx.Err() == nil
-	case <-ctx.Done():
-		return false
-	}
 }

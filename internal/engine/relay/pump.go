@@ -5,6 +5,8 @@ import (
 	"math/rand/v2"
 	"slices"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 const (
@@ -19,13 +21,14 @@ const (
 // pump has a connection whenever the node needs one, until Close.
 func (n *Node) pump() {
 	defer close(n.pumped)
-	for wait := leastWait; n.awaitWork(); {
-		c, began := &connection{node: n, wait: wait}, time.Now()
+	waits := backoff.Doubling{Wait: leastWait, Most: mostWait}
+	for n.awaitWork() {
+		c, began := &connection{node: n, wait: waits.Wait}, time.Now()
 		err := c.run()
 		if time.Since(began) > calmTime && c.worked {
-			wait = leastWait
+			waits.Wait = leastWait
 		} else if errors.Is(err, errSilent) {
-			wait = min(2*wait, mostWait)
+			waits.Next()
 		}
 		if err == nil {
 			continue

@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
 )
 
@@ -30,7 +31,8 @@ func (c *Client) reach(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 	began := time.Now()
 	say, answered := began.Add(quietFor), time.Time{}
 	var why error // of the last attempt that ctx has not cut short
-	for pause := 5 * time.Millisecond; ; pause = min(2*pause, c.mostPause) {
+	waits := backoff.Doubling{Wait: 5 * time.Millisecond, Most: c.mostPause}
+	for {
 		conn, r, w, err := c.greet(ctx, h)
 		if err == nil || c.noWait || final(err) {
 			return conn, r, w, err
@@ -45,7 +47,7 @@ func (c *Client) reach(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 		}
 		switch {
 		case isOlder: // an operator has to stop that server, however long that takes
-			answered, pause = time.Time{}, olderPause
+			answered, waits.Wait = time.Time{}, olderPause
 		case errors.Is(err, errUnreached):
 			answered = time.Time{}
 		case answered.IsZero():
@@ -57,9 +59,7 @@ func (c *Client) reach(ctx context.Context, h wire.Hello) (net.Conn, *bufio.Read
 			c.log.Warn("waiting for the engine's server", "address", c.addr, "waited", now.Sub(began).Round(time.Second), "error", err)
 			say = now.Add(sayEvery)
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if backoff.Sleep(ctx, waits.Next()) != nil {
 			return nil, nil, nil, unavailable("gave up after %v: %w: %w", time.Since(began).Round(time.Millisecond), context.Cause(ctx), why)
 		}
 	}

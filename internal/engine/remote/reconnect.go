@@ -10,6 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
@@ -117,15 +118,14 @@ func (s *session) comeBack() (net.Conn, *bufio.Reader, *wire.Welcome, error) {
 		Resume: true, Session: s.Number(), Secret: s.secret, Received: s.out.stream.received(), Process: s.c.process,
 		Member: s.member.Worker, Joined: s.member.Joined, Server: s.server, Opening: s.epoch, Heard: s.Last(), Recorded: s.out.recorded,
 	}
-	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 20*time.Millisecond) {
+	waits := backoff.Doubling{Wait: 5 * time.Millisecond, Most: 20 * time.Millisecond}
+	for {
 		conn, r, w, err := s.c.greet(ctx, hello)
 		if err == nil || errors.Is(err, engine.ErrFenced) {
 			return conn, r, w, err
 		}
 		renew()
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if backoff.Sleep(ctx, waits.Next()) != nil {
 			return nil, nil, nil, err
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"log/slog"
 	"sync/atomic"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // Patient returns a shelf whose calls wait, for as long as their context, while s is away or full. It logs the
@@ -37,14 +39,13 @@ func (p *patient) Write(ctx context.Context, changes []Change) error {
 }
 
 func repeat[T any](ctx context.Context, p *patient, call func() (T, error)) (T, error) {
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, 250*time.Millisecond) {
+	waits := backoff.Doubling{Wait: 10 * time.Millisecond, Most: 250 * time.Millisecond}
+	for {
 		v, err := call()
 		if !errors.Is(err, ErrAway) && !errors.Is(err, ErrFull) {
 			return v, err
 		}
-		select {
-		case <-time.After(pause):
-		case <-ctx.Done():
+		if backoff.Sleep(ctx, waits.Next()) != nil {
 			return v, fmt.Errorf("%w: %w", context.Cause(ctx), err)
 		}
 		last := p.warned.Load()

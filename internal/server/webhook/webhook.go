@@ -24,6 +24,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -65,17 +66,10 @@ func Start(eng engine.Engine, cfg Config) (stop func()) {
 			if err := cfg.watch(ctx, eng); err != nil && ctx.Err() == nil {
 				cfg.Logger.Warn("the webhook cannot join the engine, and tries again", "error", err)
 			}
-			pause(ctx, cfg.Interval)
+			_ = backoff.Sleep(ctx, cfg.Interval) // the loop checks ctx
 		}
 	})
 	return func() { cancel(); watching.Wait() }
-}
-
-func pause(ctx context.Context, d time.Duration) {
-	select {
-	case <-time.After(d):
-	case <-ctx.Done():
-	}
 }
 
 // watch watches the problems for the life of one worker.
@@ -97,17 +91,18 @@ func (cfg *Config) watch(ctx context.Context, eng engine.Engine) error {
 		_ = c.Close(ctx) // a worker that cannot leave counts as failed
 	}()
 	var settled []string // the causes with which the actor has last had nothing to do
-	for wait := cfg.Interval; ctx.Err() == nil; pause(ctx, wait) {
+	waits := backoff.Doubling{Wait: cfg.Interval, Most: longestPause}
+	for looks := ctx.Err() == nil; looks; looks = backoff.Sleep(ctx, waits.Wait) == nil {
 		select {
 		case <-c.Fenced():
 			return nil
 		default:
 		}
 		if settled, err = a.settle(ctx, settled); err == nil {
-			wait = cfg.Interval
+			waits.Wait = cfg.Interval
 		} else if ctx.Err() == nil {
-			wait = min(2*wait, longestPause)
-			cfg.Logger.Warn("the webhook failed, and will be retried", "in", wait, "error", err)
+			waits.Next()
+			cfg.Logger.Warn("the webhook failed, and will be retried", "in", waits.Wait, "error", err)
 		}
 	}
 	return nil

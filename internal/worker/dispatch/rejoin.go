@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // Rejoiner is an optional interface of a session whose engine can restart independently of
@@ -166,7 +167,8 @@ func (c *Worker) rejoin(limit time.Duration) bool {
 	began := time.Now()
 	ctx, cancel := context.WithTimeout(c.life.ctx, limit)
 	defer cancel()
-	for pause := firstPause; ; pause = min(2*pause, longestPause) {
+	waits := backoff.Doubling{Wait: firstPause, Most: longestPause}
+	for {
 		n := newIncarnation(c.cfg, c.life)
 		n.mu.before = c
 		c.heir.Store(n)
@@ -184,10 +186,8 @@ func (c *Worker) rejoin(limit time.Duration) bool {
 		}
 		if ctx.Err() == nil && errors.Is(err, engine.ErrUnavailable) {
 			log.Debug("cannot join yet", "error", err)
-			select {
-			case <-time.After(pause/2 + c.cfg.Jitter(pause)):
+			if pause := waits.Next(); backoff.Sleep(ctx, pause/2+c.cfg.Jitter(pause)) == nil {
 				continue
-			case <-ctx.Done():
 			}
 		}
 		if longer := c.returns(); longer > limit {

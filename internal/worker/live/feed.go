@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -200,14 +201,15 @@ func changes(ctx, wait context.Context, s engine.Session, seen engine.Seen) (*en
 
 // insist repeats a read while the engine is away.
 func insist(ctx context.Context, src Source, read func() error) error {
-	for pause := 10 * time.Millisecond; ; pause = min(2*pause, time.Second) {
+	waits := backoff.Doubling{Wait: 10 * time.Millisecond, Most: time.Second}
+	for {
 		err := read()
 		life, returns := src.(interface{ Fenced() <-chan struct{} })
 		if !returns || !errors.Is(err, engine.ErrUnavailable) && !errors.Is(err, engine.ErrFenced) {
 			return err
 		}
 		select {
-		case <-time.After(pause):
+		case <-time.After(waits.Next()):
 		case <-life.Fenced():
 			return err
 		case <-ctx.Done():

@@ -16,6 +16,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // Config says where the partition is.
@@ -67,7 +68,7 @@ func Open(ctx context.Context, c Config) (*Tape, error) {
 	}
 	t := &Tape{cfg: c, client: client, admin: kadm.NewClient(client)}
 	for err = t.find(ctx); err != nil && passing(err) && ctx.Err() == nil; err = t.find(ctx) { // it may be new
-		_ = pause(ctx, 50*time.Millisecond)
+		_ = backoff.Sleep(ctx, 50*time.Millisecond)
 	}
 	if err != nil {
 		client.Close()
@@ -128,7 +129,7 @@ func (t *Tape) fetch(ctx context.Context, from int64, bytes int32) (frames []tap
 	case errors.Is(err, kerr.OffsetOutOfRange):
 		return nil, 0, t.outOfRange(ctx, from)
 	case err != nil && (p == nil || passing(err)): // another broker becomes the leader
-		if err := pause(ctx, 50*time.Millisecond); err != nil {
+		if err := backoff.Sleep(ctx, 50*time.Millisecond); err != nil {
 			return nil, 0, err
 		}
 		if err = t.find(ctx); err == nil || passing(err) {
@@ -193,7 +194,7 @@ func (t *Tape) outOfRange(ctx context.Context, at int64) error {
 func (t *Tape) Ends(ctx context.Context) (first, next int64, err error) {
 	for {
 		first, next, err = t.ends(ctx)
-		if err == nil || !passing(err) || pause(ctx, 50*time.Millisecond) != nil {
+		if err == nil || !passing(err) || backoff.Sleep(ctx, 50*time.Millisecond) != nil {
 			return first, next, err
 		}
 	}
@@ -245,15 +246,4 @@ func passing(err error) bool {
 	}
 	_, network := errors.AsType[net.Error](err)
 	return network || kerr.IsRetriable(err) || kgo.IsRetryableBrokerErr(err)
-}
-
-func pause(ctx context.Context, d time.Duration) error {
-	wait := time.NewTimer(d)
-	defer wait.Stop()
-	select {
-	case <-wait.C:
-		return nil
-	case <-ctx.Done():
-		return context.Cause(ctx)
-	}
 }

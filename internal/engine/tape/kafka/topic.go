@@ -15,6 +15,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/tape"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // settings are those of a topic that keeps its records until the leader deletes them.
@@ -59,7 +60,7 @@ func Create(ctx context.Context, c Config) error {
 			if err := c.create(ctx, admin, len(known.Brokers)); err != nil {
 				return err
 			}
-			if err := pause(ctx, 100*time.Millisecond); err != nil {
+			if err := backoff.Sleep(ctx, 100*time.Millisecond); err != nil {
 				return err
 			}
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // Settlement is the body of POST /v1/invocations/{inv}/settle. An empty body parks an invocation that retries an action.
@@ -77,11 +78,12 @@ const parkWait = 5 * time.Second
 
 // awaitInvocation describes an invocation once it is as wanted, or at the deadline.
 func awaitInvocation(ctx context.Context, op engine.Operator, id engine.ID, deadline time.Time, isWanted func(*engine.Info) bool) (engine.Info, error) {
-	for pause := time.Millisecond; ; pause = min(2*pause, parkWait/50) {
+	waits := backoff.Doubling{Wait: time.Millisecond, Most: parkWait / 50}
+	for {
 		if in, err := op.Invocation(ctx, id); err != nil || isWanted(&in) || time.Now().After(deadline) {
 			return in, err
 		}
-		time.Sleep(pause)
+		time.Sleep(waits.Next())
 	}
 }
 

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
@@ -172,15 +173,14 @@ func (h *Host) ask(attempt *dispatch.Attempt, verb, path string, header http.Hea
 func (h *Host) do(waiting, made context.Context, verb, path string, header http.Header, body []byte) (*answer, error) {
 	patience, cancel := context.WithTimeout(waiting, h.cfg.Patience)
 	defer cancel()
-	for wait := 5 * time.Millisecond; ; wait = min(2*wait, 500*time.Millisecond) {
+	waits := backoff.Doubling{Wait: 5 * time.Millisecond, Most: 500 * time.Millisecond}
+	for {
 		a, err := h.once(made, verb, path, header, body)
 		if err == nil || !system.Refused(err) {
 			return a, err
 		}
-		select {
-		case <-patience.Done():
+		if backoff.Sleep(patience, waits.Next()) != nil {
 			return nil, err
-		case <-time.After(wait):
 		}
 	}
 }
