@@ -4,12 +4,14 @@ import (
 	"bytes"
 	"cmp"
 	"encoding/json"
+	"encoding/json/jsontext"
 	"errors"
 	"math"
 	"math/big"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"unicode/utf8"
 )
 
@@ -37,83 +39,65 @@ type value struct {
 	parts []*value // the elements, or the values of the fields
 }
 
+// decoders spares each text the kilobytes of a new decoder.
+var decoders = sync.Pool{New: func() any { return new(jsontext.Decoder) }}
+
 func parseValue(b []byte) (*value, error) {
 	if !utf8.Valid(b) {
 		return nil, errors.New("the text is not UTF-8")
 	}
-	if !json.Valid(b) { // also bounds the depth
+	if !json.Valid(b) { // its error is the one that all other paths give
 		return nil, json.Unmarshal(b, new(json.RawMessage))
 	}
-	return (*validJSON)(&b).value(), nil
+	d, _ := decoders.Get().(*jsontext.Decoder)
+	defer decoders.Put(d)
+	d.Reset(bytes.NewReader(b), jsontext.AllowDuplicateNames(true), jsontext.AllowInvalidUTF8(true)) // as encoding/json
+	return readValue(d)
 }
 
-// validJSON is the unread part of a text that json.Valid has accepted. The tokens of a json.Decoder would cost kilobytes of memory for each text.
-type validJSON []byte
-
-// next skips white space and separators, and returns the next byte.
-func (in *validJSON) next() byte {
-	*in = bytes.TrimLeft(*in, " \t\r\n,:")
-	return (*in)[0]
-}
-
-// take reads n bytes.
-func (in *validJSON) take(n int) (taken []byte) {
-	taken, *in = (*in)[:n], (*in)[n:]
-	return taken
-}
-
-func (in *validJSON) value() *value {
-	switch in.next() {
-	case '"':
-		return &value{kind: kindString, text: in.text()}
-	case '[':
-		return in.parts(kindArray, ']')
-	case '{':
-		return in.parts(kindObject, '}')
+func readValue(d *jsontext.Decoder) (*value, error) {
+	token, err := d.ReadToken()
+	if err != nil {
+		return nil, err
 	}
-	end := bytes.IndexAny(*in, " \t\r\n,]}")
-	if end < 0 {
-		end = len(*in)
+	switch token.Kind() {
+	case jsontext.KindBeginArray:
+		return readParts(d, kindArray, jsontext.KindEndArray)
+	case jsontext.KindBeginObject:
+		return readParts(d, kindObject, jsontext.KindEndObject)
+	case jsontext.KindString:
+		return &value{kind: kindString, text: token.String()}, nil
+	case jsontext.KindNull:
+		return &value{kind: kindNull, text: token.String()}, nil
+	case jsontext.KindTrue, jsontext.KindFalse:
+		return &value{kind: kindBoolean, text: token.String()}, nil
 	}
-	v := &value{kind: kindInteger, text: string(in.take(end))}
-	switch {
-	case v.text == "null":
-		v.kind = kindNull
-	case v.text == "true", v.text == "false":
-		v.kind = kindBoolean
-	case strings.ContainsAny(v.text, ".eE"):
-		v.kind = kindNumber
+	number := &value{kind: kindInteger, text: token.String()}
+	if strings.ContainsAny(number.text, ".eE") {
+		number.kind = kindNumber
 	}
-	return v
+	return number, nil
 }
 
-// parts reads an array or an object.
-func (in *validJSON) parts(kind string, closing byte) *value {
+// readParts reads the rest of an array or an object.
+func readParts(d *jsontext.Decoder, kind string, end jsontext.Kind) (*value, error) {
 	v := &value{kind: kind}
-	for in.take(1); in.next() != closing; v.parts = append(v.parts, in.value()) {
+	for d.PeekKind() != end {
 		if kind == kindObject {
-			v.names = append(v.names, in.text())
+			name, err := d.ReadToken()
+			if err != nil {
+				return nil, err
+			}
+			v.names = append(v.names, name.String())
 		}
-	}
-	in.take(1)
-	return v
-}
-
-// text reads a string.
-func (in *validJSON) text() string {
-	end, escapes := 1, false
-	for ; (*in)[end] != '"'; end++ {
-		if (*in)[end] == '\\' {
-			end, escapes = end+1, true
+		part, err := readValue(d)
+		if err != nil {
+			return nil, err
 		}
+		v.parts = append(v.parts, part)
 	}
-	literal := in.take(end + 1)
-	if !escapes {
-		return string(literal[1:end])
-	}
-	var text string
-	_ = json.Unmarshal(literal, &text) // it is valid
-	return text
+	_, err := d.ReadToken()
+	return v, err
 }
 
 // String describes the value briefly, for an error.

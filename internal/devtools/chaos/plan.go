@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"go.yaml.in/yaml/v3"
+
+	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
 // Plan is the content of a file for pawl chaos. docs/operate/chaos.md describes its fields.
@@ -83,6 +85,10 @@ var (
 // Parse decodes and checks a plan, and fills in the defaults. It replaces each ${NAME} in
 // commands, URLs and paths by the result of lookup.
 func Parse(text []byte, lookup func(name string) (string, bool)) (*Plan, error) {
+	text, err := human.Text(text)
+	if err != nil {
+		return nil, fmt.Errorf("the plan is %w", err)
+	}
 	var p Plan
 	dec := yaml.NewDecoder(bytes.NewReader(withGoDurations(text)))
 	dec.KnownFields(true)

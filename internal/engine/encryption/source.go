@@ -26,10 +26,7 @@ func Load(file string) (*Keys, error) {
 	var keys *Keys
 	switch {
 	case file != "":
-		keys = From(file, func() (string, error) {
-			b, err := os.ReadFile(file)
-			return human.Lines(b), err
-		})
+		keys = From(file, func() (string, error) { return human.ReadLines(file) })
 	case isSet:
 		keys = From(Variable, func() (string, error) { return text, nil })
 	default:

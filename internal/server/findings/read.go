@@ -17,7 +17,11 @@ const mostNamed = 20
 
 // Read returns the rows that have a finding, one for each key. If any row is bad, it returns only an error, with a line for each such row.
 func Read(file []byte) ([]Row, error) {
-	t, err := open(human.Lines(file))
+	text, err := human.Lines(file)
+	if err != nil {
+		return nil, fmt.Errorf("the file is %w", err)
+	}
+	t, err := open(text)
 	if err != nil {
 		return nil, err
 	}

@@ -41,19 +41,15 @@ func TestSavedText(t *testing.T) {
 	const text = "{\"name\":\r\n\"Zoë 😀\"}"
 	saved := [][]byte{[]byte(text), []byte("\ufeff" + text)}
 	for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-		for _, mark := range []string{"", "\ufeff"} {
-			b, _ := binary.Append(nil, order, utf16.Encode([]rune(mark+text)))
-			saved = append(saved, b)
+		b, _ := binary.Append(nil, order, utf16.Encode([]rune("\ufeff"+text)))
+		saved = append(saved, b)
+		if got, err := JSON(b[2:]); !strings.Contains(fmt.Sprint(err), "UTF-16") {
+			t.Errorf("UTF-16 without a byte-order mark gives %q, %v", got, err)
 		}
 	}
 	for _, b := range saved {
 		if got, err := JSON(b); string(got) != text {
 			t.Errorf("%q: %q, %v", b, got, err)
-		}
-	}
-	for _, b := range []string{"a\x00\x9c\xe1\x07\x83", "\xff\xfe\x00\xd8"} {
-		if got := Text([]byte(b)); string(got) != b {
-			t.Errorf("the bytes %q become %q", b, got)
 		}
 	}
 }

@@ -1,61 +1,59 @@
 // Package human reads text as people type and save it, and shows their text without its effects on a
-// terminal. It has the one parser for durations and the one for sizes. Its functions are pure.
+// terminal. It has the one parser for durations and the one for sizes.
 package human
 
 import (
 	"bytes"
-	"encoding/binary"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"slices"
+	"os"
 	"strconv"
 	"strings"
 	"unicode"
-	"unicode/utf16"
 	"unicode/utf8"
+
+	encodings "golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 )
 
-// Text returns saved text as UTF-8 without a byte-order mark. It decodes UTF-16, as Windows
-// writes it, and returns all other bytes as they are.
-func Text(b []byte) []byte {
-	if len(b) >= 2 && len(b)%2 == 0 {
-		for _, order := range []binary.ByteOrder{binary.LittleEndian, binary.BigEndian} {
-			if first := order.Uint16(b); first != 0xfeff && (first == 0 || first >= utf8.RuneSelf) {
-				continue
-			}
-			if text, ok := fromUTF16(b, order); ok {
-				return text
-			}
-		}
+// Text returns saved text as UTF-8 without a byte-order mark. It decodes UTF-16 that has such a mark, as Windows writes it.
+// Its error begins with "not". It is for text only: a binary secret may begin like a mark.
+func Text(b []byte) ([]byte, error) {
+	b, _, err := transform.Bytes(encodings.BOMOverride(transform.Nop), b)
+	if err != nil || bytes.IndexByte(b, 0) >= 0 {
+		return nil, errors.New("not UTF-8: it has NUL bytes, as UTF-16 without a byte-order mark has: save it as UTF-8")
 	}
-	return bytes.TrimPrefix(b, []byte("\ufeff"))
-}
-
-// fromUTF16 decodes text that is well formed. Without a mark it must be mostly ASCII, so that
-// a binary secret is not taken for it.
-func fromUTF16(b []byte, order binary.ByteOrder) ([]byte, bool) {
-	units, ascii := make([]uint16, len(b)/2), 0
-	for i := range units {
-		if units[i] = order.Uint16(b[2*i:]); units[i] < utf8.RuneSelf {
-			ascii++
-		}
-	}
-	runes := utf16.Decode(units)
-	if units[0] != 0xfeff && 2*ascii <= len(units) || !slices.Equal(utf16.Encode(runes), units) {
-		return nil, false
-	}
-	return []byte(strings.TrimPrefix(string(runes), "\ufeff")), true
+	return b, nil
 }
 
 var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")
 
 // Lines is Text with a line feed at the end of each line.
-func Lines(b []byte) string { return lineEnds.Replace(string(Text(b))) }
+func Lines(b []byte) (string, error) {
+	b, err := Text(b)
+	return lineEnds.Replace(string(b)), err
+}
+
+// ReadLines returns the Lines of a file. Its error names the file.
+func ReadLines(file string) (string, error) {
+	b, err := os.ReadFile(file)
+	if err != nil {
+		return "", err
+	}
+	text, err := Lines(b)
+	if err != nil {
+		return "", fmt.Errorf("%s: %w", file, err)
+	}
+	return text, nil
+}
 
 // JSON returns saved JSON as UTF-8. Its error begins with "not", and gives the line and the column.
 func JSON(b []byte) ([]byte, error) {
-	b = Text(b)
+	b, err := Text(b)
+	if err != nil {
+		return nil, err
+	}
 	if !utf8.Valid(b) {
 		at := 0
 		for r, n := utf8.DecodeRune(b); r != utf8.RuneError || n > 1; r, n = utf8.DecodeRune(b[at:]) {
@@ -66,7 +64,7 @@ func JSON(b []byte) ([]byte, error) {
 	if json.Valid(b) {
 		return b, nil
 	}
-	err := json.Unmarshal(b, new(json.RawMessage))
+	err = json.Unmarshal(b, new(json.RawMessage))
 	e, ok := errors.AsType[*json.SyntaxError](err)
 	if !ok || strings.HasPrefix(err.Error(), "unexpected end") {
 		return nil, fmt.Errorf("not JSON: %w (%s)", err, place(b, len(b)))

@@ -31,9 +31,9 @@ func (t Token) Renewing(also string) func() []string {
 		if t.File != "" && now.Read(t.File) == nil {
 			t.Text = now.Text
 		}
-		if b, err := os.ReadFile(also); err == nil || errors.Is(err, os.ErrNotExist) {
+		if text, err := human.ReadLines(also); err == nil || errors.Is(err, os.ErrNotExist) {
 			others = nil
-			for line := range strings.Lines(human.Lines(b)) {
+			for line := range strings.Lines(text) {
 				if line = strings.TrimSpace(line); len(line) >= least && line[0] != '#' {
 					others = append(others, line)
 				}

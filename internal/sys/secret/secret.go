@@ -24,13 +24,13 @@ type Token struct {
 	TLS  bool
 }
 
-// Read takes the token from a file, in UTF-8 or UTF-16, without the space around it.
+// Read takes the token from a text file, without the space around it.
 func (t *Token) Read(file string) error {
-	b, err := os.ReadFile(file)
+	text, err := human.ReadLines(file)
 	if err != nil {
 		return err
 	}
-	t.Text, t.File = strings.TrimSpace(string(human.Text(b))), file
+	t.Text, t.File = strings.TrimSpace(text), file
 	if t.Text == "" {
 		return fmt.Errorf("%s: it is empty", file)
 	}

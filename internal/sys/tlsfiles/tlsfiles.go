@@ -145,8 +145,8 @@ func (a Authority) load() (*x509.CertPool, error) {
 	return pool, nil
 }
 
-// readPEM reads a file in any encoding and with any line ends that editors write.
+// readPEM reads a file as editors save it.
 func readPEM(file string) ([]byte, error) {
-	b, err := os.ReadFile(file)
-	return []byte(human.Lines(b)), err
+	text, err := human.ReadLines(file)
+	return []byte(text), err
 }

@@ -1,9 +1,11 @@
 package config
 
 import (
+	"bytes"
 	"crypto/tls"
 	"errors"
 	"fmt"
+	"os"
 
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
@@ -40,15 +42,19 @@ func readSecret(path string) ([]byte, error) {
 	if path == "" {
 		return nil, nil
 	}
-	t := secret.Token{TLS: true} // it is never sent
-	err := t.Read(path)
-	if err == nil {
-		err = errors.Join(t.Exposed()...)
-	}
+	b, err := os.ReadFile(path)
 	if err != nil {
 		return nil, fmt.Errorf("read secret: %w", err)
 	}
-	return []byte(t.Text), nil
+	b = bytes.TrimSpace(b) // it may be binary, so it is not decoded
+	if len(b) == 0 {
+		return nil, fmt.Errorf("read secret: %s: it is empty", path)
+	}
+	t := secret.Token{Text: string(b), File: path, TLS: true} // it is never sent
+	if err := errors.Join(t.Exposed()...); err != nil {
+		return nil, fmt.Errorf("read secret: %w", err)
+	}
+	return b, nil
 }
 
 func readTLS(t TLS) (*tls.Config, error) {

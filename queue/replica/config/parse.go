@@ -3,6 +3,7 @@ package config
 import (
 	"cmp"
 	"errors"
+	"fmt"
 	"net"
 	"path/filepath"
 	"regexp"
@@ -14,6 +15,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/pawl-go/pawl/internal/replica/core"
+	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
 // The tags of the two forms.
@@ -36,6 +38,10 @@ type parser struct {
 // *MistakesError that has all of them.
 func Parse(name string, text []byte) (*File, error) {
 	p := &parser{hosts: map[string]core.HostID{}, sets: map[string][]core.HostID{}, lines: map[string]int{}}
+	text, err := human.Text(text)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
 	var doc yaml.Node
 	if err := yaml.Unmarshal(text, &doc); err != nil {
 		p.mistakes = []Mistake{syntax(err)}

@@ -13,8 +13,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
-	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
-	"github.com/pawl-go/pawl/internal/sys/human"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
 	"github.com/pawl-go/pawl/mesh"
@@ -87,7 +86,7 @@ func (m *meshCLI) credentials(cfg *mesh.Config) error {
 		if err != nil {
 			return cli.Usagef("--secret-file: %s", err)
 		}
-		cfg.Secret = bytes.TrimRight(human.Text(b), "\r\n")
+		cfg.Secret = bytes.TrimRight(b, "\r\n") // it may be binary, so it is not decoded
 		if err := secret.Exposed(m.secretFile); err != nil {
 			fmt.Fprintf(m.Errs, "others could join the mesh: %v\n", err)
 		}

@@ -10,7 +10,6 @@ import (
 	"maps"
 	"net"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -77,9 +76,9 @@ func (d *Door) load() error {
 		return nil
 	}
 	d.people, d.read = people{}, time.Now()
-	b, err := os.ReadFile(d.file)
+	text, err := human.ReadLines(d.file)
 	if err == nil {
-		d.people, err = parse(human.Lines(b))
+		d.people, err = parse(text)
 	}
 	if err != nil {
 		return fmt.Errorf("read the people in %s: %w", d.file, err)
