@@ -108,12 +108,12 @@ func TestReplaysAfterEachStepKeepTheResult(t *testing.T) {
 	const parent, child pawl.Workflow[int, int] = "parent", "child"
 	pawltest.Explore(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Register[Field](app)
+			pawl.Register[Cell](app)
 			pawl.RegisterWorkflow(app, child, func(ctx context.Context, n int) (int, error) { return n, doStep(ctx, "work", func() {}) })
 			pawl.RegisterWorkflow(app, parent, func(ctx context.Context, n int) (int, error) {
 				g := pawl.Branches[int](ctx, 2)
 				g.Go(func(ctx context.Context) (int, error) {
-					return pawl.Call(ctx, pawl.Actor[*Field]("a"), (*Field).Set, n)
+					return pawl.Call(ctx, pawl.Actor[*Cell]("a"), (*Cell).Set, n)
 				})
 				g.Go(func(ctx context.Context) (int, error) { return 0, doStep(ctx, "second", func() {}) })
 				g.Go(func(ctx context.Context) (int, error) { return 0, pawl.Sleep(ctx, "third", time.Second) })

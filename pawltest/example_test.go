@@ -116,9 +116,9 @@ func ExampleContext() {
 func ExampleTailed() {
 	counter := new(Counter)
 	ctx := pawltest.Context(t, "c", counter)
-	pawltest.Stub(ctx, (*Field).Get, func(pawl.Ref[*Field], pawl.None) (int, error) { return 41, nil })
+	pawltest.Stub(ctx, (*Cell).Get, func(pawl.Ref[*Cell], pawl.None) (int, error) { return 41, nil })
 	_, err := counter.IncrTail(ctx, pawl.None{})
-	if v := pawltest.Tailed(t, err, pawl.Actor[*Field]("c"), (*Field).Set); v != 42 {
+	if v := pawltest.Tailed(t, err, pawl.Actor[*Cell]("c"), (*Cell).Set); v != 42 {
 		t.Errorf("it hands over %d, want 42", v)
 	}
 }

@@ -11,7 +11,7 @@ import (
 // shop starts a worker with every actor of this file's mistakes.
 func shop(w *pawltest.World, service *charges, store map[string]int) *pawltest.Component {
 	return w.Host(func(app *pawl.App) {
-		pawl.Register[Field](app)
+		pawl.Register[Cell](app)
 		pawl.RegisterFunc(app, func(string) *Counter { return &Counter{store: store} })
 		pawl.Register[Account](app)
 		pawl.Register[Transfer](app)

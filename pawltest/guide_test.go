@@ -39,7 +39,7 @@ func TestPurchaseIsChargedOnce(t *testing.T) {
 // increments increments a counter twice, and checks the results.
 func increments(w *pawltest.World) {
 	w.Host(func(app *pawl.App) {
-		pawl.Register[Field](app)
+		pawl.Register[Cell](app)
 		pawl.Register[Counter](app)
 	})
 	for want := 1; want <= 2; want++ {
@@ -65,10 +65,10 @@ func TestAccountAdd(t *testing.T) {
 func TestCounterReadsAndHandsOver(t *testing.T) {
 	counter := new(Counter)
 	ctx := pawltest.Context(t, "c", counter)
-	pawltest.Stub(ctx, (*Field).Get, func(pawl.Ref[*Field], pawl.None) (int, error) { return 41, nil })
+	pawltest.Stub(ctx, (*Cell).Get, func(pawl.Ref[*Cell], pawl.None) (int, error) { return 41, nil })
 
 	_, err := counter.IncrTail(ctx, pawl.None{})
-	if v := pawltest.Tailed(t, err, pawl.Actor[*Field]("c"), (*Field).Set); v != 42 {
+	if v := pawltest.Tailed(t, err, pawl.Actor[*Cell]("c"), (*Cell).Set); v != 42 {
 		t.Errorf("it hands over %d, want 42", v)
 	}
 }

@@ -9,43 +9,43 @@ import (
 
 // Common mistakes, each with its correction.
 
-// Field is a number that can be got and set, and nothing else.
-type Field struct{ value pawl.Value[int] }
+// Cell is a number that can be got and set, and nothing else.
+type Cell struct{ value pawl.Value[int] }
 
 // Get returns the number.
-func (c *Field) Get(ctx context.Context, _ pawl.None) (int, error) { return c.value.Get(ctx), nil }
+func (c *Cell) Get(ctx context.Context, _ pawl.None) (int, error) { return c.value.Get(ctx), nil }
 
 // Set sets it.
-func (c *Field) Set(ctx context.Context, v int) (int, error) {
+func (c *Cell) Set(ctx context.Context, v int) (int, error) {
 	c.value.Set(ctx, v)
 	return v, nil
 }
 
-// Counter counts in a Field of its own name, or in a store outside.
+// Counter counts in a Cell of its own name, or in a store outside.
 type Counter struct{ store map[string]int }
 
-func fieldOf(ctx context.Context, c *Counter) pawl.Ref[*Field] {
-	return pawl.Actor[*Field](pawl.Self(ctx, c).ID)
+func cellOf(ctx context.Context, c *Counter) pawl.Ref[*Cell] {
+	return pawl.Actor[*Cell](pawl.Self(ctx, c).ID)
 }
 
 // IncrNested is wrong: a failure after Set has ended runs it again, and it reads
 // what Set wrote.
 func (c *Counter) IncrNested(ctx context.Context, _ pawl.None) (int, error) {
-	v, err := pawl.Call(ctx, fieldOf(ctx, c), (*Field).Get, pawl.None{})
+	v, err := pawl.Call(ctx, cellOf(ctx, c), (*Cell).Get, pawl.None{})
 	if err != nil {
 		return 0, err
 	}
-	return pawl.Call(ctx, fieldOf(ctx, c), (*Field).Set, v+1)
+	return pawl.Call(ctx, cellOf(ctx, c), (*Cell).Set, v+1)
 }
 
 // IncrTail is right: the step that reads and the step that writes are two, and a
 // failure runs one of them again, not both.
 func (c *Counter) IncrTail(ctx context.Context, _ pawl.None) (int, error) {
-	v, err := pawl.Call(ctx, fieldOf(ctx, c), (*Field).Get, pawl.None{})
+	v, err := pawl.Call(ctx, cellOf(ctx, c), (*Cell).Get, pawl.None{})
 	if err != nil {
 		return 0, err
 	}
-	return pawl.TailCall(ctx, fieldOf(ctx, c), (*Field).Set, v+1)
+	return pawl.TailCall(ctx, cellOf(ctx, c), (*Cell).Set, v+1)
 }
 
 // IncrOutside is wrong: a failure after the write, before the outcome, reads what

@@ -17,9 +17,9 @@ func TestExploreFindsAnInputThatDiffers(t *testing.T) {
 	var chance atomic.Int32
 	report, _ := pawltest.Summary(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.Register[Field](app)
+			pawl.Register[Cell](app)
 			pawl.RegisterWorkflow(app, flow, func(ctx context.Context, _ pawl.None) (int, error) {
-				return pawl.Call(ctx, pawl.Actor[*Field]("a"), (*Field).Set, int(chance.Add(1)))
+				return pawl.Call(ctx, pawl.Actor[*Cell]("a"), (*Cell).Set, int(chance.Add(1)))
 			})
 		})
 		_, _ = flow.Start(w.Context(), "a", pawl.None{}).Wait(w.Context()) // the scenario checks nothing itself

@@ -166,7 +166,10 @@ func (p *platform) pawl(user string, args ...string) *process {
 func (p *platform) leader() *process {
 	p.t.Helper()
 	var ps struct {
-		Leaders []struct{ Role, Worker string }
+		Leaders []struct {
+			Role   string
+			Worker string `json:"component"`
+		} `json:"keepers"`
 	}
 	must(p.t, json.Unmarshal([]byte(p.succeeds(p.pawl(superuser, "ps", "--output", "json"))), &ps))
 	for _, k := range ps.Leaders {

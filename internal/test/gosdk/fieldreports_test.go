@@ -78,7 +78,7 @@ func (r holderRelease[T]) wantRead(id string, want T) {
 	r.t.Helper()
 	got, err := pawl.Call(r.ctx, holderRef(id), holder.Read, pawl.None{})
 	if err != nil || got != fmt.Sprint([]T{want, want, want}) {
-		r.t.Errorf("the cells of %s have %v, %v; want %v in each", id, got, err, want)
+		r.t.Errorf("the fields of %s have %v, %v; want %v in each", id, got, err, want)
 	}
 }
 

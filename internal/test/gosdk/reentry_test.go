@@ -119,7 +119,7 @@ func TestStrayCall(t *testing.T) {
 	stray, stop := context.WithCancelCause(t.Context())
 	named := errors.New("named")
 	cfg := pawl.Config{Logger: slog.New(slog.NewTextHandler(lineFunc(func(line string) {
-		if strings.Contains(line, "without its own context") && strings.Contains(line, "actor=cells/a method=Run") {
+		if strings.Contains(line, "without its own context") && strings.Contains(line, "actor=fields/a method=Run") {
 			stop(named)
 		}
 	}), nil))}
