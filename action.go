@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
@@ -239,8 +239,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 // failed takes the error of an attempt. It returns the end of the action, or nothing when the next attempt may run.
 func (a *action) failed(ctx context.Context, name string, err error) (*engine.Outcome, error) {
 	ending, err := a.describe(err)
-	// stored text: a replay builds this error again, and package report recognizes it
-	givenUp := Final(fmt.Errorf("give up the action %q after try %d: %w", name, a.Try(), unanswered{err}))
+	givenUp := Final(fmt.Errorf(wording.ActionGivenUp+"%w", name, a.Try(), unanswered{err}))
 	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a declared error
 		return a.giveUp(ctx, givenUp)
 	}
@@ -267,7 +266,7 @@ func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error)
 	if a.run() != nil && ctx.Err() != nil && cmp.Or(a.attempt.Check(), a.attempt.Returned(), a.Canceled()) == nil {
 		f := a.failureOf(err)
 		if errors.Is(ctx.Err(), context.Canceled) {
-			f = errmark.Abandoned.Put(f)
+			f = engine.FlagAbandoned.Put(f)
 		}
 		return a.GiveUp(f)
 	}

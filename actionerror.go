@@ -15,9 +15,6 @@ import (
 // The error of a workflow's action is recorded with the types and fields of all errors in its tree, registered or not. So errors.Is
 // and errors.As find the errors of other libraries, and find the same the first time and in a replay.
 
-// returnedErrors is the message of the cause whose detail lists those errors.
-const returnedErrors = "the errors as they were returned"
-
 // mostErrorBytes bounds the recorded fields of one error.
 const mostErrorBytes = 16 << 10
 
@@ -44,7 +41,7 @@ func (a *action) failureOf(err error) *engine.Failure {
 		}
 	}
 	detail, _ := json.Marshal(list) // its parts are JSON
-	f.Causes = append(f.Causes, &engine.Failure{Message: returnedErrors, Detail: detail})
+	f.Causes = append(f.Causes, &engine.Failure{Message: "the errors as they were returned", Reason: engine.ReasonReturnedErrors, Detail: detail})
 	return f
 }
 
@@ -55,7 +52,7 @@ func errorTypeName(t reflect.Type) string {
 }
 
 func (e *AppError) returned() (list []returnedError) {
-	if e.Code == "" && e.Message == returnedErrors {
+	if e.reason == engine.ReasonReturnedErrors {
 		_ = json.Unmarshal(e.Detail, &list) // a shortened failure has lost the list
 	}
 	return list

@@ -12,7 +12,6 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/scan"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -75,7 +74,7 @@ func (t *actorType) result(attempt *dispatch.Attempt, err error) dispatch.Result
 	}
 	f := failureIn(attempt, err).From(errcodec.StepsOf(err)...)
 	if isFinal(err) {
-		return dispatch.Result{Failure: errmark.Declared(f)}
+		return dispatch.Result{Failure: f.Declared()}
 	}
 	isOwn := !errors.As(err, new(*AppError)) && f.Causes == nil
 	return dispatch.Result{Failure: f, IsPlain: isOwn && f.Kind == engine.FailureApp && f.Code == ""}

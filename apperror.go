@@ -8,7 +8,6 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/errcodec"
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // AppError is the form in which a caller receives the error of a workflow, a method or an action. The error may have
@@ -27,6 +26,8 @@ type AppError struct {
 	causes []error // wrapped or joined errors that are registered or of type *Error
 	// The place of the error, if it is not that of the callee.
 	invocation, actor, method string
+	flags                     engine.Flags
+	reason                    engine.Reason
 }
 
 // Error returns the message.
@@ -95,7 +96,7 @@ func RegisterErrorType[E error](code string) {
 	}})
 }
 
-func failureOf(err error) *engine.Failure { return errmark.Escaped(errorCodec.FailureOf(err)) }
+func failureOf(err error) *engine.Failure { return errorCodec.FailureOf(err) }
 
 // errorOf returns a new error, for which errcodec.StepsOf returns the steps of f.
 func errorOf(f *engine.Failure) error {
@@ -115,7 +116,10 @@ var errorCodec = errcodec.Codec{
 	Encode: func(err error) (*engine.Failure, []error) {
 		switch e := err.(type) { //nolint:errorlint // one level at a time is the point
 		case *AppError:
-			return &engine.Failure{Code: e.Code, Message: e.Message, Detail: e.Detail, Invocation: e.invocation, Actor: e.actor, Method: e.method}, e.causes
+			return &engine.Failure{
+				Code: e.Code, Message: e.Message, Flags: e.flags, Reason: e.reason, Detail: e.Detail,
+				Invocation: e.invocation, Actor: e.actor, Method: e.method,
+			}, e.causes
 		case *PanicError:
 			return &engine.Failure{Kind: engine.FailurePanic, Message: e.Value, Detail: []byte(e.Stack)}, nil
 		}
@@ -131,7 +135,10 @@ var errorCodec = errcodec.Codec{
 		return nil, false
 	},
 	AppError: func(f *engine.Failure, known error, causes []error) error {
-		return &AppError{Code: f.Code, Message: f.Message, Detail: f.Detail, known: known, causes: causes, invocation: f.Invocation, actor: f.Actor, method: f.Method}
+		return &AppError{
+			Code: f.Code, Message: f.Message, Detail: f.Detail, known: known, causes: causes,
+			invocation: f.Invocation, actor: f.Actor, method: f.Method, flags: f.Flags, reason: f.Reason,
+		}
 	},
 	PanicError: func(f *engine.Failure) error { return &PanicError{Value: f.Message, Stack: string(f.Detail)} },
 }

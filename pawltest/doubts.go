@@ -8,11 +8,10 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 func (e *event) isUnconfirmed() bool {
-	return e.kind == acted && e.outcome.Failure != nil && errmark.Unconfirmed.IsOn(e.outcome.Failure)
+	return e.kind == acted && e.outcome.Failure != nil && engine.FlagUnconfirmed.IsOn(e.outcome.Failure)
 }
 
 // unconfirmedActions returns a hint for each action with pawl.AtMostOnce that has ended in doubt.

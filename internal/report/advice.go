@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // Advice says why an invocation has stopped, and what to do. The command line and the console both show it. The recommended act never repeats an
@@ -57,7 +56,7 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return &Advice{Act: Parent, Cause: "The run failed, and its parent workflow received the error.", Text: "Repair the parent. That also resumes this run."}
 	case status == engine.StatusFailed:
 		return &Advice{Act: Redo, Cause: "The run failed, and Pawl started its undos.", Text: "Fix the cause, and redo the run. The steps that were undone then run again."}
-	case names != nil && errmark.OldAnswer.IsOn(f):
+	case names != nil && engine.FlagOldAnswer.IsOn(f):
 		return &Advice{
 			Act: Choose, Steps: names, Cause: "An added step returned a new result after the run started to wait for " + quoted(names) + ", so the event that it received may refer to the old result.",
 			Text: "Read the new result in the plan. Then choose: repeat the wait to get a new event, or keep the event that the run has.",
@@ -76,13 +75,13 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return adviseRejected()
 	case differs:
 		return differing(step, f)
-	case errmark.Unconfirmed.IsOn(f) && f.RenewsNothing():
+	case engine.FlagUnconfirmed.IsOn(f) && f.RenewsNothing():
 		return adviseUnconfirmed()
-	case calleeWithoutResult(f) != "" || errmark.Unrecorded.IsOn(f):
+	case calleeWithoutResult(f) != "" || engine.FlagUnrecorded.IsOn(f):
 		a := adviseUnrecorded()
 		a.Callee = calleeWithoutResult(f)
 		return a
-	case f.AwaitsRelease() && errmark.Undeclared.IsOn(f):
+	case f.AwaitsRelease() && engine.FlagUndeclared.IsOn(f):
 		return &Advice{
 			Act: Resume, Cause: "A step failed with an error that the code neither declares nor handles.",
 			Text: "Fix the cause, and resume the run or deploy a release: both retry that step. If a later step already had an effect, redo the run from the failed step.",
@@ -133,13 +132,13 @@ func (x *Call) adviseGroup(isOutage bool) *Advice {
 	if x.Passed != "" {
 		return advisePassed(x.Passed)
 	}
-	if x.Status == engine.StatusParked && !x.Request.IsRun() && !x.Request.IsReport() && x.Error != nil && errmark.Unconfirmed.IsOn(x.Error) {
+	if x.Status == engine.StatusParked && !x.Request.IsRun() && !x.Request.IsReport() && x.Error != nil && engine.FlagUnconfirmed.IsOn(x.Error) {
 		return adviseUnconfirmed()
 	}
 	if x.Status == engine.StatusParked && x.Error != nil && x.Error.RejectionOf(nil) != "" {
 		return adviseRejected()
 	}
-	if x.Status == engine.StatusParked && x.Error != nil && !x.Request.IsRun() && !x.Request.IsReport() && errmark.Unrecorded.IsOn(x.Error) {
+	if x.Status == engine.StatusParked && x.Error != nil && !x.Request.IsRun() && !x.Request.IsReport() && engine.FlagUnrecorded.IsOn(x.Error) {
 		return adviseUnrecorded()
 	}
 	a := Advise(x.Request, x.Status, x.Error)
@@ -190,7 +189,7 @@ func calleeWithoutResult(f *engine.Failure) string {
 
 // wrapsUnrecorded finds the mark at any depth, since the code of a caller may have wrapped the error in others with codes.
 func wrapsUnrecorded(f *engine.Failure) bool {
-	return errmark.Unrecorded.IsOn(f) || slices.ContainsFunc(f.Causes, wrapsUnrecorded)
+	return engine.FlagUnrecorded.IsOn(f) || slices.ContainsFunc(f.Causes, wrapsUnrecorded)
 }
 
 func advisePassed(how engine.Passed) *Advice {
@@ -226,7 +225,7 @@ func differing(step string, f *engine.Failure) *Advice {
 	if step != "" {
 		a.Cause += fmt.Sprintf(", first at %q", step)
 	}
-	if errmark.FitsWithBug.IsOn(f) {
+	if engine.FlagFitsWithBug.IsOn(f) {
 		a.Text = fmt.Sprintf("Deploy a fixed version of the release %s. That release matches these steps, but then hit a bug, or a step that a redo kept.", fitting)
 	} else if fitting != "" {
 		a.Text = fmt.Sprintf("Deploy a fix that is compatible with these steps, or run the release %s beside the present one until the run ends.", fitting)

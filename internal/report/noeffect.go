@@ -1,19 +1,20 @@
 package report
 
 import (
-	"strings"
+	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
-// An action whose action attempts have all ended as not done, as with status 429, is not in doubt when its attempts are used up.
+// An action whose attempts have all ended as not done, as with status 429, is not in doubt when its attempts are used up.
 
 const causeWithoutEffect = "An action used up its attempts, and none of them had an effect."
 
-func hadNoEffect(f *engine.Failure) bool {
-	isOfAction := strings.Contains(f.Text(), "give up the action ") // the attempts of a workflow can be used up too
-	return isOfAction && errmark.Spent.IsOn(f) && !f.InDoubt()
+func hadNoEffect(f *engine.Failure) bool { return isOfSpentAction(f) && !f.InDoubt() }
+
+// isOfSpentAction needs the reason, since the attempts of a workflow can be used up too.
+func isOfSpentAction(f *engine.Failure) bool {
+	return f.IsFor(engine.ReasonActionGivenUp) && engine.FlagSpent.IsOn(f) || f.Code == "" && slices.ContainsFunc(f.Causes, isOfSpentAction)
 }
 
 func adviseWithoutEffect() *Advice {

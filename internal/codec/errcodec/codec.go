@@ -57,6 +57,9 @@ func (c *Codec) significant(err error, depth int) *engine.Failure {
 	case *engine.Error:
 		f := engine.FailureOf(e)
 		f.Causes = c.encodeAll([]error{e.Err}, depth-1)
+		if f.Message == "" && len(f.Causes) == 1 && f.Causes[0].Flags != 0 { // see causeOf
+			f.Flags, f.Causes = f.Causes[0].Flags, f.Causes[0].Causes
+		}
 		return f
 	case engine.Code:
 		return engine.Fail(e, "")
@@ -145,23 +148,27 @@ func (c *Codec) ErrorOf(f *engine.Failure) error {
 	return c.AppError(f, known, c.errorsOf(f.Causes))
 }
 
-// causeOf returns the error that an *Error wraps.
+// causeOf returns the error that an *Error wraps. That error carries the flags.
 func (c *Codec) causeOf(f *engine.Failure) error {
+	message, causes := f.Message, c.errorsOf(f.Causes)
 	switch {
-	case len(f.Causes) > 0:
-		causes := c.errorsOf(f.Causes)
+	case len(causes) > 0:
 		first := wording.Unprefixed(causes[0].Error())
-		switch {
-		case len(causes) == 1 && (f.Message == "" || f.Message == first):
-			return causes[0]
-		case engine.Code(f.Code) != engine.ErrParked && !strings.Contains(f.Message, first): // engine.Parked names its cause
-			return c.AppError(&engine.Failure{Message: first + "; " + f.Message}, nil, causes)
+		if len(causes) == 1 && (message == "" || message == first) {
+			if f.Flags == 0 {
+				return causes[0]
+			}
+			message = first
+		} else if engine.Code(f.Code) != engine.ErrParked && !strings.Contains(message, first) { // engine.Parked names its cause
+			message = first + "; " + message
 		}
-		return c.AppError(&engine.Failure{Message: f.Message}, nil, causes)
-	case f.Message != "":
-		return errors.New(f.Message)
+	case f.Flags != 0:
+	case message != "":
+		return errors.New(message)
+	default:
+		return nil
 	}
-	return nil
+	return c.AppError(&engine.Failure{Message: message, Flags: f.Flags}, nil, causes)
 }
 
 func (c *Codec) errorsOf(fs []*engine.Failure) []error {

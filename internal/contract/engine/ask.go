@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"reflect"
 	"slices"
@@ -113,7 +114,7 @@ func (a *Ask) Check(answer []byte) error {
 			err = s.Check(answer)
 		}
 		if err != nil {
-			return &Error{Code: ErrBadPayload, Err: fmt.Errorf("the answer to %q must be JSON of the shape %s: %w", a.Name, example, err)}
+			return &Error{Code: ErrBadPayload, Err: a.misfit(example, err)}
 		}
 		return nil
 	}
@@ -122,6 +123,23 @@ func (a *Ask) Check(answer []byte) error {
 		return &Error{Code: ErrBadPayload, Err: fmt.Errorf("the answer to %q must be JSON of the shape %s", a.Name, a.Example)}
 	}
 	return nil
+}
+
+func (a *Ask) misfit(example []byte, cause error) error {
+	return fmt.Errorf("the answer to %q must be JSON of the shape %s: %w", a.Name, example, cause)
+}
+
+// Misfit returns the message of Check without the part that quotes the answer, or "" if the answer fits.
+func (a *Ask) Misfit(answer []byte) string {
+	err := a.Check(answer)
+	if err == nil {
+		return ""
+	}
+	if e, ok := errors.AsType[*shape.Error](err); ok {
+		example, _ := a.Expected()
+		return a.misfit(example, &shape.Error{Reason: e.Reason}).Error()
+	}
+	return FailureOf(err).Message
 }
 
 // shaped reports whether a JSON value has the type of an example. An object may have further

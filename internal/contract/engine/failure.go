@@ -26,7 +26,9 @@ const (
 type Failure struct {
 	Kind    FailureKind
 	Code    string // a Code, or the code the application registered, or ""
-	Message string
+	Message string // for people: see [Flags] and [Reason]
+	Flags   Flags  `cbor:",omitempty"` // always in the JSON, which tells it from that of an old failure
+	Reason  Reason `cbor:",omitempty" json:",omitzero"`
 	Detail  []byte // opaque: the encoding of a registered error type, a stack, or the values of a replay that differs
 	// Invocation, Actor and Method are where the error arose, if not at the callee.
 	Invocation, Actor, Method string
@@ -44,13 +46,6 @@ func Fail(code Code, message string) *Failure {
 // Is reports whether f is an error of Pawl with a code.
 func (f *Failure) Is(code Code) bool { return f.Kind == FailurePawl && f.Code == string(code) }
 
-// IsConstant reports whether f, which may be nil, is a constant failure of Pawl. An error of the application with the same text has
-// another kind, and a cancel with that text as its reason names its invocation.
-func (f *Failure) IsConstant(constant *Failure) bool {
-	isOfPawl := f != nil && f.Is(Code(constant.Code))
-	return isOfPawl && f.Invocation == "" && f.Message == constant.Message
-}
-
 // Temporary reports whether f is an error of Pawl that the request itself has not caused.
 func (f *Failure) Temporary() bool { return f.Kind == FailurePawl && Code(f.Code).Retryable() }
 
@@ -64,8 +59,7 @@ func (f *Failure) Doubted() *Failure {
 	if f.InDoubt() {
 		return f
 	}
-	// stored text: a replay builds it again, and it can be a part of an error that a workflow has passed to a step
-	return f.Because(Fail(ErrOutcomeUnknown, "a try of an action may have happened"))
+	return f.Because(Fail(ErrOutcomeUnknown, wording.MayHaveHappened))
 }
 
 // FailureOf returns the failure for an error. If err is an [Error], its code and place go into
@@ -102,12 +96,10 @@ func Parked(r *Request, cause *Failure) *Failure {
 
 // storedParkedMessage returns the message for a method or a workflow. The cause may be nil.
 func storedParkedMessage(cause *Failure) string {
-	// stored text: the engine builds it again for a calling workflow, which may have passed it to a step
-	const givenUp = "given up: an operator can resume, answer, skip or cancel it"
 	if cause == nil {
-		return givenUp
+		return wording.CalleeParked
 	}
-	return strings.TrimPrefix(cause.Text(), string(ErrParked)+": ") + "; " + givenUp
+	return strings.TrimPrefix(cause.Text(), string(ErrParked)+": ") + "; " + wording.CalleeParked
 }
 
 // hintIndex returns the index of the hint among the causes, or -1.
@@ -122,18 +114,21 @@ func explainParked(r *Request, cause *Failure) string {
 		return ""
 	}
 	message := strings.TrimPrefix(cause.Text(), string(ErrParked)+": ")
-	if _, differs := cause.DiffersAt(); differs { // its words say more than its code
+	_, differs := cause.DiffersAt()
+	if differs { // its words say more than its code
 		message = strings.TrimPrefix(message, string(ErrBadState)+": ")
 	}
 	summary, fixes := wording.Explain(cause.Causes[i].Message, message)
-	rest := "Details: " + shell.Command("pawl invocations show", "", r.ID.String())
+	rest := "Details: "
+	if differs && cause.IsFor(ReasonNondeterministic) {
+		rest = "Other causes: "
+	}
 	if r.IsRun() {
-		rest = "Details: " + shell.Command("pawl runs show", "", r.Actor.String())
+		rest += shell.Command("pawl runs show", "", r.Actor.String())
+	} else {
+		rest += shell.Command("pawl invocations show", "", r.ID.String())
 	}
-	if strings.HasPrefix(message, wording.Nondeterministic) {
-		rest = "Other causes" + strings.TrimPrefix(rest, "Details")
-	}
-	if r.IsRun() && cause.AwaitsRelease() && !strings.HasSuffix(fixes, wording.MayNeedResume) {
+	if r.IsRun() && cause.AwaitsRelease() && !FlagMayNeedResume.IsOn(cause) {
 		rest = "The run continues when you deploy the fix. " + rest
 	}
 	lines := []string{wording.Call(r.Actor.Type, r.Actor.ID, r.Method) + wording.IsParked + summary, fixes, rest}

@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/wording"
 )
 
 // Offer is an answer that waits for its question: see [Effects].
@@ -54,11 +56,9 @@ func (o *Offer) Check() error {
 		return &Error{Code: ErrBadMethod, Err: missing}
 	}
 	if TooDeep(o.Value) && json.Valid(o.Value) {
-		// stored text: a replay builds the error again, and the workflow may have passed it to a step.
-		return &Error{Code: ErrTooLarge, Err: fmt.Errorf("the value of the offer is nested more than %d levels deep", DepthLimit)}
+		return &Error{Code: ErrTooLarge, Err: fmt.Errorf(wording.OfferTooDeep, DepthLimit)}
 	}
-	// stored text: likewise.
-	return cmp.Or(CheckNames(o.Actor, ""), CheckName("name of the offer", o.Name, KeyLimit), CheckName("key of the offer", o.Key, KeyLimit))
+	return cmp.Or(CheckNames(o.Actor, ""), CheckName(wording.NameOfOffer, o.Name, KeyLimit), CheckName(wording.KeyOfOffer, o.Key, KeyLimit))
 }
 
 // Offers returns a page of unused offers, and the cursor of the next page; "" if there is none.

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/sys/shell"
 )
 
@@ -33,7 +34,7 @@ func (o Origin) RunID(a Actor) ID { return o.KeyID(a, WorkflowMethod) }
 func (r *Request) IsRun() bool { return r.Keyed && r.Method == WorkflowMethod }
 
 // ClosedQuestion is the outcome of a question that its run has closed.
-var ClosedQuestion = Outcome{Failure: Fail(ErrExpired, "the workflow has closed the question")} // stored text: a replay recognizes the record by it
+var ClosedQuestion = Outcome{Failure: Fail(ErrExpired, wording.QuestionClosed).For(ReasonClosed)}
 
 // HowToFreeID returns the advice for a run whose id is needed for another start.
 func HowToFreeID(run Actor) string {

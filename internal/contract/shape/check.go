@@ -3,7 +3,6 @@ package shape
 import (
 	"cmp"
 	"encoding/base64"
-	"errors"
 	"fmt"
 	"math"
 	"regexp"
@@ -14,7 +13,20 @@ import (
 	"unicode/utf8"
 )
 
-// Check returns an error that names the field, if a JSON text does not have the shape.
+// Error says where a value does not have a shape, and why. The value is apart, since logs must not show it.
+type Error struct {
+	Reason string // begins with the path of the field
+	Value  string // describes the value there; empty if the reason does not depend on it
+}
+
+func (e *Error) Error() string {
+	if e.Value == "" {
+		return e.Reason
+	}
+	return e.Reason + ", not " + e.Value
+}
+
+// Check returns an error that names the field, if a JSON text does not have the shape. For valid JSON that is an [*Error].
 func (s *Shape) Check(text []byte) error {
 	v, err := parseValue(text)
 	if err != nil {
@@ -30,14 +42,15 @@ func (s *Shape) Check(text []byte) error {
 		path.WriteString(m.text)
 	}
 	if path.Len() == 0 {
-		return errors.New(m.text)
+		return &Error{m.text, m.got}
 	}
-	return fmt.Errorf("%s: %s", strings.TrimPrefix(path.String(), "."), m.text)
+	return &Error{strings.TrimPrefix(path.String(), ".") + ": " + m.text, m.got}
 }
 
 // misfit is a reason, or a step of the path to one.
 type misfit struct {
 	text  string
+	got   string // see Error.Value
 	inner *misfit
 	depth int      // of the path
 	want  []string // if the reason is the value's type or that it is none of the choices
@@ -49,8 +62,10 @@ func wanted(want []string, v *value) *misfit {
 	if i := slices.Index(want, "null"); i >= 0 { // it is the least likely
 		want = append(slices.Delete(want, i, i+1), "null")
 	}
-	return &misfit{text: fmt.Sprintf("want %s, not %v", strings.Join(want, " or "), v), want: want}
+	return &misfit{text: "want " + strings.Join(want, " or "), got: v.String(), want: want}
 }
+
+func (m *misfit) not(got string) *misfit { m.got = got; return m }
 
 func (m *misfit) at(step string) *misfit { return &misfit{text: step, inner: m, depth: m.depth + 1} }
 
@@ -108,7 +123,7 @@ func (s *Shape) checkKind(v *value) *misfit {
 		return nil
 	case v.isNumber() && slices.Contains(s.types, kindNumber):
 		if math.IsInf(double(v.text), 0) {
-			return because("%v is too large", v)
+			return because("want a smaller number").not(v.String())
 		}
 		return nil
 	default:
@@ -157,20 +172,20 @@ func closer(best, m *misfit, v *value) *misfit {
 // checkRange compares a number, or a count of units, with the bounds of two keywords.
 func (s *Shape) checkRange(n, least, most, units string) *misfit {
 	if b, ok := s.bounds[least]; ok && compareNumbers(n, string(b)) < 0 {
-		return because("want at least %s%s, not %s", b, units, brief(n))
+		return because("want at least %s%s", b, units).not(brief(n))
 	}
 	if b, ok := s.bounds[most]; ok && compareNumbers(n, string(b)) > 0 {
-		return because("want at most %s%s, not %s", b, units, brief(n))
+		return because("want at most %s%s", b, units).not(brief(n))
 	}
 	return nil
 }
 
 func (s *Shape) checkOpenRange(v *value) *misfit {
 	if b, ok := s.bounds["exclusiveMinimum"]; ok && compareNumbers(v.text, string(b)) <= 0 {
-		return because("want more than %s, not %v", b, v)
+		return because("want more than %s", b).not(v.String())
 	}
 	if b, ok := s.bounds["exclusiveMaximum"]; ok && compareNumbers(v.text, string(b)) >= 0 {
-		return because("want less than %s, not %v", b, v)
+		return because("want less than %s", b).not(v.String())
 	}
 	return nil
 }
@@ -187,15 +202,15 @@ var formats = map[string]struct {
 
 func (c *checker) checkString(s *Shape, v *value) *misfit {
 	if f, ok := formats[s.format]; ok && !f.fits(v.text) {
-		return because("want %s, not %v", f.noun, v)
+		return because("want %s", f.noun).not(v.String())
 	}
 	if s.pattern != nil && !s.pattern.MatchString(v.text) {
-		return because("want a string that matches %s, not %v", s.pattern, v)
+		return because("want a string that matches %s", s.pattern).not(v.String())
 	}
 	if s.content != nil {
 		inner, err := parseValue([]byte(v.text))
 		if err != nil || strings.TrimSpace(v.text) != v.text {
-			return cmp.Or(s.content.checkKind(v), because("want JSON inside the string, not %v", v))
+			return cmp.Or(s.content.checkKind(v), because("want JSON inside the string").not(v.String()))
 		}
 		if m := c.check(s.content, inner); m != nil {
 			return m

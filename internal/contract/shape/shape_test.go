@@ -46,7 +46,7 @@ func TestCheck(t *testing.T) {
 		least + `,"level":"mid"}`:                                                                                               `level: want "low" or "high", not "mid"`,
 		least + `,"at":"today"}`:                                                                                                `at: want a time such as 2026-03-01T09:30:00Z, not "today"`,
 		least + `,"pair":[0]}`:                                                                                                  "pair[0]: want more than 0, not 0",
-		least + `,"pair":[1e999]}`:                                                                                              "pair[0]: 1e999 is too large",
+		least + `,"pair":[1e999]}`:                                                                                              "pair[0]: want a smaller number, not 1e999",
 		least + `,"pair":[1,"b"]}`:                                                                                              `pair[1]: want a string that matches ^a, not "b"`,
 		least + `,"stock":{"x":""}}`:                                                                                            `stock.x: want an integer, not "x"`,
 		least + `,"stock":{"7":"A"}}`:                                                                                           `stock["7"]: want base64, not "A"`,

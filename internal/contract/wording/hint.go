@@ -3,7 +3,7 @@ package wording
 import "strings"
 
 // The worker that parks an invocation knows the situation and the user's language. It adds its advice to the error as further causes, so
-// the error's own message stays short for tables and logs, and an older release stores the advice without showing it.
+// the error's own message stays short for tables and logs.
 const (
 	// CodeHint is the code of the cause with a sentence around ErrorInHint, and with the likeliest fixes in its further lines.
 	CodeHint = "hint"
@@ -18,9 +18,6 @@ const IsParked = " is parked: "
 
 // Nondeterministic begins the message of a run whose code does not match its recorded steps.
 const Nondeterministic = "nondeterministic replay: "
-
-// MayNeedResume ends the fixes of a run that recorded a value which fixed code cannot produce again, such as the machine's time.
-const MayNeedResume = "After you deploy the fix, this run may still need a resume."
 
 // Explain puts the message of an error into its hint. The fixes are lines, and may be empty.
 func Explain(hint, message string) (summary, fixes string) {

@@ -98,8 +98,8 @@ func Parse(text []byte, lookup func(name string) (string, bool)) (*Plan, error) 
 	p.Name, p.Pause, p.Timeout = cmp.Or(p.Name, "application"), cmp.Or(p.Pause, time.Second), cmp.Or(p.Timeout, time.Minute)
 	s := &p.Signs
 	// The tested program may have an earlier release of Pawl, so the patterns also match its words.
-	s.Detected = cmp.Or(s.Detected, `a (worker|component has) failed|this host is elected|this process (tries to become the leader|claims the engine)`)   // stored text: logs of earlier releases
-	s.Agreed = cmp.Or(s.Agreed, "the failure of a (worker|component) is recorded|has not resumed its session|keeps the engine|resumes at another server") // stored text: logs of earlier releases
+	s.Detected = cmp.Or(s.Detected, `a (worker|component has) failed|this host is elected|this process (tries to become the leader|claims the engine)`)   // also in the logs of earlier releases
+	s.Agreed = cmp.Or(s.Agreed, "the failure of a (worker|component) is recorded|has not resumed its session|keeps the engine|resumes at another server") // also in the logs of earlier releases
 	s.Leader = cmp.Or(s.Leader, "this process keeps the engine")
 	if err := cmp.Or(p.expand(lookup), p.checkNodes(), p.checkSeries(), p.checkRest()); err != nil {
 		return nil, err

@@ -66,7 +66,7 @@ type Failure struct {
 }
 
 // Columns names the fields of a Failure in JSON.
-const Columns = "kind nodes keeper detection_ms agreement_ms recovery_ms highest_ms waited in_flight" // stored text: saved results name their columns
+const Columns = "kind nodes keeper detection_ms agreement_ms recovery_ms highest_ms waited in_flight" // saved results name their columns
 
 // Outage returns the time from the failure until the application worked.
 func (f Failure) Outage() int { return f.Detection + f.Agreement + f.Recovery }

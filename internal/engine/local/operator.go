@@ -78,7 +78,7 @@ func (o operator) Cancel(ctx context.Context, id engine.ID, reason string, force
 		reason = "canceled by an operator"
 	}
 	return o.end(ctx, id, func(p *flow.Pending) *engine.Outcome {
-		return &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, flow.CancelReason(reason))}
+		return &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, reason)}
 	}, force)
 }
 
@@ -343,7 +343,7 @@ func (o operator) Skip(ctx context.Context, id engine.ID) error {
 			return 0, cmp.Or[error](err, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: fmt.Errorf("only parked work can be skipped, and nothing parked has this id: " +
 				"`pawl invocations show` gives its status, and `pawl invocations cancel` stops open work")})
 		}
-		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, flow.SkipReason)}, record.FlagOperator)
+		return o.e.concludeFor(o.as(ctx).call, p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, "skipped by an operator").For(engine.ReasonSkipped)}, record.FlagOperator)
 	})
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/engine/times"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
@@ -461,9 +460,9 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 	var x *record.Ending // an operator was first, or a cancel has woken the run
 	var written *record.Encoder
 	var reports []*engine.Request
-	runsAgain, beforeCancel := false, fail != nil && errmark.BeforeCancel.IsOn(fail)
+	runsAgain, beforeCancel := false, fail != nil && engine.FlagBeforeCancel.IsOn(fail)
 	if beforeCancel {
-		fail = errmark.BeforeCancel.Strip(fail)
+		fail = engine.FlagBeforeCancel.Strip(fail)
 	}
 	return s.change("park", by, func(w *record.Encoder, p *flow.Pending) error {
 		written = w

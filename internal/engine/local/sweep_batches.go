@@ -112,7 +112,7 @@ func (s sweeper) gather(a *engine.Ask, g *batchCount, end uint64) (offers []*led
 		if o.Number >= end || g.isFull(a.Batch) {
 			break
 		}
-		if g.next = o.Number + 1; misfit(a, o) == "" {
+		if g.next = o.Number + 1; a.Misfit(o.Value) == "" {
 			g.add(o)
 			offers = append(offers, o)
 		} else {

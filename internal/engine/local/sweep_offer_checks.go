@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"hash/maphash"
 	"maps"
-	"strings"
 	"sync/atomic"
 	"time"
 
@@ -50,17 +49,6 @@ func (m *passedOver) forget(slot ledger.Slot) {
 	maps.DeleteFunc(*m, func(in shapeIn, _ uint64) bool { return in.slot == slot })
 }
 
-// misfit returns the reason why an offer does not fit a question, or "". The reason is for logs and for the role
-// monitor, so it ends before the part that quotes the value.
-func misfit(a *engine.Ask, b *ledger.Offer) string {
-	err := a.Check(b.Value)
-	if err == nil {
-		return ""
-	}
-	reason, _, _ := strings.Cut(engine.FailureOf(err).Message, ", not ")
-	return reason
-}
-
 // addPassedOver adds to the description of a waiting invocation the oldest offer that one of its questions has
 // passed over. mu is not held.
 func (e *Engine) addPassedOver(in *engine.Info) error {
@@ -89,7 +77,7 @@ func (e *Engine) addPassedOver(in *engine.Info) error {
 		if a == nil {
 			continue
 		}
-		if reason := misfit(a, b); reason != "" {
+		if reason := a.Misfit(b.Value); reason != "" {
 			in.Why += fmt.Sprintf("; the event %q sent at %s is skipped: %s", a.Name, b.Made.Format(time.RFC3339), reason)
 			break
 		}

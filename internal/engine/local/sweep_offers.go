@@ -201,7 +201,7 @@ func (s sweeper) firstOffer(at ledger.Slot, end uint64, a *engine.Ask) (*ledger.
 		case a == nil:
 			return b, nil
 		}
-		reason := misfit(a, b)
+		reason := a.Misfit(b.Value)
 		if reason == "" {
 			return b, nil
 		}

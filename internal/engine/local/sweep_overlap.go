@@ -61,11 +61,12 @@ func (u usher) skipFiring(p *flow.Pending, pool ledger.Pool, ahead runsAhead) *e
 	if others > 0 {
 		why += ", and another firing waits"
 	}
+	var reason engine.Reason
 	if others > usuallyWaiting || others > 0 && ahead.holderMakesUp {
-		why += flow.BehindBackfill
+		why, reason = why+" behind a backfill or a redo", engine.ReasonBehindBackfill
 	}
 	u.e.again.Warn("a firing of a schedule is skipped", "actor", p.Request.Actor.String(), "reason", why)
-	return flow.FailureOf(p, engine.ErrCanceled, "skipped: "+why)
+	return flow.FailureOf(p, engine.ErrCanceled, "skipped: "+why).For(reason)
 }
 
 // countSkip records a skipped firing with the ticket that has the place of its schedule, so that the count outlasts a restart.

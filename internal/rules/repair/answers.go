@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/sys/shell"
 )
@@ -16,7 +15,7 @@ import (
 
 // doubtedQuestion returns the question at which a run is parked for that reason, or false.
 func (r *Record) doubtedQuestion() (Step, bool) {
-	if !r.asksForChoices() || !errmark.OldAnswer.IsOn(r.Why) {
+	if !r.asksForChoices() || !engine.FlagOldAnswer.IsOn(r.Why) {
 		return Step{}, false
 	}
 	i := slices.IndexFunc(r.Steps(), func(s Step) bool { return s.Kind == replay.Question && s.Unique == r.Why.Undeclared()[0] })

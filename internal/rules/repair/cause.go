@@ -4,7 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -85,7 +84,7 @@ func (r *Record) isUndeclaredError(k *Result, why *engine.Failure) bool {
 	if _, differs := why.DiffersAt(); differs || !k.is(OfCall, OfAction) || !k.failed() {
 		return false
 	}
-	return errmark.ParksRun(k.Failure()) || errmark.ParksRun(why) && errmark.Abandoned.IsOn(k.Failure())
+	return k.Failure().ParksRun() || why.ParksRun() && engine.FlagAbandoned.IsOn(k.Failure())
 }
 
 // mayBeParkedByRefusal is false if the reason of a stop is known to be another.

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/rules/rewind"
 )
@@ -33,7 +32,7 @@ var stepFacts = map[string]func(*builder, *Result){
 	"uncoded":    func(_ *builder, k *Result) { k.Failure().Code = "" },
 	"panicked":   func(b *builder, k *Result) { b.fail(k, &engine.Failure{Kind: engine.FailurePanic}) },
 	"canceled":   func(b *builder, k *Result) { b.fail(k, engine.Fail(engine.ErrCanceled, "")) },
-	"undeclared": func(b *builder, k *Result) { b.fail(k, errmark.Undeclared.Put(&engine.Failure{})) },
+	"undeclared": func(b *builder, k *Result) { b.fail(k, engine.FlagUndeclared.Put(&engine.Failure{})) },
 	"parked": func(b *builder, k *Result) {
 		b.fail(k, engine.Parked(&engine.Request{Frame: engine.Frame{ID: k.ID}}, nil))
 		b.Calls = append(b.Calls, Call{Key: k.ID, Parked: []ParkedCall{{ID: k.ID}}})
@@ -72,7 +71,7 @@ var runFacts = map[string]func(b *builder, text string){
 		for _, name := range questions {
 			b.writer.Bypass(b.byName[name].Number())
 		}
-		b.Status, b.Why = Parked, errmark.OldAnswer.Put(b.failureFor("").Asking(questions[:1]))
+		b.Status, b.Why = Parked, engine.FlagOldAnswer.Put(b.failureFor("").Asking(questions[:1]))
 	},
 	"differs": func(b *builder, differences string) {
 		var plan engine.AcceptPlan

@@ -7,7 +7,6 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // The resume of a parked run continues: it renews the steps that have no answer, and no refusal. If a bug parks the run again
@@ -70,7 +69,7 @@ func (r *Record) stayOnRelease() []engine.ID {
 // TriedOnRelease returns the actions that a new release tries again by itself if the run is parked for a reason: those with an undeclared
 // error that no effect has followed.
 func (r *Record) TriedOnRelease(why *engine.Failure) []engine.ID {
-	if !errmark.ParksRun(why) {
+	if !why.ParksRun() {
 		return nil
 	}
 	return r.selectResults(func(k *Result) bool { return k.is(OfAction) && r.isUndeclaredError(k, why) && !r.isFinal(k) })
@@ -101,7 +100,7 @@ func (r *Record) Advise(why *engine.Failure) *engine.Failure {
 	if why = r.askAboutStalls(why); !r.stopsAgain(why) {
 		return why
 	}
-	warned := *errmark.Hint{}.Put(why) // its fix was a plain resume
+	warned := *engine.Hint{}.Put(why) // its fix was a plain resume
 	first, rest, _ := strings.Cut(why.Message, "\n")
 	warned.Message = strings.TrimSpace(first + ". A resume did not help, so the next resume also repeats the steps that failed with declared errors: read its plan first\n" + rest)
 	return &warned

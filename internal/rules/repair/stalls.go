@@ -7,7 +7,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -66,9 +66,6 @@ func (r *Record) stalledAt(why *engine.Failure) (_ []stall, isFollowed bool) {
 	return nil, false
 }
 
-// actsOnCallee is the advice of engine.Parked, which does not help a run that has a question.
-const actsOnCallee = ": an operator can resume, answer, skip or cancel it"
-
 // askAboutStalls adds a question to the reason for which a run is parked, if a resume could not let its parked callee continue.
 func (r *Record) askAboutStalls(why *engine.Failure) *engine.Failure {
 	if why.Undeclared() != nil || why.AwaitsRelease() {
@@ -82,8 +79,8 @@ func (r *Record) askAboutStalls(why *engine.Failure) *engine.Failure {
 		} else if !isFollowed {
 			continue
 		}
-		why = errmark.Hint{}.Put(why).Asking([]string{s.CommonName()}) // a plain resume would not help
-		why.Message = strings.ReplaceAll(why.Message, actsOnCallee, "")
+		why = engine.Hint{}.Put(why).Asking([]string{s.CommonName()})           // a plain resume would not help
+		why.Message = strings.ReplaceAll(why.Message, wording.ActsOnCallee, "") // that advice does not help a run that has a question
 		why.Message += fmt.Sprintf(". "+obstacle+". Resume the run with --repeat for %q, or cancel it", s.Step, s.CommonName())
 		break
 	}

@@ -156,16 +156,13 @@ func (c *Conflict) Missing() bool {
 	return c.Reason == NotReached || c.Reason == Renamed || c.Reason == MayBeReplaced
 }
 
-// FailedInReplay begins the message of FailedBefore.
-const FailedInReplay = "the replay failed before "
-
 // FailedBefore returns the reason to park a run whose code has failed before a recorded step, which is nil in a run of format 42.
 func FailedBefore(s *Step, cause *engine.Failure) *engine.Failure {
 	step := "its last recorded step"
 	if s != nil {
 		step = s.String()
 	}
-	f := engine.Fail(engine.ErrBadState, fmt.Sprintf(FailedInReplay+"%s, which an earlier attempt reached: %s", step, cause.Text()))
-	f.Causes, f.Source = []*engine.Failure{cause}, cause.Source
+	f := engine.Fail(engine.ErrBadState, fmt.Sprintf("the replay failed before %s, which an earlier attempt reached: %s", step, cause.Text()))
+	f.Reason, f.Causes, f.Source = engine.ReasonFailedInReplay, []*engine.Failure{cause}, cause.Source
 	return f
 }

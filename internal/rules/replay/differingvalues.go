@@ -7,7 +7,6 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // The message of a failure reaches logs, notices, the output of a check and the role monitor. Only viewers and operators can read its
@@ -52,8 +51,9 @@ func (c *Conflict) hasEncodedValues() bool {
 func Parking(why error) *engine.Failure {
 	f := engine.Fail(engine.ErrBadState, why.Error())
 	if c, ok := errors.AsType[*Conflict](why); ok {
+		f.Reason = engine.ReasonNondeterministic
 		if f.Detail = DetailWith(c.Values()); c.Reason == AskedEarlier {
-			f = errmark.OldAnswer.Put(f.Asking([]string{c.Step.Unique}))
+			f = engine.FlagOldAnswer.Put(f.Asking([]string{c.Step.Unique}))
 		}
 	}
 	return f

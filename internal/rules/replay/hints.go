@@ -4,8 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/sys/shell"
 )
 
@@ -38,8 +38,8 @@ func (to Reader) NewStepFixes(old, present string) []string {
 }
 
 // Hint returns the advice for a run that the conflict has parked.
-func (c *Conflict) Hint(to Reader) errmark.Hint {
-	h := errmark.Hint{Fixes: c.fixes(to), Remedies: c.remedies(to)}
+func (c *Conflict) Hint(to Reader) engine.Hint {
+	h := engine.Hint{Fixes: c.fixes(to), Remedies: c.remedies(to), MayNeedResume: c.isOfSameVersion() && c.Step.release != ""}
 	if c.isOfSameVersion() {
 		h.Remedies = append(h.Remedies, c.forUnchangedCode(to))
 	} else if c.Reason == InputDiffers && !c.InDoubt {
@@ -51,7 +51,7 @@ func (c *Conflict) Hint(to Reader) errmark.Hint {
 
 func (c *Conflict) fixes(to Reader) []string {
 	if c.isOfSameVersion() && c.Step.release != "" {
-		return []string{"Use " + to.Now + " and " + to.Random + ", and read other changing data inside actions.", wording.MayNeedResume}
+		return []string{"Use " + to.Now + " and " + to.Random + ", and read other changing data inside actions."}
 	}
 	if c.Reason == InputDiffers && c.Step.isOfEarlierResults { // the code may be right
 		return nil

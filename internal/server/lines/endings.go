@@ -76,7 +76,7 @@ func (r *run) failedAttempt(ctx context.Context, m *Message, a *action) *Message
 		cause = &engine.Failure{Message: e.Text}
 	}
 	if f.Form == fate.GivenUp && e.Thrown != nil {
-		cause = cause.Because(&engine.Failure{Message: lastThrown, Detail: e.Thrown})
+		cause = cause.Because(&engine.Failure{Message: "the exception of the last attempt as it was thrown", Reason: engine.ReasonLastThrown, Detail: e.Thrown})
 	}
 	if r.release(); f.Next == fate.TryAgain && r.l.isFull {
 		r.l.send(&Message{Op: "again", Run: r.number, Key: a.Key()})

@@ -38,7 +38,7 @@ func takeVerdict(m *Message, a *action) *Message {
 	case m.Text != "":
 		return done(m.N, nil, a.Reject(m.Text))
 	case m.Error != nil && o.Failure != nil:
-		o.Failure = o.Failure.Because(&engine.Failure{Message: asThrown, Detail: m.Error.Thrown})
+		o.Failure = o.Failure.Because(asThrown(m.Error.Thrown))
 	}
 	return done(m.N, &o, a.Accept(&o))
 }

@@ -9,7 +9,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/rehearsal"
 )
@@ -26,19 +25,17 @@ type Problem struct {
 
 	LastThrown json.RawMessage `json:"last_thrown,omitempty"` // see Ending.Thrown
 
-	Undeclared  bool   `json:"undeclared,omitempty"` // see package errmark, as for Unconfirmed
+	Undeclared  bool   `json:"undeclared,omitempty"` // see engine.FlagUndeclared, and likewise for Unconfirmed
 	Unconfirmed bool   `json:"unconfirmed,omitempty"`
 	Key         string `json:"key,omitempty"` // see dispatch.KeyInDoubt
 
 	Steps []string `json:"steps,omitempty"` // of all errors that this one passes on; see engine.Source
 }
 
-// asThrown is the message of the cause whose detail is Problem.Thrown.
-const asThrown = "the exception as it was thrown"
-
-// lastThrown is the message of the cause whose detail is Problem.LastThrown. It is a cause of the last attempt's error.
-// stored text: it identifies that cause in recorded errors
-const lastThrown = "the exception of the last try as it was thrown"
+// asThrown returns the cause that carries Problem.Thrown.
+func asThrown(exception json.RawMessage) *engine.Failure {
+	return &engine.Failure{Message: "the exception as it was thrown", Reason: engine.ReasonThrown, Detail: exception}
+}
 
 func errorf(code engine.Code, format string, args ...any) error {
 	return &engine.Error{Code: code, Err: fmt.Errorf(format, args...)}
@@ -46,7 +43,7 @@ func errorf(code engine.Code, format string, args ...any) error {
 
 // failure returns p as it is recorded. An unexpected exception corresponds to a panic in Go.
 func (p *Problem) failure() *engine.Failure {
-	f := errmark.Escaped(&engine.Failure{Code: p.Code, Message: p.Message, Detail: p.Detail})
+	f := &engine.Failure{Code: p.Code, Message: p.Message, Detail: p.Detail}
 	switch {
 	case p.Pawl:
 		f = engine.Fail(engine.Code(p.Code), p.Message)
@@ -54,13 +51,13 @@ func (p *Problem) failure() *engine.Failure {
 		f = &engine.Failure{Kind: engine.FailurePanic, Message: p.Message, Detail: []byte(p.Stack)}
 	}
 	if p.Thrown != nil {
-		f.Causes = []*engine.Failure{{Message: asThrown, Detail: p.Thrown}}
+		f.Causes = []*engine.Failure{asThrown(p.Thrown)}
 	}
 	if p.Undeclared {
-		f = errmark.Undeclared.Put(f)
+		f = engine.FlagUndeclared.Put(f)
 	}
 	if p.Unconfirmed {
-		f = errmark.Unconfirmed.Put(f)
+		f = engine.FlagUnconfirmed.Put(f)
 	}
 	if p.Unknown {
 		return f.Doubted()
@@ -94,18 +91,16 @@ func (l *link) withSource(f *engine.Failure, p *Problem) *engine.Failure {
 // code of its first registered cause.
 func problemOf(f *engine.Failure) *Problem {
 	p := &Problem{Code: f.Code, Message: cmp.Or(f.Message, f.Code), Pawl: f.Kind == engine.FailurePawl, Unknown: f.InDoubt()}
-	p.Undeclared, p.Unconfirmed, p.Key = errmark.Undeclared.IsOn(f), errmark.Unconfirmed.IsOn(f), dispatch.KeyInDoubt(f)
+	p.Undeclared, p.Unconfirmed, p.Key = engine.FlagUndeclared.IsOn(f), engine.FlagUnconfirmed.IsOn(f), dispatch.KeyInDoubt(f)
 	for _, id := range f.Steps() {
 		p.Steps = append(p.Steps, id.String())
 	}
-	if len(f.Causes) > 0 && f.Causes[0].Code == "" && f.Causes[0].Message == asThrown {
-		p.Thrown, _ = inline("", f.Causes[0].Detail) // as for Detail below
+	if thrown := f.CauseFor(engine.ReasonThrown); thrown != nil {
+		p.Thrown, _ = inline("", thrown.Detail) // as for Detail below
 	}
 	if len(f.Causes) > 0 {
-		for _, cause := range f.Causes[0].Causes {
-			if cause.Code == "" && cause.Message == lastThrown {
-				p.LastThrown, _ = inline("", cause.Detail)
-			}
+		if thrown := f.Causes[0].CauseFor(engine.ReasonLastThrown); thrown != nil {
+			p.LastThrown, _ = inline("", thrown.Detail)
 		}
 	}
 	switch {

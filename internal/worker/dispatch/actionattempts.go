@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
@@ -35,7 +34,7 @@ func (attempt *Attempt) Retrying() bool {
 
 // GivenUp reports whether Kept is the failure of an action whose attempts were spent.
 func (a *Action) GivenUp() bool {
-	return a.Kept != nil && a.Kept.Failure != nil && a.failed.Attempts > 0 && !errmark.Unconfirmed.IsOn(a.Kept.Failure)
+	return a.Kept != nil && a.Kept.Failure != nil && a.failed.Attempts > 0 && !engine.FlagUnconfirmed.IsOn(a.Kept.Failure)
 }
 
 // LogParkingError is the key of a log attribute with the error of an action that parks its invocation, or is in trouble. An exploration fails on such an entry.

@@ -9,7 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/compressed"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
@@ -113,22 +113,24 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 		}
 		given = &engine.Failure{Message: fmt.Sprintf("the action %q may have had an effect, and was then refused: %s", a.name, brief.Text())}
 	case fate.GivenUp:
-		// stored text: package report and engine.ProblemOf of each release look for these words
-		given = &engine.Failure{Message: fmt.Sprintf("give up the action %q after try %d: %s", a.name, f.Counts.Attempts, brief.Text()), Causes: []*engine.Failure{brief}}
+		given = &engine.Failure{
+			Message: fmt.Sprintf(wording.ActionGivenUp+"%s", a.name, f.Counts.Attempts, brief.Text()),
+			Reason:  engine.ReasonActionGivenUp, Causes: []*engine.Failure{brief},
+		}
 		if !f.Doubt { // else its doubt tells the error from a refusal
-			given = errmark.Spent.Put(given)
+			given = engine.FlagSpent.Put(given)
 		}
 	case fate.Unconfirmed:
 		given = a.unconfirmed(cause)
 	}
 	if f.Undeclared {
-		given = errmark.Undeclared.Put(given)
+		given = engine.FlagUndeclared.Put(given)
 	}
 	if !f.Doubt {
 		return given
 	}
 	if a.ofAgent {
-		given = given.Because(&engine.Failure{Message: keyInDoubt, Detail: fmt.Appendf(nil, "%q", a.Key())})
+		given = given.Because(&engine.Failure{Message: "the key of the step in doubt", Reason: engine.ReasonKeyInDoubt, Detail: fmt.Appendf(nil, "%q", a.Key())})
 	}
 	return given.Doubted()
 }

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
@@ -46,17 +45,17 @@ func (a *Action) endWithoutAttempt() (err error) {
 
 // unconfirmed returns the error for fate.Unconfirmed.
 func (a *Action) unconfirmed(cause *engine.Failure) *engine.Failure {
-	return errmark.Unconfirmed.Put(&engine.Failure{Message: fmt.Sprintf(
+	return engine.FlagUnconfirmed.Put(&engine.Failure{Message: fmt.Sprintf(
 		"the action %q is unconfirmed: it may have happened, and is not tried again, since it must happen at most once: %s", a.name, cause.Shortened(briefFailure/4).Text())})
 }
 
 // parksUnconfirmed reports whether f passes on such an error of the attempt's own action, and a run or a caller would wait for the
 // settlement. No operator could settle the action of an invocation that has ended. Worker.mu is held.
 func (attempt *Attempt) parksUnconfirmed(f *engine.Failure) bool {
-	if r := attempt.req; !errmark.Unconfirmed.IsOn(f) || attempt.run == nil && !r.Once && r.Delegation == nil {
+	if r := attempt.req; !engine.FlagUnconfirmed.IsOn(f) || attempt.run == nil && !r.Once && r.Delegation == nil {
 		return false
 	}
-	return attempt.e.history.hasError(errmark.Unconfirmed)
+	return attempt.e.history.hasError(engine.FlagUnconfirmed)
 }
 
 // retriesUnconfirmed returns the reason to park an invocation whose code asks for a retry, which may be nil, because of such an error.
@@ -69,7 +68,7 @@ func (attempt *Attempt) retriesUnconfirmed(r *Retry) *engine.Failure {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	for _, id := range steps {
-		if m := attempt.e.history.find(id); m != nil && m.hasError(errmark.Unconfirmed) {
+		if m := attempt.e.history.find(id); m != nil && m.hasError(engine.FlagUnconfirmed) {
 			return attempt.awaitingSettlement(m.Result.Failure.From(id))
 		}
 	}

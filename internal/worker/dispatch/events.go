@@ -72,7 +72,7 @@ func (q *Question) Close() error {
 	q.step.Close()
 	r.setLost(q, false)
 	answer, _ := q.outcome()
-	recorded := answer != nil && answer.Failure.IsConstant(engine.ClosedQuestion.Failure)
+	recorded := answer != nil && answer.Failure.IsFor(engine.ReasonClosed)
 	if !recorded { // before the record, so that no wait takes an answer that crosses it
 		attempt.e.history.note(engine.Made{ID: q.ID(), Result: &engine.ClosedQuestion, Failed: true, When: time.Now()})
 	}

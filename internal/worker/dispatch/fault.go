@@ -8,7 +8,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/trace"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // ActionFault ends the code of an action whose outcome only a person can decide. It is not recorded, and leads to
@@ -37,7 +36,7 @@ func (a *Action) LoseResult(err error) error {
 		f.Message = strings.TrimSuffix(f.Message, ".") + ". To continue, settle the action with its result"
 	default:
 		f.Message = strings.TrimSuffix(f.Message, ".") + ". A resume or the next release runs the action again, with the same key, unless you settle it first"
-		f = errmark.Unrecorded.Put(f)
+		f = engine.FlagUnrecorded.Put(f)
 	}
 	a.attempt.noteFault(f)
 	return err
@@ -89,13 +88,13 @@ func (attempt *Attempt) fault(f *engine.Failure) *engine.Failure {
 func (attempt *Attempt) marked(res Result) *engine.Failure {
 	switch f, r := res.Failure, attempt.req; {
 	case f != nil && attempt.isFixableFiring(f):
-		return errmark.Fixable.Put(f)
+		return engine.FlagFixable.Put(f)
 	case f == nil || attempt.isOpaque() || attempt.run == nil && !r.Nested() && r.Delegation == nil:
 	case attempt.isSpent:
-		return errmark.Spent.Put(f)
+		return engine.FlagSpent.Put(f)
 	case res.IsPlain && attempt.e.canceled() == nil:
 		attempt.returnsPlain = true
-		return errmark.Plain.Put(f)
+		return engine.FlagPlain.Put(f)
 	}
 	return res.Failure
 }
@@ -108,7 +107,9 @@ var mistakes = []engine.Code{
 
 // isBug reports whether f is a panic, a mistake or the undeclared error of an action, or passes on that of a callee. A callee that is
 // parked does not count: a method that is resumed would make the call a second time.
-func isBug(f *engine.Failure) bool { return isPanic(f) || isMistake(f) || errmark.Undeclared.IsOn(f) }
+func isBug(f *engine.Failure) bool {
+	return isPanic(f) || isMistake(f) || engine.FlagUndeclared.IsOn(f)
+}
 
 func isPanic(f *engine.Failure) bool {
 	return f.Kind == engine.FailurePanic || !f.Is(engine.ErrParked) && slices.ContainsFunc(f.Causes, isPanic)
@@ -131,10 +132,10 @@ func (c *Worker) park(attempt *Attempt, f *engine.Failure) *entry {
 	if attempt.confirm() != nil {
 		return c.undone(attempt)
 	}
-	switch f = errmark.BeforeCancel.Strip(f); { // a stored error of a callee may have the mark
+	switch f = engine.FlagBeforeCancel.Strip(f); { // a stored error of a callee may have the mark
 	case attempt.run == nil:
 	case attempt.run.stoppedBeforeCancel(): // if the engine has a cancel by now, the run gets another attempt
-		f = errmark.BeforeCancel.Put(f)
+		f = engine.FlagBeforeCancel.Put(f)
 	default: // the engine may end the run instead
 		attempt.reportCleanUps()
 		if !attempt.awaitLostAttempts() {

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
@@ -120,7 +119,7 @@ func (attempt *Attempt) unusedValues() (all, unwanted []engine.ID) {
 	defer attempt.c.mu.Unlock()
 	for a, why := range g.unused {
 		m := attempt.e.history.find(a.id)
-		if m == nil || m.Result == nil || m.Failed && !m.hasError(errmark.Unconfirmed) || a.Declared == ReadStep {
+		if m == nil || m.Result == nil || m.Failed && !m.hasError(engine.FlagUnconfirmed) || a.Declared == ReadStep {
 			continue
 		}
 		if all = append(all, a.id); why == Unwanted && !m.Failed {

@@ -7,7 +7,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/sys/shell"
 )
 
@@ -30,8 +29,8 @@ func command(verb string, r *engine.Request) string {
 }
 
 // hintForAction returns the hint for an action that has no attempt left.
-func (a *Action) hintForAction() errmark.Hint {
-	return errmark.Hint{
+func (a *Action) hintForAction() engine.Hint {
+	return engine.Hint{
 		Fixes: []string{"To retry with the same idempotency key: " + command("resume", a.attempt.req)},
 		Remedies: []string{
 			"If this error proves that the action had no effect, " + a.attempt.spelling().Declare + ". Your code then receives the error, and can handle it.",
@@ -46,7 +45,7 @@ func (a *Action) parkingMistake(cause *engine.Failure) *engine.Failure {
 	if !strings.Contains(message, strconv.Quote(a.name)) {
 		message = fmt.Sprintf("action %q cannot continue: %s", a.name, cause.Text())
 	}
-	h := errmark.Hint{Remedies: []string{"The action may have taken effect before this error. It runs again with the same idempotency key."}}
+	h := engine.Hint{Remedies: []string{"The action may have taken effect before this error. It runs again with the same idempotency key."}}
 	if fixes != "" && cause.Kind == engine.FailurePawl {
 		h.Fixes = []string{fixes}
 	}
@@ -56,17 +55,17 @@ func (a *Action) parkingMistake(cause *engine.Failure) *engine.Failure {
 // withFinalHint gives a hint to each invocation but a nested call, whose caller receives a text that must not change: see engine.Parked.
 func withFinalHint(r *engine.Request, f *engine.Failure) *engine.Failure {
 	if r.Nested() {
-		return errmark.WithoutHint(f)
+		return engine.WithoutHint(f)
 	}
-	if errmark.HintOn(f) == "" {
-		return errmark.Hint{}.Put(f)
+	if engine.HintOn(f) == "" {
+		return engine.Hint{}.Put(f)
 	}
 	return f
 }
 
 // fixInLog returns the likeliest fixes on one line, and the command that shows the rest.
 func fixInLog(r *engine.Request, f *engine.Failure) string {
-	_, fixes := wording.Explain(errmark.HintOn(f), "")
+	_, fixes := wording.Explain(engine.HintOn(f), "")
 	details := "Details: " + command("show", r)
 	if fixes = strings.Join(strings.Fields(fixes), " "); fixes == "" {
 		return details

@@ -6,7 +6,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // history is what the attempts of a step have made so far: calls made once, actions and questions. It begins as the
@@ -109,7 +108,7 @@ func (h history) renew(s *engine.Setback) {
 }
 
 // hasError reports whether the attempt has come to an action whose error has a mark.
-func (h history) hasError(mark errmark.Mark) bool {
+func (h history) hasError(mark engine.Flags) bool {
 	for _, m := range h {
 		if !m.unreached && m.hasError(mark) {
 			return true
@@ -118,7 +117,7 @@ func (h history) hasError(mark errmark.Mark) bool {
 	return false
 }
 
-func (m *made) hasError(mark errmark.Mark) bool {
+func (m *made) hasError(mark engine.Flags) bool {
 	return m.Failed && m.Result != nil && m.Result.Failure != nil && mark.IsOn(m.Result.Failure)
 }
 

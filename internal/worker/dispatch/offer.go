@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -25,8 +26,7 @@ type Offer struct {
 // effectsOfOffer checks an offer, and returns its effects. The labels are those of a start.
 func (c *Worker) effectsOfOffer(ctx context.Context, o *Offer, labels engine.Labels) (engine.Effects, error) {
 	e := engine.Effects{Offers: []engine.Offer{o.Offer}}
-	// stored text: a workflow can catch this error and pass its text to a step, and each replay builds the text again
-	err := cmp.Or(o.Check(), engine.CheckSize("the offer", len(o.Value), c.cfg.PayloadLimit))
+	err := cmp.Or(o.Check(), engine.CheckSize(wording.TheOffer, len(o.Value), c.cfg.PayloadLimit))
 	if err = cmp.Or(err, c.checkEvent(o)); o.StartsNext {
 		e.Offers[0].NextRun = &engine.NextRun{Input: o.Input, Labels: labels, Release: c.cfg.Version}
 	}

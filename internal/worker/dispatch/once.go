@@ -64,16 +64,13 @@ func KeyRoot(r *engine.Request) engine.ID {
 // In format 40 the repetition of a call made once had keys of its own, except those that the failure of the last
 // repetition listed as in doubt. Work that is pending in that format keeps the keys that it has.
 
-// releasedKeysMessage marks the cause of such a failure whose detail lists the keys.
-const releasedKeysMessage = "an action of the call may have happened"
-
 // releasedKeys returns the keys that the last repetition of the call has listed, by releasedPlace. Worker.mu is held.
 func (attempt *Attempt) releasedKeys() map[string]engine.ID {
 	keys := map[string]engine.ID{}
 	if m := attempt.e.history.find(attempt.req.ID); m != nil && m.Result != nil && m.Result.Failure != nil {
 		for _, cause := range m.Result.Failure.Causes {
 			var listed map[string]engine.ID
-			if cause.Is(engine.ErrOutcomeUnknown) && cause.Message == releasedKeysMessage && json.Unmarshal(cause.Detail, &listed) == nil { // a failure that was shortened has none
+			if cause.IsFor(engine.ReasonReleasedKeys) && json.Unmarshal(cause.Detail, &listed) == nil { // a failure that was shortened has none
 				maps.Copy(keys, listed)
 			}
 		}
@@ -114,7 +111,7 @@ func (attempt *Attempt) withReleasedKeys(f *engine.Failure) *engine.Failure {
 	if len(keys) == 0 {
 		return f
 	}
-	cause, listing := engine.Fail(engine.ErrOutcomeUnknown, releasedKeysMessage), *f
+	cause, listing := engine.Fail(engine.ErrOutcomeUnknown, "an action of the call may have happened").For(engine.ReasonReleasedKeys), *f
 	cause.Detail, _ = json.Marshal(keys) // ids always encode
 	listing.Causes = append(slices.Clip(f.Causes), cause)
 	return &listing

@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/rules/rewind"
 )
@@ -135,7 +134,7 @@ func (r *Run) actionsInDoubt() (ids []engine.ID) {
 		if m != nil {
 			id = m.ID
 		}
-		if _, open := r.attempt.progress.Load().open[id]; open || m != nil && !m.unreached && m.mayHaveHappened() && !m.hasError(errmark.Unconfirmed) {
+		if _, open := r.attempt.progress.Load().open[id]; open || m != nil && !m.unreached && m.mayHaveHappened() && !m.hasError(engine.FlagUnconfirmed) {
 			ids = append(ids, id)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -55,8 +56,7 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 	}
 	attempt.run.declare(ctx, step, Undeclared)
 	m, err := attempt.name("wait", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, unique)})
-	// stored text: a workflow can catch this error and pass its text to a step, and each replay builds the text again
-	if err = cmp.Or(err, engine.CheckSize("the subject of the question", len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
+	if err = cmp.Or(err, engine.CheckSize(wording.QuestionSubject, len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
 		return nil, err
 	}
 	q := &Question{attempt: attempt, inRun: inRun{step: step}, ask: engine.Ask{

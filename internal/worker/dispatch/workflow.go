@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 	"github.com/pawl-go/pawl/internal/worker/rehearsal"
@@ -361,7 +360,7 @@ func (r *Run) parksFor(f *engine.Failure) bool {
 	if r == nil {
 		return false
 	}
-	isNoAnswer := errmark.Plain.IsOn(f) || f.Code == "" && errmark.Abandoned.IsOn(f)
+	isNoAnswer := engine.FlagPlain.IsOn(f) || f.Code == "" && engine.FlagAbandoned.IsOn(f)
 	return r.tooMany || isBug(f) || isNoAnswer
 }
 

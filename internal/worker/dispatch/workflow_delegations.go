@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -189,8 +190,7 @@ func (r *Run) withdrawJoins() {
 }
 
 // lostDelegate is the answer of a delegate that was canceled, since something else was first.
-// stored text: a workflow can catch this error, and may have passed its text to a step
-var lostDelegate = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "the delegate has lost a wait for any")}
+var lostDelegate = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, wording.ChildLost)}
 
 // resultIn is Question.outcome for a delegate in a join, which is zero until the delegate has left. Worker.mu is held.
 func (r *Run) resultIn(join engine.ID, name string) (*engine.Outcome, rank) {

@@ -10,8 +10,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/wording"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/worker/rehearsal"
 )
@@ -200,10 +198,10 @@ func (r *Run) turns(patch string) bool {
 func tooManyProofs(step string) rehearsal.Judgement {
 	return rehearsal.Judgement{
 		Forecast: rehearsal.Forecast{Kind: rehearsal.Parks, Step: step},
-		Failure: engine.Fail(engine.ErrBadState, fmt.Sprintf(
-			wording.Nondeterministic+"each of %d trial replays found more new steps, most recently %q. The code must take the same steps in each replay", mostProofs, step)),
-		Hint: func(to replay.Reader) errmark.Hint {
-			return errmark.Hint{Fixes: []string{"Put added steps under " + to.Patched + "."}}
+		Failure: engine.Nondeterministic(fmt.Sprintf(
+			"each of %d trial replays found more new steps, most recently %q. The code must take the same steps in each replay", mostProofs, step)),
+		Hint: func(to replay.Reader) engine.Hint {
+			return engine.Hint{Fixes: []string{"Put added steps under " + to.Patched + "."}}
 		},
 	}
 }
@@ -243,7 +241,7 @@ func (r *Run) markDifference(f *engine.Failure) *engine.Failure {
 		f = f.Planned(r.plan)
 	}
 	if r.keptDoubt != nil && !r.replay.LacksRecord() {
-		f = errmark.AtFrontier.Put(f)
+		f = engine.FlagAtFrontier.Put(f)
 	}
 	return f
 }
@@ -256,7 +254,7 @@ func (r *Run) markBug(f *engine.Failure) *engine.Failure {
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	isRenewed := errmark.Undeclared.IsOn(f) && r.attempt.e.history.hasError(errmark.Undeclared)
+	isRenewed := engine.FlagUndeclared.IsOn(f) && r.attempt.e.history.hasError(engine.FlagUndeclared)
 	isOfCode := (isPanic(f) || isMistake(f) || r.attempt.returnsPlain) && !r.replaysBug()
 	if !isRenewed && !isOfCode || r.asksOperator || r.replay.HasEffectInCleanUp() || len(r.attempt.progress.Load().cleanUps) > 0 {
 		return f

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -11,8 +12,7 @@ import (
 func idTaken(r *engine.Request) error {
 	return &engine.Error{
 		Code: engine.ErrKeyReused, Invocation: r.ID.String(), Actor: r.Actor.String(), Method: r.Method,
-		// stored text: a workflow can catch this error, and may have passed its text to a step
-		Err: errors.New("the workflow has a run with this id already, and a delegate has to start its own: give it another id, or start the run and wait for its result"),
+		Err: errors.New(wording.ChildIDTaken),
 	}
 }
 

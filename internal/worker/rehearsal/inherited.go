@@ -4,8 +4,6 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/wording"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -21,9 +19,9 @@ func mayRepeatResult(step string) Judgement {
 	detail := fmt.Sprintf("the code has the new step %q, and does not reach all of the run's recorded results", step)
 	return Judgement{
 		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code has a new step, and no longer reaches a recorded result", Detail: detail},
-		Failure:  engine.Fail(engine.ErrBadState, wording.Nondeterministic+detail),
-		Hint: func(to replay.Reader) errmark.Hint {
-			return errmark.Hint{
+		Failure:  engine.Nondeterministic(detail),
+		Hint: func(to replay.Reader) engine.Hint {
+			return engine.Hint{
 				Fixes:    []string{"If you renamed the step, declare its former name. If you added it, put it under " + to.Patched + "."},
 				Remedies: []string{to.Resume("To run the new step, although it may repeat work that is already done", "--accept new")},
 			}

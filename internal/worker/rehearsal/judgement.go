@@ -9,8 +9,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/wording"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -81,7 +79,7 @@ type Judgement struct {
 }
 
 // HintFor returns the advice for a run that a judgement parks.
-type HintFor func(replay.Reader) errmark.Hint
+type HintFor func(replay.Reader) engine.Hint
 
 func (m *misfit) judgement() Judgement {
 	return Judgement{Forecast: m.Forecast, Failure: m.failure, Conflict: m.conflict}
@@ -181,8 +179,8 @@ func notShownToFit(p *Pass) Judgement {
 	}
 	return Judgement{
 		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code needs the result of this new step, or no longer reaches a recorded step", Detail: detail},
-		Failure:  engine.Fail(engine.ErrBadState, wording.Nondeterministic+detail),
-		Hint:     func(to replay.Reader) errmark.Hint { return errmark.Hint{Fixes: to.NewStepFixes("", step)} },
+		Failure:  engine.Nondeterministic(detail),
+		Hint:     func(to replay.Reader) engine.Hint { return engine.Hint{Fixes: to.NewStepFixes("", step)} },
 	}
 }
 
@@ -210,9 +208,9 @@ func lacksPatch(p *replay.UnaskedPatch, step string) Judgement {
 	detail := fmt.Sprintf("the release %s recorded the patch %q, which this code does not check", cmp.Or(p.Release, "without a version"), p.Name)
 	return Judgement{
 		Forecast: Forecast{Kind: Parks, Step: step, Reason: "the code lacks a patch that the run has recorded", Detail: detail},
-		Failure:  engine.Fail(engine.ErrBadState, fmt.Sprintf(wording.Nondeterministic+"%s, so the new step %q does not run", detail, step)),
-		Hint: func(to replay.Reader) errmark.Hint {
-			return errmark.Hint{
+		Failure:  engine.Nondeterministic(fmt.Sprintf("%s, so the new step %q does not run", detail, step)),
+		Hint: func(to replay.Reader) engine.Hint {
+			return engine.Hint{
 				Fixes:    []string{"Deploy a release that has the patch."},
 				Remedies: []string{to.Resume("To run the new step, although the patch may have replaced it with work that is already done", "--accept new")},
 			}

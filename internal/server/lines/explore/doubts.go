@@ -4,7 +4,6 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 	"github.com/pawl-go/pawl/internal/server/lines"
 )
@@ -37,7 +36,7 @@ func (l *life) doubts() (hints []string) {
 		case in.Outcome == nil || in.Outcome.Failure == nil:
 		case in.Request.IsReport() && (in.Outcome.Failure.InDoubt() || in.Outcome.Failure.Code == engine.CodePartlyDone):
 			hints = append(hints, leftAReport+in.Outcome.Failure.Message)
-		case errmark.Unconfirmed.IsOn(in.Outcome.Failure):
+		case engine.FlagUnconfirmed.IsOn(in.Outcome.Failure):
 			hints = append(hints, fmt.Sprintf("%v is parked: %s", in.Request.Actor, in.Why))
 		}
 	}

@@ -16,7 +16,6 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/engine/local/memdisk"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/server/lines"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/topics"
@@ -135,7 +134,7 @@ func (l *life) parked(answerLost bool) error {
 			return err
 		}
 		if o := in.Outcome; o != nil && o.Failure != nil && ((answerLost || in.Request.IsReport()) && o.Failure.InDoubt() ||
-			o.Failure.Code == engine.CodeUnusedEvent || o.Failure.Code == engine.CodeReplacedRun || o.Failure.Code == engine.CodePartlyDone || errmark.Unconfirmed.IsOn(o.Failure)) {
+			o.Failure.Code == engine.CodeUnusedEvent || o.Failure.Code == engine.CodeReplacedRun || o.Failure.Code == engine.CodePartlyDone || engine.FlagUnconfirmed.IsOn(o.Failure)) {
 			continue
 		}
 		return needsOperator(&in)

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // This file deploys the releases of a program, and checks their runs. Each violation begins with "a release:".
@@ -91,7 +90,7 @@ func (w *world) checkStops() error {
 		}
 		// At an old answer the build fits, and the run waits for an operator's choice (docs/operate/bad-release.md).
 		_, differs := in.Outcome.Failure.DiffersAt()
-		if !differs || errmark.OldAnswer.IsOn(in.Outcome.Failure) {
+		if !differs || engine.FlagOldAnswer.IsOn(in.Outcome.Failure) {
 			continue
 		}
 		mayFitAnother := false

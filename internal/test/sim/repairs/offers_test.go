@@ -11,7 +11,6 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/report"
-	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
 // offer is a command that an error or an advice names.
@@ -25,7 +24,7 @@ var offers = []offer{
 	{"accept recorded", []string{"--accept recorded", "with its recorded results"}, (*life).acceptRecorded},
 	{"accept new", []string{"--accept new"}, (*life).acceptNew},
 	{"redo from the step", []string{"redo the run from this step", "redo the run from the failed step"}, (*life).redoFromStop},
-	{"roll back", []string{replay.FailedInReplay, "Deploy code that is compatible", "Deploy a fix that is compatible"}, (*life).rollBack},
+	{"roll back", []string{"the replay failed before ", "Deploy code that is compatible", "Deploy a fix that is compatible"}, (*life).rollBack},
 	{"repeat the charges", []string{"--repeat for each step"}, (*life).repeatCharges},
 	{"declare", []string{"declare those steps"}, (*life).declareAndResume},
 	{"settle instead", []string{"settle the action instead"}, (*life).settle},

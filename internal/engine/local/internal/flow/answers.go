@@ -8,7 +8,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/sys/shell"
 )
 
@@ -20,7 +19,7 @@ func (p *Pending) isAnswer(f *engine.Failure) bool {
 	if !p.Request.IsRun() || p.Request.Undo != nil || p.Worker == nil {
 		return false
 	}
-	return !errmark.Spent.IsOn(f) && isDeclared(f)
+	return !engine.FlagSpent.IsOn(f) && isDeclared(f)
 }
 
 // isDeclared reports whether f has a code of the application, is ErrExpired, or wraps no other error of Pawl.

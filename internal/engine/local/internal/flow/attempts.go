@@ -181,7 +181,7 @@ func (p *Pending) addStreak(s *report.Stop) {
 
 // sharedCause returns an equal cause in place of a new one, if it can: in an outage most are the same.
 func (f *Flow) sharedCause(c *engine.Failure) *engine.Failure {
-	if last := f.lastCause; c == nil || last == nil || last.Kind != c.Kind || last.Code != c.Code || last.Message != c.Message {
+	if last := f.lastCause; c == nil || last == nil || last.Kind != c.Kind || last.Code != c.Code || last.Reason != c.Reason || last.Message != c.Message {
 		f.lastCause = c
 	}
 	return f.lastCause

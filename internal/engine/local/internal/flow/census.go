@@ -192,7 +192,7 @@ func (c *counter) end(x *report.Call, p *Pending) {
 // failedAttempts returns report.Stop.ActionAttempts of a retrying invocation. The death of a worker is no error of it.
 func failedAttempts(in *engine.Info) uint32 {
 	switch {
-	case in.LastError == nil, in.LastError.IsConstant(WorkerLost), in.LastError.IsConstant(formerWorkerLost):
+	case in.LastError == nil, in.LastError.IsFor(engine.ReasonWorkerLost):
 		return 0
 	case in.Action != "":
 		return max(1, in.ActionAttempts)

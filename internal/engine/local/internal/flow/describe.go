@@ -16,10 +16,7 @@ const (
 )
 
 // WorkerLost is the cause of an attempt that ended with its worker.
-var WorkerLost = engine.Fail("", "its worker failed")
-
-// formerWorkerLost is WorkerLost in the rows that earlier releases wrote.
-var formerWorkerLost = engine.Fail("", "its component has failed") // stored text: it is compared with those rows
+var WorkerLost = engine.Fail("", "its worker failed").For(engine.ReasonWorkerLost)
 
 // mostCause bounds the text of a cause that is recorded.
 const mostCause = 1 << 10
@@ -255,5 +252,5 @@ func (p *Pending) Busy() bool { return p.Child != nil || p.Runs() }
 // BriefFailure returns a failure as events show it: no stack, and no detail, which is the
 // application's.
 func BriefFailure(f *engine.Failure) *engine.Failure {
-	return &engine.Failure{Kind: f.Kind, Code: f.Code, Message: f.Message}
+	return &engine.Failure{Kind: f.Kind, Code: f.Code, Message: f.Message, Reason: f.Reason}
 }

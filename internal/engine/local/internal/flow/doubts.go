@@ -6,7 +6,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/rewind"
 )
 
@@ -16,7 +15,7 @@ func (k *Kept) mayHaveHappened() bool { return k.doubt && (!k.failed() || k.Outc
 
 // isInterrupted reports whether an action has no outcome, or only the error that the code has stopped waiting.
 func (k *Kept) isInterrupted() bool {
-	return k.Outcome == nil || k.failed() && errmark.Abandoned.IsOn(k.Outcome.Failure)
+	return k.Outcome == nil || k.failed() && engine.FlagAbandoned.IsOn(k.Outcome.Failure)
 }
 
 // leftInDoubt returns the reports for a run that ends with x: one for each action that may have happened, and that no undo

@@ -178,24 +178,13 @@ func (f *Flow) WriteReportedEvents(w *record.Encoder, run *engine.Request) (appl
 	}
 }
 
-// SkipReason is the message of the error with which a skip ends an invocation.
-const SkipReason = "skipped by an operator"
-
-// CancelReason returns the reason of a cancel in a form that is not taken for a skip.
-func CancelReason(reason string) string {
-	if reason == SkipReason {
-		return reason + "."
-	}
-	return reason
-}
-
 // offersBeforeCancel returns a number above those of the offers that were made before the last cancel of p, which ends with x. It returns
 // 0 without a cancel. A deadline and a skip concern only the present run, and do not count.
 func (f *Flow) offersBeforeCancel(p *Pending, x *record.Ending) uint64 {
 	if m := p.CancelMark; m != nil && m.nextOffer != 0 {
 		return m.nextOffer - 1
 	}
-	if fail := x.Outcome.Failure; x.Flags&record.FlagOperator != 0 && fail != nil && fail.Is(engine.ErrCanceled) && fail.Message != SkipReason {
+	if fail := x.Outcome.Failure; x.Flags&record.FlagOperator != 0 && fail != nil && fail.Is(engine.ErrCanceled) && !fail.IsFor(engine.ReasonSkipped) {
 		_, end := f.Ledger.Chores.Range()
 		return end
 	}

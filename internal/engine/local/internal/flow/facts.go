@@ -50,7 +50,7 @@ func (p *Pending) factsIn(origin engine.Origin) *repair.Record {
 
 // hasNotHappened reports whether an operator has settled an action in that way. An error of the action itself has no settlement.
 func (p *Pending) hasNotHappened(k *Kept) bool {
-	return k.failed() && k.Outcome.Failure.Message == notHappened && p.settlementOf(k.ID) != nil
+	return k.failed() && k.Outcome.Failure.IsFor(engine.ReasonNotHappened) && p.settlementOf(k.ID) != nil
 }
 
 func (k *Kept) asResult() repair.Result {

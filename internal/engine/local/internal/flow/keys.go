@@ -218,7 +218,7 @@ func (p *Pending) closeStep() {
 }
 
 // undoneOutcome takes the place of the result of an action or call whose undo was sent.
-var undoneOutcome = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "it was undone")}
+var undoneOutcome = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "it was undone").For(engine.ReasonUndone)}
 
 // spend notes that the undo of an action or call is sent while p continues. The row is touched already.
 func (p *Pending) spend(of engine.ID) {

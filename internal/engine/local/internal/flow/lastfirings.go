@@ -5,7 +5,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // A method that a reminder fires often sets that reminder again. If a bug ends the method, no further firing comes. So each
@@ -59,7 +58,7 @@ func (rs *Reminders) adoptLast(p *Pending) {
 // BugOfFiring returns the op which notes that the release of its worker has failed the last firing p with a bug. It returns nil for
 // another request or another failure.
 func (f *Flow) BugOfFiring(p *Pending, why *engine.Failure) *record.ProgressOp {
-	if !p.isLastFiring || p.Worker == nil || !errmark.Fixable.IsOn(why) {
+	if !p.isLastFiring || p.Worker == nil || !engine.FlagFixable.IsOn(why) {
 		return nil
 	}
 	return TriedRelease{Version: releaseOf(p.Worker), Differs: true}.op(p.Request.ID)
@@ -75,7 +74,7 @@ func (p *Pending) isTriedFiring() bool { return p.firesMethod() && p.TriedReleas
 
 // AwaitsFix reports whether p is a last firing that waits for another release.
 func (p *Pending) AwaitsFix() bool {
-	return p.isLastFiring && p.isTriedFiring() && p.awaitsOperator() && errmark.Fixable.IsOn(p.End.Outcome.Failure)
+	return p.isLastFiring && p.isTriedFiring() && p.awaitsOperator() && engine.FlagFixable.IsOn(p.End.Outcome.Failure)
 }
 
 // hasRecordedSteps reports whether the next attempt of p would continue from the results of an earlier one.

@@ -88,7 +88,7 @@ func BusyError(p *Pending) error {
 }
 
 // ErasedFailure stands for the outcome of an erased invocation.
-var ErasedFailure = engine.Fail(engine.ErrNotFound, "the invocation has ended, and was erased with its actor")
+var ErasedFailure = engine.Fail(engine.ErrNotFound, "the invocation has ended, and was erased with its actor").For(engine.ReasonErased)
 
 // KeepErased applies the op of an erased run, which may be nil: a start with its id finds ErasedFailure, and nothing else of the run.
 func (f *Flow) KeepErased(x *record.ProgressOp) {

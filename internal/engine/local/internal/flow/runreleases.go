@@ -8,7 +8,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/rules/errmark"
 )
 
 // A run goes to code that can continue it. A replay that differs has done nothing, so the run is offered once to each other release
@@ -22,7 +21,7 @@ type TriedRelease struct {
 	Version string // or the result of releaseOfSession
 	Differs bool
 	Step    string // at which the replay differs
-	// FitsRecord is true if Differs stands for a bug in code that fits, or for a question at the frontier (errmark.AtFrontier).
+	// FitsRecord is true if Differs stands for a bug in code that fits, or for a question at the frontier (engine.FlagAtFrontier).
 	FitsRecord bool
 }
 
@@ -257,7 +256,7 @@ func (f *Flow) differs(p *Pending, why *engine.Failure) bool {
 // missesRecord reports whether a run is parked by code that does not come to its frontier.
 func missesRecord(why *engine.Failure) bool {
 	_, isDifference := why.DiffersAt()
-	return isDifference && !errmark.AtFrontier.IsOn(why)
+	return isDifference && !engine.FlagAtFrontier.IsOn(why)
 }
 
 // WriteDiffers adds to the record with which a worker parks p that the replay differs on its release, if that is the reason.
@@ -279,7 +278,7 @@ func (f *Flow) NamingFit(p *Pending, why *engine.Failure) *engine.Failure {
 	switch fitting := p.fittingAmong(p.triedWith(present), f.Releases); {
 	case fitting.Stated() == "":
 	case fitting.FitsRecord:
-		return errmark.FitsWithBug.Put(why.Fitting(fitting.Version))
+		return engine.FlagFitsWithBug.Put(why.Fitting(fitting.Version))
 	case !fitting.Differs && !f.Releases.bars(fitting.Version):
 		return why.Fitting(fitting.Version)
 	}

@@ -76,7 +76,7 @@ func (f *Flow) writeSettled(w *record.Encoder, p *Pending, x settling, person st
 	note := fmt.Appendf(nil, "%s has settled that the request with the key %v %s", person, x.ID, x.words())
 	switch {
 	case x.outcome == nil:
-		write(&engine.Result{ID: x.ID, Name: x.name, Outcome: engine.Outcome{Failure: &engine.Failure{Message: notHappened}}})
+		write(&engine.Result{ID: x.ID, Name: x.name, Outcome: engine.Outcome{Failure: &engine.Failure{Message: notHappened, Reason: engine.ReasonNotHappened}}})
 	case mutant.Is(mutant.SettledUnexamined):
 		write(&engine.Result{ID: x.ID, Name: x.name, Outcome: *x.outcome})
 	default:

@@ -10,12 +10,9 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/shell"
 )
 
-// BehindBackfill ends the message of a firing that is skipped because backfilled or redone runs hold up its schedule.
-const BehindBackfill = " behind a backfill or a redo"
-
-// leftBySkip returns the report of such a firing. All firings of a schedule share one open report. A trigger with a key has no time to make up for.
+// leftBySkip returns the report of a firing with engine.ReasonBehindBackfill. All firings of a schedule share one open report. A trigger with a key has no time to make up for.
 func (f *Flow) leftBySkip(p *Pending, x *record.Ending) []*engine.Request {
-	if x.Flags&record.FlagSkipped == 0 || !strings.HasSuffix(x.Outcome.Failure.Message, BehindBackfill) {
+	if x.Flags&record.FlagSkipped == 0 || !x.Outcome.Failure.IsFor(engine.ReasonBehindBackfill) {
 		return nil
 	}
 	run := p.Request

@@ -92,7 +92,7 @@ func (f *Flow) awaitsCall(p, call *Pending) bool {
 // NotResumed adds to the error of a delegate that has passed on the error parked why its run cannot resume it.
 func NotResumed(ofDelegate *engine.Failure, why error) *engine.Failure {
 	const intro = ". The child was not resumed, because "
-	const formerIntro = ". The delegate was not resumed, since " // stored text: earlier releases recorded it
+	const formerIntro = ". The delegate was not resumed, since " // in the records of earlier releases
 	f := *ofDelegate
 	f.Message, _, _ = strings.Cut(f.Message, formerIntro)
 	f.Message, _, _ = strings.Cut(f.Message, intro)

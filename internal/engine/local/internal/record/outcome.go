@@ -144,6 +144,8 @@ func (w *Encoder) Failure(n protowire.Number, f *engine.Failure) {
 	} else if f.Source != nil {
 		w.Uint(106, 1)
 	}
+	w.Uint(107, uint64(f.Flags)<<1|1) // never zero, since a failure without this field is an old one
+	w.Uint(108, uint64(f.Reason))
 	w.Shut(at)
 }
 
@@ -216,7 +218,7 @@ func DecodeFailure(b []byte, depth int) (*engine.Failure, error) {
 	if depth > maxCauses {
 		return nil, fmt.Errorf("decode failure: causes nested too deep: %w", ErrBad)
 	}
-	d, f := Decoder{Rest: b}, &engine.Failure{}
+	d, f, isOld := Decoder{Rest: b}, &engine.Failure{}, true
 	for d.Next() {
 		switch d.Field {
 		case 1:
@@ -243,7 +245,14 @@ func DecodeFailure(b []byte, depth int) (*engine.Failure, error) {
 			f.Source = &engine.Source{Steps: UnpackIDs(d.Body)}
 		case 106:
 			f.Source = &engine.Source{}
+		case 107:
+			f.Flags, isOld = engine.Flags(d.Num>>1), false
+		case 108:
+			f.Reason = engine.Reason(d.Num)
 		}
+	}
+	if isOld {
+		f.ConvertOld()
 	}
 	return f, d.Err
 }

@@ -17,7 +17,7 @@ import (
 )
 
 func isErased(f *engine.Failure) bool {
-	return f.IsConstant(flow.ErasedFailure)
+	return f.IsFor(engine.ReasonErased)
 }
 
 // Erased has the marks of the ledger in memory. It is safe for concurrent use.
