@@ -10,11 +10,11 @@ const newestRelease = "eccc8fce"
 
 // gate has the tests that .ci/run runs for every commit. The part core is make test.
 var gate = []part{
-	{name: "core", tests: []selection{{quick: true, folders: `internal/test/sim internal/test/gosdk internal/engine/local internal/engine/remote
-		internal/engine/leader mesh queue internal/replica internal/server/sidecar internal/test/dispatch pawltest internal/engine .`}}},
-	{name: "quick", tests: []selection{{quick: true, folders: `cmd internal/bench internal/test internal/spec examples internal/server/httpapi internal/devtools
-		internal/engine/backup internal/server/webhook sdk`}}},
-	{name: "seeds", tests: []selection{{folders: "internal/test/sim/program", names: "TestRareSeedsOfMakeSim"}}}, // the other rare seeds are in core
+	// The root folder stands for every package that no part names. Keep this part within five minutes on a fresh machine.
+	{name: "core", tests: []selection{{quick: true, folders: "internal/test/gosdk internal/engine/local pawltest queue internal/test/dispatch ."}}},
+	{name: "quick", tests: []selection{{quick: true, folders: `internal/test/sim cmd internal/engine internal/bench internal/test queue/replica mesh
+		internal/spec examples internal/server internal/devtools internal/replica service engine database outbox sdk`}}},
+	{name: "seeds", tests: []selection{{folders: "internal/test/sim/program", names: "TestRareSeedsOfMakeSim"}}}, // the other rare seeds are in quick
 	{name: "slips", tests: named("internal/devtools/slips", "TestUsualSlipsAreNamed TestFindings TestExamplesHaveNoSlips")},
 	// The part quick has the names of the commands, and the golden data of the embedded engine and of three hosts.
 	{name: "released", tests: []selection{{
