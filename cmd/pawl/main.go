@@ -21,13 +21,13 @@ import (
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/engine/kafka"      // for --engine kafka://...
 	_ "github.com/pawl-go/pawl/engine/postgres" // for --engine postgres://...
-	"github.com/pawl-go/pawl/internal/bench"
-	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 func main() {
-	spawn.Main(bench.Roles()) // pawl bench starts itself again
+	spawn.Main(counter.Roles()) // pawl bench serve starts this command again, as its worker
 	kafka.LogClientsTo(slog.Default())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once

@@ -10,8 +10,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 // CheckpointOptions are the options of Checkpoint. Zero fields have the default.
@@ -52,16 +53,16 @@ func (o *CheckpointOptions) load(ctx context.Context, every string) (*measure.Re
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a temporary directory
-	app, err := open(ctx, filepath.Join(dir, "data"), url.Values{"durability": {o.Durability}, "checkpoint": {every}})
+	app, err := counter.Open(ctx, filepath.Join(dir, "data"), url.Values{"durability": {o.Durability}, "checkpoint": {every}})
 	if err != nil {
 		return nil, err
 	}
 	defer app.Close()
 	actx := app.Context(context.WithoutCancel(ctx))
-	refs, choose := keys(o.Keys), chooser(o.Clients, o.Keys)
+	refs, choose := counter.Keys(o.Keys), counter.Chooser(o.Clients, o.Keys)
 	load := measure.Load{Clients: o.Clients, Duration: o.Duration}
 	return load.Run(ctx, func(client, _ int) error {
-		_, err := pawl.Call(actx, refs[choose(client)], (*Counter).Add, Add{Amount: 1})
+		_, err := pawl.Call(actx, refs[choose(client)], (*counter.Counter).Add, counter.Add{Amount: 1})
 		return err
 	})
 }

@@ -14,7 +14,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/bench/messages"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
@@ -42,10 +43,10 @@ func (f *fleet) open(ctx context.Context) (err error) {
 		return err
 	}
 	f.web = newTarget(host.URL())
-	if f.app, err = join(ctx, f.url("no")); err != nil {
+	if f.app, err = counter.Join(ctx, f.url("no")); err != nil {
 		return err
 	}
-	return each(ctx, sleepers, func(i int) error {
+	return counter.Each(ctx, sleepers, func(i int) error {
 		_, err := pawl.Call(f.app.Context(ctx), sleeper(i), (*Sleeper).Keep, message)
 		return err
 	})
@@ -67,8 +68,8 @@ func (f *fleet) close() {
 	}
 }
 
-func (f *fleet) counting() *counting {
-	return &counting{app: f.app, parts: map[string]int{"host": f.host.PID(), "keeper": f.leader.PID(), "candidate": f.candidate.PID()}}
+func (f *fleet) caller() *counter.Caller {
+	return &counter.Caller{App: f.app, Parts: map[string]int{"host": f.host.PID(), "keeper": f.leader.PID(), "candidate": f.candidate.PID()}}
 }
 
 // direct exchanges the message with the host over HTTP.
@@ -107,8 +108,8 @@ func (f *fleet) killWorker(ctx context.Context) (time.Duration, error) {
 // time without an answer. Each call must count once.
 func (f *fleet) outage(ctx context.Context, live int, end func()) (longest time.Duration, err error) {
 	ctx = f.app.Context(ctx)
-	ref := pawl.Actor[*Counter]("outage")
-	want, err := pawl.Call(ctx, ref, (*Counter).Add, Add{})
+	ref := pawl.Actor[*counter.Counter]("outage")
+	want, err := pawl.Call(ctx, ref, (*counter.Counter).Add, counter.Add{})
 	if err = errors.Join(err, populate(ctx, live)); err != nil {
 		return 0, err
 	}
@@ -120,12 +121,12 @@ func (f *fleet) outage(ctx context.Context, live int, end func()) (longest time.
 	for last := false; !last; want++ {
 		last = ended.Load() // then only the next leader can answer
 		begun := time.Now()
-		if _, err := pawl.Call(ctx, ref, (*Counter).Add, Add{Amount: 1}); err != nil {
+		if _, err := pawl.Call(ctx, ref, (*counter.Counter).Add, counter.Add{Amount: 1}); err != nil {
 			return 0, err
 		}
 		longest = max(longest, time.Since(begun))
 	}
-	return longest, errors.Join(check(ctx, ref, want), f.nextCandidate(ctx))
+	return longest, errors.Join(counter.Check(ctx, ref, want), f.nextCandidate(ctx))
 }
 
 // populate brings a number of actors with state into the memory of the host, unless they are still there.
@@ -136,7 +137,7 @@ func populate(ctx context.Context, n int) error {
 	if live, err := touch(0); live || err != nil {
 		return err
 	}
-	return each(ctx, n, func(i int) error {
+	return counter.Each(ctx, n, func(i int) error {
 		_, err := touch(i)
 		return err
 	})

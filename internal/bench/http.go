@@ -9,8 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 // HTTPOptions are the options of HTTP. Zero fields have the default.
@@ -94,7 +95,7 @@ func (o *HTTPOptions) job(s *site, method string, clients int) rounds.Job {
 	}}
 	if s.durability == measure.Disk {
 		j.Sides = append(j.Sides, rounds.Side{Name: "bare flush", Do: func(ctx context.Context) (rounds.Figure, error) {
-			h, err := measure.Flushes(ctx, s.dir, probeBytes, o.Duration/10)
+			h, err := measure.Flushes(ctx, s.dir, counter.ProbeBytes, o.Duration/10)
 			if err != nil {
 				return rounds.Figure{}, err
 			}
@@ -106,7 +107,7 @@ func (o *HTTPOptions) job(s *site, method string, clients int) rounds.Job {
 
 // echo calls a method without effects.
 func (o *HTTPOptions) echo(ctx context.Context, at *target, clients, keys int) (rounds.Figure, error) {
-	choose := chooser(clients, keys)
+	choose := counter.Chooser(clients, keys)
 	return o.load(ctx, at, clients, func(client, n int) error {
 		got, err := at.call(ctx, choose(client), "echo", int64(n))
 		if err == nil && got != int64(n) {
@@ -126,7 +127,7 @@ func (o *HTTPOptions) count(ctx context.Context, at *target, clients, keys int) 
 		}
 		want[k].Store(before)
 	}
-	choose := chooser(clients, keys)
+	choose := counter.Chooser(clients, keys)
 	f, err := o.load(ctx, at, clients, func(client, _ int) error {
 		k := choose(client)
 		want[k].Add(1)

@@ -8,12 +8,14 @@ import (
 	"io"
 	"net/http"
 	"net/url"
+	"os"
 	"path/filepath"
 	"slices"
 	"strconv"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
@@ -50,44 +52,44 @@ func (s *site) open(ctx context.Context) error {
 
 // serve starts a server, and waits until it is ready.
 func (s *site) serve(ctx context.Context, data string) (*spawn.Process, error) {
-	args := []string{"serve", "--app", "bench", "--data", data, "--listen", "", "--durability", s.durability}
+	flags := []string{"--durability", s.durability}
 	if s.heartbeat > 0 {
-		args = append(args, "--heartbeat-timeout", s.heartbeat.String())
+		flags = append(flags, "--heartbeat-timeout", s.heartbeat.String())
 	}
-	p, err := s.start("pawl serve", args...)
-	if err != nil {
-		return nil, err
+	p, err := counter.StartServer(ctx, s.pawl, data, flags...)
+	if err == nil {
+		s.processes = append(s.processes, p)
 	}
-	_, err = p.Line(ctx, "msg=serving")
 	return p, err
 }
 
 // pair starts a runtime with its application, and waits until the application is ready.
 func (s *site) pair(ctx context.Context, engine string) (*spawn.Process, spawn.App, error) {
-	args := append([]string{"run", "--app", "bench", "--actors", "Counter", "--engine", engine, "--", s.pawl}, job{Do: "application"}.arguments()...)
-	return s.ready(ctx, "pawl run", args)
-}
-
-// child starts a child with a job, and waits until it is ready.
-func (s *site) child(ctx context.Context, j job) (*spawn.Process, spawn.App, error) {
-	return s.ready(ctx, j.Do, j.arguments())
-}
-
-func (s *site) ready(ctx context.Context, name string, args []string) (*spawn.Process, spawn.App, error) {
-	p, err := s.start(name, args...)
+	self, err := os.Executable()
 	if err != nil {
 		return nil, spawn.App{}, err
 	}
-	app, err := p.Ready(ctx)
-	return p, app, err
+	args := append([]string{"run", "--app", "bench", "--actors", "Counter", "--engine", engine, "--", self}, job{Do: "application"}.arguments()...)
+	return s.ready(ctx, "pawl run", s.pawl, args)
 }
 
-func (s *site) start(name string, args ...string) (*spawn.Process, error) {
-	p, err := spawn.Start(name, nil, s.pawl, args...)
-	if err == nil {
-		s.processes = append(s.processes, p)
+// child starts this program with a job, and waits until it is ready.
+func (s *site) child(ctx context.Context, j job) (*spawn.Process, spawn.App, error) {
+	self, err := os.Executable()
+	if err != nil {
+		return nil, spawn.App{}, err
 	}
-	return p, err
+	return s.ready(ctx, j.Do, self, j.arguments())
+}
+
+func (s *site) ready(ctx context.Context, name, command string, args []string) (*spawn.Process, spawn.App, error) {
+	p, err := spawn.Start(name, nil, command, args...)
+	if err != nil {
+		return nil, spawn.App{}, err
+	}
+	s.processes = append(s.processes, p)
+	app, err := p.Ready(ctx)
+	return p, app, err
 }
 
 // close ends the processes, the last one first.

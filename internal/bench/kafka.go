@@ -11,7 +11,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/engine/kafka"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/engine/shelf/redis"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -30,11 +30,10 @@ type KafkaOptions struct {
 // direct HTTP, the processor time of calls of many clients without that of the servers, calls while workers join
 // and leave, and the time without answers when a worker is killed, the leader is killed, or the leader leaves.
 func Kafka(ctx context.Context, o KafkaOptions) (r *rounds.Report, err error) {
-	switch err = o.validate(); {
-	case err != nil:
-	case o.URL != "":
+	o.fillDefaults()
+	if o.URL != "" {
 		r, err = o.on(ctx, o.URL)
-	default:
+	} else {
 		r, err = o.onClusters(ctx)
 	}
 	if err != nil {
@@ -111,7 +110,7 @@ func (o *KafkaOptions) on(ctx context.Context, engine string) (_ *rounds.Report,
 		defer cancel()
 		err = errors.Join(err, bare.deleteTopics(ctx), redis.Delete(ctx, state))
 	}()
-	s := site{pawl: o.Pawl}
+	var s site
 	defer s.close()
 	if _, _, err := s.child(ctx, job{Do: "responder", Dir: engine}); err != nil {
 		return nil, err

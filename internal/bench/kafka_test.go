@@ -11,13 +11,13 @@ import (
 	"github.com/redis/go-redis/v9"
 
 	"github.com/pawl-go/pawl/internal/bench"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // brief returns options with which each job runs once.
-func brief(t *testing.T) bench.SharedOptions {
-	return bench.SharedOptions{Pawl: rig.Pawl(t), Rounds: 1, Calls: 10, Clients: []int{8}, Keys: 8, Duration: 100 * time.Millisecond, Live: 100}
+func brief() bench.SharedOptions {
+	return bench.SharedOptions{Rounds: 1, Calls: 10, Clients: []int{8}, Keys: 8, Duration: 100 * time.Millisecond, Live: 100}
 }
 
 // complete checks that a report of a brief run has every figure.
@@ -43,7 +43,7 @@ func complete(t *testing.T, r *rounds.Report, err error) {
 func TestKafkaSmoke(t *testing.T) {
 	k, state := rig.Kafka(t, 1), rig.Redis(t)
 	r, err := bench.Kafka(t.Context(), bench.KafkaOptions{
-		SharedOptions: brief(t), URL: "kafka://" + k.Brokers() + "?single=yes&redis=" + url.QueryEscape(state.URL()),
+		SharedOptions: brief(), URL: "kafka://" + k.Brokers() + "?single=yes&redis=" + url.QueryEscape(state.URL()),
 	})
 	complete(t, r, err)
 	db := redis.NewClient(&redis.Options{Addr: strings.TrimPrefix(state.URL(), "redis://")})

@@ -12,8 +12,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/bench/internal/peer"
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
@@ -86,9 +87,9 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 	}
 	jobs, orders := make([]rounds.Job, len(languageClients)), make([]rounds.Job, len(languageClients))
 	for _, c := range contenders {
-		own := []string{JobCounter}
+		own := []string{counter.JobCounter}
 		if language == "node" && c.name != karClient && c.name != oneCommit {
-			own = append(own, JobOrder)
+			own = append(own, counter.JobOrder)
 		}
 		p, err := o.start(ctx, c, language, own...)
 		if err != nil {
@@ -97,22 +98,20 @@ func (o *LanguagesOptions) compare(ctx context.Context, root, language, durabili
 		defer p.KillGroup()
 		for i, n := range languageClients {
 			jobs[i].Name = fmt.Sprintf("%s, %s, clients %d", language, durability, n)
-			jobs[i].Sides = append(jobs[i].Sides, o.side(c.name, p, n, JobCounter))
-			if slices.Contains(own, JobOrder) {
+			jobs[i].Sides = append(jobs[i].Sides, o.side(c.name, p, n, counter.JobCounter))
+			if slices.Contains(own, counter.JobOrder) {
 				orders[i].Name = jobs[i].Name + ", order"
-				orders[i].Sides = append(orders[i].Sides, o.side(c.name, p, n, JobOrder))
+				orders[i].Sides = append(orders[i].Sides, o.side(c.name, p, n, counter.JobOrder))
 			}
 		}
 	}
-	s := &site{pawl: o.Pawl, dir: dir, durability: durability}
-	defer s.close()
-	served, err := s.client(ctx)
+	served, err := counter.StartServed(ctx, o.Pawl, dir, durability)
 	if err != nil {
 		return nil, err
 	}
-	defer served.app.Close()
+	defer served.Close()
 	jobs[0].Sides = append(jobs[0].Sides, rounds.Side{Name: "Go, pawl serve", Do: func(ctx context.Context) (rounds.Figure, error) {
-		return served.calls(ctx, o.Duration, 1, 1)
+		return served.Calls(ctx, o.Duration, 1, 1)
 	}})
 	if orders[0].Sides != nil {
 		jobs = append(jobs, orders...)
@@ -202,7 +201,7 @@ func (o *LanguagesOptions) round(ctx context.Context, p *spawn.Process, clients 
 	if err == nil {
 		defer conn.Close()
 		defer context.AfterFunc(ctx, p.KillGroup)()
-		if job == JobOrder {
+		if job == counter.JobOrder {
 			fmt.Fprintln(conn, clients, o.Duration.Seconds(), job)
 		} else {
 			fmt.Fprintln(conn, clients, o.Duration.Seconds())

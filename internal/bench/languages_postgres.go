@@ -5,7 +5,8 @@ import (
 	"fmt"
 	"path/filepath"
 
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
@@ -37,14 +38,14 @@ func (o *LanguagesOptions) ordersOnPostgres(ctx context.Context, root, style str
 	}
 	jobs := make([]rounds.Job, len(languageClients))
 	for _, c := range contenders {
-		p, err := o.start(ctx, c, "python", JobOrder)
+		p, err := o.start(ctx, c, "python", counter.JobOrder)
 		if err != nil {
 			return nil, err
 		}
 		defer p.KillGroup()
 		for i, n := range languageClients {
 			jobs[i].Name = fmt.Sprintf("python %s, postgres, clients %d, order", style, n)
-			jobs[i].Sides = append(jobs[i].Sides, o.side(c.name, p, n, JobOrder))
+			jobs[i].Sides = append(jobs[i].Sides, o.side(c.name, p, n, counter.JobOrder))
 		}
 	}
 	return rounds.Run(ctx, "an order of three actions from Python, on PostgreSQL", jobs, o.Rounds, o.Progress)

@@ -13,8 +13,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
@@ -71,7 +72,7 @@ func Live(ctx context.Context, o LiveOptions) (*rounds.Report, error) {
 		return nil, err
 	}
 	defer func() { _ = os.RemoveAll(dir) }() // a temporary directory
-	app, err := pawl.Open(ctx, cmp.Or(o.Engine, localURL(dir, url.Values{"durability": {measure.Process}})), config("bench"))
+	app, err := pawl.Open(ctx, cmp.Or(o.Engine, counter.LocalURL(dir, url.Values{"durability": {measure.Process}})), counter.Config("bench"))
 	if err != nil {
 		return nil, err
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/bench/messages"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 // MeshOptions are the options of Mesh. Zero fields have the default.

@@ -14,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/bench/viewers"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
 	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 )
 
@@ -117,11 +118,11 @@ func openNeighbourhood(ctx context.Context, dir string, o *NeighboursOptions) (_
 	u := url.URL{Scheme: "local", Opaque: (&url.URL{Path: dir}).EscapedPath(), RawQuery: url.Values{
 		"durability": {o.Durability}, "checkpoint": {"64MiB"}, "retain": {"0s"},
 	}.Encode()}
-	cfg := config("quiet")
+	cfg := counter.Config("quiet")
 	if n.app, err = pawl.Open(ctx, u.String(), cfg); err != nil {
 		return nil, err
 	}
-	pawl.Register[Counter](n.app)
+	pawl.Register[counter.Counter](n.app)
 	pawl.Register[Ledger](n.app)
 	if err := n.app.Start(ctx); err != nil {
 		return nil, err

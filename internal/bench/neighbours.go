@@ -12,8 +12,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
@@ -85,7 +86,7 @@ func (n *neighbourhood) quiet(ctx context.Context, d time.Duration) (rounds.Figu
 	for time.Since(begun) < d {
 		<-tick.C
 		at := time.Now()
-		if _, err := pawl.Call(ctx, pawl.Actor[*Counter]("quiet"), (*Counter).Add, Add{Amount: 1}); err != nil {
+		if _, err := pawl.Call(ctx, pawl.Actor[*counter.Counter]("quiet"), (*counter.Counter).Add, counter.Add{Amount: 1}); err != nil {
 			return rounds.Figure{}, err
 		}
 		_ = h.RecordCorrectedValue(int64(time.Since(at)), int64(quietEvery)) // values over a minute are not recorded

@@ -10,7 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/bench/journals"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/queue"
 )

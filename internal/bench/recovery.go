@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/sys/system"
 )

@@ -10,8 +10,9 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 // ReopenOptions are the options of Reopen. Zero fields have the default.
@@ -97,14 +98,14 @@ func (o *ReopenOptions) life(ctx context.Context, j job, calls int) (first time.
 
 // serve runs the child: it answers calls until it is killed.
 func (j *job) serve(ctx context.Context, say func(line)) error {
-	app, err := open(ctx, j.Dir, url.Values{"durability": {j.Durability}})
+	app, err := counter.Open(ctx, j.Dir, url.Values{"durability": {j.Durability}})
 	if err != nil {
 		return err
 	}
 	defer app.Close()
 	actx := app.Context(context.WithoutCancel(ctx))
-	refs := keys(j.Keys)
-	n, err := pawl.Call(actx, refs[0], (*Counter).Add, Add{Amount: 1})
+	refs := counter.Keys(j.Keys)
+	n, err := pawl.Call(actx, refs[0], (*counter.Counter).Add, counter.Add{Amount: 1})
 	if err != nil {
 		return err
 	}
@@ -116,7 +117,7 @@ func (j *job) serve(ctx context.Context, say func(line)) error {
 	}
 	_, err = load.Run(ctx, func(client, n int) error {
 		k := (n&(1<<30-1))*clients + client // each key in turn
-		_, err := pawl.Call(actx, refs[k%len(refs)], (*Counter).Add, Add{Amount: 1})
+		_, err := pawl.Call(actx, refs[k%len(refs)], (*counter.Counter).Add, counter.Add{Amount: 1})
 		return err
 	})
 	return err

@@ -11,9 +11,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
 	"github.com/pawl-go/pawl/internal/bench/wire"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/queue/replica"

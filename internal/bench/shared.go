@@ -3,19 +3,17 @@ package bench
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 // SharedOptions are the options of the benchmarks of engines that any process can take over. Zero fields have the
 // default.
 type SharedOptions struct {
-	Pawl     string        // path of the command pawl; required
 	Rounds   int           // each figure is the median of these, with one failure of each kind in each; default 5
 	Calls    int           // calls of a single client on each side, in all rounds together; default 10,000
 	Clients  []int         // of the jobs with many clients; default 64 and 1,024
@@ -26,16 +24,12 @@ type SharedOptions struct {
 	Progress func(what string, done float64, ops int64)
 }
 
-func (o *SharedOptions) validate() error {
-	if o.Pawl == "" {
-		return errors.New("SharedOptions.Pawl is missing")
-	}
+func (o *SharedOptions) fillDefaults() {
 	o.Rounds, o.Calls, o.Keys = cmp.Or(o.Rounds, 5), cmp.Or(o.Calls, 10_000), cmp.Or(o.Keys, 1000)
 	o.Duration, o.Live = cmp.Or(o.Duration, time.Second), cmp.Or(o.Live, 100_000)
 	if o.Clients == nil {
 		o.Clients = []int{64, 1024}
 	}
-	return nil
 }
 
 // message is the request and the response of a single client: 20 bytes in JSON.
@@ -44,14 +38,14 @@ const message = 1<<64 - 1
 // run measures the empty engine at a URL, which may be of any scheme of package leader. A call is compared with the
 // bare sides, which use the system below the engine directly.
 func (o *SharedOptions) run(ctx context.Context, title, engine string, bare ...rounds.Side) (*rounds.Report, error) {
-	f := &fleet{site: site{pawl: o.Pawl}, engine: engine}
+	f := &fleet{engine: engine}
 	defer f.close()
 	if err := f.open(ctx); err != nil {
 		return nil, err
 	}
 	calls := func(clients int) func(context.Context) (rounds.Figure, error) {
 		return func(ctx context.Context) (rounds.Figure, error) {
-			return f.counting().calls(ctx, o.Duration, clients, o.Keys)
+			return f.caller().Calls(ctx, o.Duration, clients, o.Keys)
 		}
 	}
 	asleep := 0

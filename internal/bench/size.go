@@ -11,7 +11,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 )
 
 // SizeOptions are the options of Size. Zero fields have the default.
@@ -108,7 +109,7 @@ func (j *job) size(ctx context.Context, say func(line)) error {
 	if j.Live > 0 {
 		opts = append(opts, pawl.MaxLive(j.Live))
 	}
-	app, err := open(ctx, j.Dir, url.Values{"durability": {j.Durability}}, opts...)
+	app, err := counter.Open(ctx, j.Dir, url.Values{"durability": {j.Durability}}, opts...)
 	if err != nil {
 		return err
 	}
@@ -149,7 +150,7 @@ func (j *job) each(ctx context.Context, app *pawl.App, n, clients int, keys func
 	}
 	_, err := load.Run(ctx, func(client, _ int) error {
 		k := int(at.Add(1)-1) % keys(client)
-		_, err := pawl.Call(actx, pawl.Actor[*Counter](fmt.Sprint(k)), (*Counter).Add, Add{Amount: 1})
+		_, err := pawl.Call(actx, pawl.Actor[*counter.Counter](fmt.Sprint(k)), (*counter.Counter).Add, counter.Add{Amount: 1})
 		return err
 	})
 	return err

@@ -7,7 +7,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 // Visitor is hosted by the workers that join and leave, and never called.
@@ -40,7 +41,7 @@ func visit(ctx context.Context, url string, done <-chan struct{}) error {
 	tick := time.NewTicker(visitEvery)
 	defer tick.Stop()
 	for n := 0; ; n++ {
-		app, err := pawl.Open(ctx, url, config(fmt.Sprintf("visitor-%d", n)))
+		app, err := pawl.Open(ctx, url, counter.Config(fmt.Sprintf("visitor-%d", n)))
 		if err != nil {
 			return err
 		}

@@ -9,12 +9,13 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
 // worker runs a worker in a child until it gets a signal to end. A "candidate" hosts no actors.
 func (j *job) worker(ctx context.Context) error {
-	app, err := pawl.Open(ctx, j.Dir, config(fmt.Sprintf("%s-%d", j.Do, os.Getpid())))
+	app, err := pawl.Open(ctx, j.Dir, counter.Config(fmt.Sprintf("%s-%d", j.Do, os.Getpid())))
 	if err != nil {
 		return err
 	}
@@ -24,7 +25,7 @@ func (j *job) worker(ctx context.Context) error {
 	case "holder":
 		pawl.Register[Holder](app)
 	case "host":
-		pawl.Register[Counter](app)
+		pawl.Register[counter.Counter](app)
 		pawl.Register[Probe](app, pawl.IdleAfter(24*time.Hour))
 		pawl.Register[Sleeper](app, pawl.MaxLive(1))
 		if port, err = serveEcho(ctx); err != nil {

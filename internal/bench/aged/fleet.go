@@ -9,8 +9,8 @@ import (
 
 	"github.com/pawl-go/pawl/internal/bench/internal/peer"
 	"github.com/pawl-go/pawl/internal/bench/internal/worker"
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 

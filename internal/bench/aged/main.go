@@ -17,7 +17,7 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )

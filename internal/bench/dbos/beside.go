@@ -6,7 +6,7 @@ import (
 	"os"
 	"strconv"
 
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 // pawl returns a side that runs the job with the command pawl, with client and actors in the process of the engine.

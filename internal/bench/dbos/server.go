@@ -6,8 +6,8 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 

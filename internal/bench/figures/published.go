@@ -105,7 +105,7 @@ var tables = []*table{{
 	columns:  []column{rate}, details: []column{p50, p99, {"peak memory of a host", "host_mib"}},
 	rows: []row{{"1 client", "--clients 1"}, {"64 clients", many}},
 }, {
-	name: "recovery", seconds: 20, command: "pawl bench recovery --json --rounds 3 --failures 1 --duration 100ms", quick: "--rounds 1",
+	name: "recovery", seconds: 20, command: "internal/bench/jobs recovery --pawl pawl --json --rounds 3 --failures 1 --duration 100ms", quick: "--rounds 1",
 	columns: []column{{"answer", "p50_us"}},
 	rows: []row{
 		{"a sidecar is killed", "work moved / runtime killed"},

@@ -9,7 +9,7 @@ import (
 )
 
 // table says how a table is measured and shown. Its command prints the JSON of a report of package
-// internal/bench/rounds, whose figures have the keys "JOB / SIDE", or objects with numbers, which have their
+// internal/devtools/rounds, whose figures have the keys "JOB / SIDE", or objects with numbers, which have their
 // name as key. A variant precedes the key: "VARIANT / JOB / SIDE".
 type table struct {
 	name     string

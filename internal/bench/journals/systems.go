@@ -6,7 +6,7 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 	"github.com/pawl-go/pawl/queue"
 )
 

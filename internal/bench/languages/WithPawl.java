@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import pawl.Actor;
 
-/** Makes calls for pawl bench languages, as load.mjs does. Each client is a thread. */
+/** Makes calls for internal/bench/jobs languages, as load.mjs does. Each client is a thread. */
 public class WithPawl {
   static class Counter extends Actor {
     int count;

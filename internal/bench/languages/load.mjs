@@ -1,4 +1,4 @@
-// Makes calls for pawl bench languages. A connection sends "CLIENTS SECONDS [order]", and gets the figure of that round.
+// Makes calls for internal/bench/jobs languages. A connection sends "CLIENTS SECONDS [order]", and gets the figure of that round.
 
 import { createServer } from 'node:net'
 

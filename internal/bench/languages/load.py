@@ -1,4 +1,4 @@
-"""Makes calls for pawl bench languages, as load.mjs does."""
+"""Makes calls for internal/bench/jobs languages, as load.mjs does."""
 
 import asyncio
 import collections

@@ -12,7 +12,7 @@ import { setTimeout } from 'node:timers/promises'
 import * as restate from '@restatedev/restate-sdk'
 import { measure, steps } from './load.mjs'
 
-if (Object.keys(networkInterfaces()).join() !== 'lo') throw new Error('this program needs a network namespace with only loopback: run pawl bench languages')
+if (Object.keys(networkInterfaces()).join() !== 'lo') throw new Error('this program needs a network namespace with only loopback: use go run ./internal/bench/jobs languages')
 
 const counter = restate.object({
   name: 'Counter',

@@ -16,8 +16,8 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/measure"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 )
 
 // cart is the input of an order, with about 500 bytes.

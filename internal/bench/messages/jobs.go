@@ -7,8 +7,8 @@ import (
 	"runtime"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/system"
 )
 

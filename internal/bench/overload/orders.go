@@ -15,7 +15,7 @@ import (
 	_ "github.com/pawl-go/pawl/engine/postgres"
 	"github.com/pawl-go/pawl/internal/bench/internal/flood"
 	"github.com/pawl-go/pawl/internal/bench/internal/memory"
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 

@@ -1,4 +1,4 @@
-// Command protoactor runs the jobs of pawl bench mesh, with protoactor-go too, in
+// Command protoactor runs the benchmark mesh of internal/bench/jobs, with protoactor-go too, in
 // turns, and prints the same report:
 //
 //	go run . --rounds 5

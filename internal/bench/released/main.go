@@ -15,8 +15,8 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 

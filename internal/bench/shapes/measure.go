@@ -10,7 +10,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/bench/internal/memory"
 	"github.com/pawl-go/pawl/internal/bench/internal/shape"
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 

@@ -1,4 +1,4 @@
-// Command wals runs the jobs of pawl bench queue, with three other write-ahead logs
+// Command wals runs the benchmark queue of internal/bench/jobs, with three other write-ahead logs
 // too, in the same process and in turns, and prints the same report:
 //
 //	go run . --dir /var/lib/pawl
@@ -24,7 +24,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/bench/journals"
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 type options struct {

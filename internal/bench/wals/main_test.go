@@ -10,7 +10,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 )
 
 func TestSmoke(t *testing.T) {

@@ -25,7 +25,8 @@ var groups = []group{
 	{"server", "internal/server", "engine worker"},
 	{"sdk", ". database outbox", "server"},
 	{"devtools", "internal/devtools pawltest", "sdk spec"},
-	{"checks", "internal/test internal/bench examples sdk cmd", "devtools mesh"},
+	{"commands", "cmd", "devtools mesh"}, // they are shipped, so they link no tests, and no benchmarks for contributors
+	{"checks", "internal/test internal/bench examples sdk", "commands"},
 }
 
 func TestImportsRunOneWay(t *testing.T) {

@@ -1,4 +1,4 @@
-// Package benchcmd is pawl bench: the flags and the output of the benchmarks in package bench.
+// Package benchcmd is pawl bench: the flags and the output of the benchmarks in package counter.
 package benchcmd
 
 import (
@@ -12,5 +12,5 @@ type commands struct{ *cli.CLI }
 // Commands returns the commands of this package.
 func Commands(shared *cli.CLI) []*cobra.Command {
 	c := &commands{shared}
-	return []*cobra.Command{c.benchCommand()}
+	return []*cobra.Command{cli.Noun("bench", "Measure Pawl on this machine", c.benchCall(), c.benchServe())}
 }

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 )
 
 // Payment is the value of the event for which an order waits, for at most Patience.

@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 )
 
 func TestLoadCountsOps(t *testing.T) {

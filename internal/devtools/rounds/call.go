@@ -7,7 +7,7 @@ import (
 	"os"
 	"os/exec"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 )
 
 // OfCall runs pawl bench call in a process of its own, and returns its figure. pawl is the path of

@@ -1,26 +1,26 @@
-package benchcmd
+package measure
 
 import (
 	"fmt"
 	"io"
 	"strings"
 	"time"
-
-	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 )
 
-// progressBar shows how far a benchmark is: as a bar on a terminal, and else as a line now and then.
-type progressBar struct {
+// Bar shows how far a benchmark is: as a bar on a terminal, and else as a line now and then.
+type Bar struct {
 	out      io.Writer
 	terminal bool
 	last     time.Time
 }
 
-func (c *commands) progress() *progressBar {
-	return &progressBar{out: c.Errs, terminal: cli.MovesCursor(c.Errs), last: time.Now()}
+// NewBar returns a Bar that writes to out. If out is a terminal, the bar moves its cursor.
+func NewBar(out io.Writer, terminal bool) *Bar {
+	return &Bar{out: out, terminal: terminal, last: time.Now()}
 }
 
-func (b *progressBar) show(what string, done float64, ops int64) {
+// Show reports the current measurement, its progress from 0 to 1, and the number of its operations.
+func (b *Bar) Show(what string, done float64, ops int64) {
 	const width, barEvery, lineEvery = 30, 100 * time.Millisecond, 10 * time.Second
 	switch since := time.Since(b.last); {
 	case b.terminal && since >= barEvery:
@@ -35,7 +35,8 @@ func (b *progressBar) show(what string, done float64, ops int64) {
 	b.last = time.Now()
 }
 
-func (b *progressBar) end() {
+// End erases the bar.
+func (b *Bar) End() {
 	if b.terminal {
 		fmt.Fprint(b.out, "\r\x1b[K")
 	}

@@ -1,6 +1,6 @@
 //go:build systems
 
-package bench_test
+package counter_test
 
 import (
 	"context"
@@ -8,18 +8,18 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench"
+	"github.com/pawl-go/pawl/internal/devtools/counter"
 )
 
 func TestCallSmoke(t *testing.T) {
-	for _, o := range []bench.CallOptions{
+	for _, o := range []counter.CallOptions{
 		{Durability: "process"},
 		{Durability: "process", Clients: 8, Keys: 20},
 		{Durability: "disk", Clients: 8, Keys: 20, Depth: 3},
 		{Durability: "process", Clients: 3, Keys: 2, Depth: 2, Ops: 100},
 	} {
 		o.Duration, o.Dir = 100*time.Millisecond, t.TempDir()
-		r, err := bench.Call(t.Context(), o)
+		r, err := counter.Call(t.Context(), o)
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -31,7 +31,7 @@ func TestCallSmoke(t *testing.T) {
 }
 
 func TestOrderSmoke(t *testing.T) {
-	r, err := bench.Call(t.Context(), bench.CallOptions{Job: bench.JobOrder, ActionsOnly: true, Durability: "disk", Clients: 2, Ops: 10, Dir: t.TempDir()})
+	r, err := counter.Call(t.Context(), counter.CallOptions{Job: counter.JobOrder, ActionsOnly: true, Durability: "disk", Clients: 2, Ops: 10, Dir: t.TempDir()})
 	if err != nil || r.Ops != 10 {
 		t.Errorf("%+v, %v", r, err)
 	}
@@ -41,7 +41,7 @@ func TestWarmUpShowsProgressAndEnds(t *testing.T) {
 	ctx, stop := context.WithCancel(t.Context())
 	defer stop()
 	var last string
-	_, err := bench.Call(ctx, bench.CallOptions{Durability: "disk", Keys: 1_000_000, NoProbe: true, Dir: t.TempDir(), Progress: func(what string, _ float64, _ int64) {
+	_, err := counter.Call(ctx, counter.CallOptions{Durability: "disk", Keys: 1_000_000, NoProbe: true, Dir: t.TempDir(), Progress: func(what string, _ float64, _ int64) {
 		last = what
 		stop()
 	}})
@@ -51,7 +51,7 @@ func TestWarmUpShowsProgressAndEnds(t *testing.T) {
 }
 
 func TestCallRefusesADurability(t *testing.T) {
-	if _, err := bench.Call(t.Context(), bench.CallOptions{Durability: "hope"}); err == nil {
+	if _, err := counter.Call(t.Context(), counter.CallOptions{Durability: "hope"}); err == nil {
 		t.Error("no error")
 	}
 }

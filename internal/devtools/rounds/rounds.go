@@ -10,7 +10,7 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
 )
 
 // Job is a job with all its sides. The first side is compared with the others.

@@ -1,4 +1,4 @@
-package bench
+package counter
 
 import (
 	"cmp"
@@ -15,7 +15,8 @@ import (
 	"github.com/HdrHistogram/hdrhistogram-go"
 
 	"github.com/pawl-go/pawl"
-	"github.com/pawl-go/pawl/internal/bench/measure"
+	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -68,9 +69,9 @@ func (o *CallOptions) validate() error {
 	return nil
 }
 
-// probeBytes is the number of bytes that a call writes to the journal, for cases in
+// ProbeBytes is the number of bytes that a call writes to the journal, for cases in
 // which it cannot be measured.
-const probeBytes = 142
+const ProbeBytes = 142
 
 // Call measures the durable counter, and in the same run and directory a bare probe of
 // the same job and bare flushes.
@@ -143,7 +144,7 @@ func bareFlushes(ctx context.Context, o *CallOptions, dir string) (*hdrhistogram
 		about = 100 * time.Millisecond
 	}
 	o.Progress("bare flushes", 0, 0)
-	return measure.Flushes(ctx, dir, probeBytes, about)
+	return measure.Flushes(ctx, dir, ProbeBytes, about)
 }
 
 // counters runs the load and checks the sums. It also returns the number of bytes that
@@ -153,7 +154,7 @@ func counters(ctx context.Context, o *CallOptions, dir string) (*measure.Result,
 	if o.ActionsOnly {
 		opts = append(opts, pawl.ActionsOnly())
 	}
-	app, err := openURL(ctx, cmp.Or(o.Engine, localURL(dir, url.Values{"durability": {o.Durability}})), opts...)
+	app, err := openURL(ctx, cmp.Or(o.Engine, LocalURL(dir, url.Values{"durability": {o.Durability}})), opts...)
 	if err != nil {
 		return nil, 0, err
 	}
@@ -162,7 +163,7 @@ func counters(ctx context.Context, o *CallOptions, dir string) (*measure.Result,
 	if o.Cancellable {
 		actx = app.Context(ctx)
 	}
-	refs, choose := keys(o.Keys), chooser(o.Clients, o.Keys)
+	refs, choose := Keys(o.Keys), Chooser(o.Clients, o.Keys)
 	err = o.eachKey(ctx, "warm-up", func(k int) error { // so that all actors are live, and their methods known
 		_, err := pawl.Call(actx, refs[k], (*Counter).Add, Add{Below: o.Depth - 1})
 		return err
@@ -199,12 +200,12 @@ func counters(ctx context.Context, o *CallOptions, dir string) (*measure.Result,
 	after, more := journal(dir)
 	err = o.eachKey(ctx, "check of the sums", func(k int) error {
 		calls.Add(added[k].Load())
-		return check(actx, refs[k], added[k].Load())
+		return Check(actx, refs[k], added[k].Load())
 	})
 	if err != nil {
 		return nil, 0, err
 	}
-	bytes := probeBytes * o.Depth
+	bytes := ProbeBytes * o.Depth
 	if more > entries && after > before && calls.Load() > 0 {
 		bytes = int((after - before) / calls.Load())
 	}
@@ -223,4 +224,29 @@ func journal(dir string) (bytes, entries int64) {
 	defer q.Close()
 	s := q.Stats()
 	return s.Bytes, s.Entries
+}
+
+// InRounds returns the calls of some clients as a job of package rounds, whose sides are Pawl and the bare probe. Its data are in dir.
+func InRounds(dir, durability string, clients, keys int, round time.Duration) rounds.Job {
+	o := &CallOptions{Durability: durability, Clients: clients, Keys: keys, Depth: 1, Duration: round, Progress: func(string, float64, int64) {}}
+	return rounds.Job{Name: fmt.Sprintf("call-%s-%d", durability, clients), Sides: []rounds.Side{
+		{Name: "pawl", Do: func(ctx context.Context) (rounds.Figure, error) {
+			data, err := os.MkdirTemp(dir, "data-")
+			if err != nil {
+				return rounds.Figure{}, err
+			}
+			r, _, err := counters(ctx, o, data)
+			if err := cmp.Or(err, os.RemoveAll(data)); err != nil {
+				return rounds.Figure{}, err
+			}
+			return rounds.Of(r), nil
+		}},
+		{Name: "bare probe", Do: func(ctx context.Context) (rounds.Figure, error) {
+			r, err := measure.Probe(ctx, dir, durability, o.Depth, ProbeBytes/2, ProbeBytes/2, o.load("bare probe"))
+			if err != nil {
+				return rounds.Figure{}, err
+			}
+			return rounds.Of(r), nil
+		}},
+	}}
 }
