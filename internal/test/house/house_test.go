@@ -93,9 +93,10 @@ func TestPackageNames(t *testing.T) {
 // Whatever listens for HTTP keeps strangers' web pages out, since package web does.
 func TestOnlyWebServesHTTP(t *testing.T) {
 	except := map[string]string{
-		"internal/server/httpapi/web/server.go": "it is the one",
-		"internal/replica/control/control.go":   "a Unix socket, which no browser speaks to",
-		"internal/bench/httpapp.go":             "it is measured beside us, and has nothing but counters",
+		"internal/server/httpapi/web/server.go":  "it is the one",
+		"internal/replica/control/control.go":    "a Unix socket, which no browser speaks to",
+		"internal/bench/httpapp.go":              "it is measured beside us, and has nothing but counters",
+		"internal/bench/rolling/replica/main.go": "it is also built with earlier commits, so it imports only public packages",
 	}
 	serves := regexp.MustCompile(`\bhttp\.(Server\{|Serve(TLS)?\(|ListenAndServe)|\bhttptest\.New.*Server\(`)
 	found := 0

@@ -1,5 +1,5 @@
 // Command replica is the service that internal/bench/rolling replaces. It takes requests over HTTP, drains after SIGTERM, and writes its log to
-// the standard output as JSON. It is also built with earlier commits, so it uses no new names.
+// the standard output as JSON. It is also built with earlier commits, so it imports only public packages, and uses no new names.
 package main
 
 import (
@@ -13,10 +13,10 @@ import (
 	"os"
 	"os/signal"
 	"syscall"
+	"time"
 
 	"github.com/pawl-go/pawl"
 	_ "github.com/pawl-go/pawl/engine/postgres"
-	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 )
 
 var (
@@ -51,7 +51,8 @@ func run(ctx context.Context) error {
 	if err := app.Start(ctx); err != nil {
 		return errors.Join(err, app.Close())
 	}
-	server := web.Serve(l, routes(app), web.Config{})
+	server := &http.Server{Handler: routes(app), ReadHeaderTimeout: time.Minute}
+	go func() { _ = server.Serve(l) }() // ends with Close; its clients report a failure
 	slog.Info("ready", "address", l.Addr().String())
 
 	<-terminated.Done()
@@ -61,7 +62,7 @@ func run(ctx context.Context) error {
 		slog.Warn("the drain's time is over", "error", err)
 	}
 	slog.Info("closes")
-	return errors.Join(app.Close(), server.Abort())
+	return errors.Join(app.Close(), server.Close())
 }
 
 // routes returns the handler of the requests. Each of them is answered when its call or run has ended, except for a start.
