@@ -7,6 +7,7 @@ SEED   ?=
 ROUNDS ?= 20
 PROGRAMS ?= 10000
 FROM    = 1
+RANGE   = 1/1
 TESTS   = Programs|Books|Twins|Lives|Releases|Lapses|Requests|NextRuns|Starts|Chains|Turns|Reads|Drains|DrainsAtEveryPoint
 FAILOVER = $(GO) run ./internal/test/failover --engine $(ENGINE) $(if $(SEED),--seed $(SEED))
 
@@ -59,7 +60,7 @@ test-gate: ## the tests of .ci/run; PARTS='quick sdks' for some; installs what t
 	@tools/needs gate
 	@$(SUITES) gate $(PARTS)
 
-test-release: ## every test in every variant, without the parts that have passed at this commit; PARTS='engines kafka' for some; installs what they need, after a question
+test-release: ## every test in every variant, without the parts that have passed at this commit; PARTS='engines sim:1/4' for some; installs what they need, after a question
 	@tools/needs
 	@$(SUITES) release $(PARTS)
 
@@ -191,8 +192,13 @@ evaluation-all: ## all 2,520 failures of docs/reference/evaluation.md (an hour);
 	for e in $(or $(ENGINE),kafka hosts postgres server); do $(SHIPPING) evaluate --engine $$e $(if $(SITTINGS),--sittings $(SITTINGS)) $(if $(PARALLEL),--parallel $(PARALLEL)) --commit "$$(git rev-parse --short=8 HEAD)" || exit 1; done
 	$(SHIPPING) publish --from chaos-results
 
-sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; TESTS=Books FROM=5001: a part; SEED=42 tells of one program
-	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run '^Test($(TESTS))$$' $(if $(SEED),-seed $(SEED),-programs $(PROGRAMS) -from $(FROM))
+# A simulation has $(1) seeds, which begin at FROM. With RANGE=2/4 it runs the second of four equal ranges of them.
+NTH    = $(firstword $(subst /, ,$(RANGE)))
+BEFORE = ($(NTH) - 1) * $(1) / $(notdir $(RANGE))
+SEEDS  = -programs $$(($(NTH) * $(1) / $(notdir $(RANGE)) - $(BEFORE))) -from $$(($(FROM) + $(BEFORE)))
+
+sim: ## PROGRAMS=10000 random programs with failures, on virtual time and a simulated disk; TESTS=Books: one kind; FROM=5001: other seeds; RANGE=2/4: the second quarter; SEED=42 tells of one program
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 3h -v -run '^Test($(TESTS))$$' $(if $(SEED),-seed $(SEED),$(call SEEDS,$(PROGRAMS)))
 
 .PHONY: ordinary
 ordinary: ## ROUNDS=20 times 765 random workflows in each language, judged by their debts; PLAYER=python or python/kills: a part; ONLY=race-7: one program
@@ -207,21 +213,21 @@ TWINS ?= 500
 REPAIRS ?= 4000
 CARELESS ?= 1000
 sim-unattended: ## TWINS=500 patient programs on bad days beside their calm twins, and 10,000 runs in an outage
-	GOGC=400 $(GO) test -vet=off ./internal/test/sim/unattended -count=1 -timeout 60m -v -programs $(TWINS) -from $(FROM) -runs 10000
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/unattended -count=1 -timeout 60m -v $(call SEEDS,$(TWINS)) -runs 10000
 
 sim-repairs: ## REPAIRS=4000 half-declared programs whose operator follows each command that Pawl offers; each plan is checked against the world
-	GOGC=400 $(GO) test -vet=off ./internal/test/sim/repairs -count=1 -timeout 60m -v -programs $(REPAIRS) -from $(FROM)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/repairs -count=1 -timeout 60m -v $(call SEEDS,$(REPAIRS))
 
 sim-careless: ## CARELESS=1000 workflows under careless and patched releases: no guess, and no needless stop
-	GOGC=400 $(GO) test -vet=off ./internal/test/sim/careless -count=1 -timeout 60m -v -programs $(CARELESS) -from $(FROM)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/careless -count=1 -timeout 60m -v $(call SEEDS,$(CARELESS))
 
 UNKIND ?= 2000
 sim-unkind: ## UNKIND=2000 orders whose requests take time: no undo overtakes its action, and no post happens twice
-	GOGC=400 $(GO) test -vet=off ./internal/test/sim/unkind -count=1 -timeout 60m -v -programs $(UNKIND) -from $(FROM)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/unkind -count=1 -timeout 60m -v $(call SEEDS,$(UNKIND))
 
 WALLETS ?= 3000
 sim-wallets: ## WALLETS=3000 programs of actors whose methods fail after writes and actions: each payment is whole, or has a report
-	GOGC=400 $(GO) test -vet=off ./internal/test/sim/wallets -count=1 -timeout 60m -v -programs $(WALLETS) -from $(FROM)
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/wallets -count=1 -timeout 60m -v $(call SEEDS,$(WALLETS))
 
 sim-leaders: ## CLUSTERS=1000 random programs on several processes whose leaders die, hang and resign, on virtual time
 	GOGC=400 $(GO) test -vet=off ./internal/test/sim/program -count=1 -timeout 60m -v -run TestLeaders -slowshelf -clusters $(CLUSTERS)

@@ -41,7 +41,7 @@ var gate = []part{
 }
 
 // newestGoldenOfSDKs names the golden runs and lives of the newest release in the three SDKs. Those of the older releases would
-// lengthen the gate with each release, and are in the part ordinary of a release.
+// lengthen the gate with each release, and are in the part sdks of a release.
 func newestGoldenOfSDKs() string {
 	const editions = 3
 	var names strings.Builder

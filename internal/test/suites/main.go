@@ -2,6 +2,7 @@
 //
 //	suites gate [PART...]     the parts that every commit must pass (gate.go); without names, all of them
 //	suites release [PART...]  the parts that a release must pass (release.go); without names, those that have not passed at this commit
+//	suites release sim:2/4    the second of four ranges of a part's seeds. The part has passed when all four have
 //	suites status             the last result of each part of a release
 //
 // The gate names its tests, and fails if a named test does not run, unless that test is optional. The parts of a release divide all Go tests among
@@ -23,7 +24,10 @@ import (
 type part struct {
 	name  string
 	tests []selection
-	make  string // further arguments of make, which runs after the tests
+	make  []string // the arguments of each run of make, which follow the tests
+	// seeded says that the targets of make take the variable RANGE, so that the part can run in ranges of its seeds.
+	seeded bool
+	seeds  seedRange // the range that is chosen; zero for the whole part
 }
 
 func main() {
@@ -71,13 +75,13 @@ func runRelease(ctx context.Context, names []string) (failures error) {
 		if len(names) == 0 && r.hasPassed(p.name, commit) {
 			continue
 		}
-		fmt.Printf("\n==> %s\n", p.name)
+		fmt.Printf("\n==> %s\n", p.label())
 		err := p.run(ctx, release)
 		failures = errors.Join(failures, err)
 		took := time.Since(began).Round(time.Second)
 		if commit == "" || commit != cleanCommit(ctx) {
-			fmt.Printf("%s took %v. Its result is not recorded, since the files are not those of one commit\n", p.name, took)
-		} else if err := r.add(result{Part: p.name, Commit: commit, Passed: err == nil, Took: took}); err != nil {
+			fmt.Printf("%s took %v. Its result is not recorded, since the files are not those of one commit\n", p.label(), took)
+		} else if err := r.record(os.Stdout, p, result{Part: p.label(), Commit: commit, Passed: err == nil, Took: took}); err != nil {
 			return errors.Join(failures, err)
 		}
 	}
@@ -94,11 +98,18 @@ func choose(tier []part, names []string) (chosen []part, err error) {
 		known = append(known, p.name)
 	}
 	for _, name := range names {
+		name, seeds, inRange := strings.Cut(name, ":")
 		i := slices.Index(known, name)
 		if i < 0 {
 			return nil, fmt.Errorf("there is no part %q: choose among %s", name, strings.Join(known, ", "))
 		}
-		chosen = append(chosen, tier[i])
+		p := tier[i]
+		if inRange {
+			if p, err = p.within(seeds); err != nil {
+				return nil, err
+			}
+		}
+		chosen = append(chosen, p)
 	}
 	return chosen, nil
 }
@@ -108,11 +119,11 @@ func (p part) run(ctx context.Context, tier []part) (failures error) {
 	for _, s := range p.tests {
 		failures = errors.Join(failures, s.run(ctx, tier))
 	}
-	if p.make != "" {
-		failures = errors.Join(failures, show(exec.CommandContext(ctx, "make", strings.Fields("--no-print-directory --keep-going "+p.make)...)))
+	for _, arguments := range p.make {
+		failures = errors.Join(failures, show(exec.CommandContext(ctx, "make", strings.Fields("--no-print-directory --keep-going "+arguments)...)))
 	}
 	if failures != nil {
-		return fmt.Errorf("the part %s has failed: %w", p.name, failures)
+		return fmt.Errorf("the part %s has failed: %w", p.label(), failures)
 	}
 	return nil
 }

@@ -1,58 +1,67 @@
 package main
 
-// release has every Go test without -short, in every variant, and the full simulation. Split a part that takes more than
-// 20 minutes on two processors, and name each part in CONTRIBUTING.md.
+import "slices"
+
+// release has every Go test without -short, in every variant, and the full simulation. The selections of a part run one after the
+// other. The tests of one package in one selection must end within 45 minutes, so give a long test a selection of its own.
+// CONTRIBUTING.md says which changes need each part.
 var release = []part{
-	{name: "core", tests: append(in("pawltest internal/spec internal/test/dispatch internal/test/httpapi internal/test/house internal/test/suites internal/test/api ."), modules("otelpawl")...)},
-	{name: "go-sdk", tests: in("internal/test/gosdk")},
-	{name: "engines", tests: in("internal/engine internal/contract internal/report")},
-	{name: "postgres", tests: in("engine/postgres outbox")},
-	{name: "kafka", tests: in("engine/kafka")},
-	{name: "queue", tests: in("queue mesh service internal/replica internal/test/queuesoak internal/test/meshsoak"), make: "plainfiles"},
-	{name: "mutants", make: "mutants"},
-	{name: "command", tests: in("cmd")},
-	{name: "upgrades", tests: named("cmd/pawl", "TestUpgrade TestMixedReleases TestRestoreIntoShards")},
-	{name: "kills", tests: in("internal/test")},
-	// A named test must not be skipped, so this part fails on a machine that cannot make network namespaces.
-	{name: "apart", tests: append(named("internal/test/apart", "TestScenes TestBadDays TestLanguages"), in("internal/test/apart")...)},
-	{name: "examples", tests: append(in("examples internal/devtools/slips"), modules("examples/uploads")...), make: "evaluation"},
-	{name: "console", tests: in("internal/server/httpapi/console internal/test/kit/browser")},
-	{name: "sidecar", tests: in("internal/server/sidecar")},
-	{name: "database", tests: in("database internal/test/endings internal/test/starts")},
-
-	{name: "ordinary", tests: in("internal/test/ordinary")},
-	{name: "lives", tests: named("internal/test/ordinary", "TestLives")},
-	{name: "sdks", tests: in("sdk")},
-	{name: "python", tests: named("sdk", "TestPython")},
-	{name: "java", tests: named("sdk", "TestJava TestJavaFixture")},
-	{name: "packages", tests: named("sdk", "TestPackages TestInstallFromGit")},
-	{name: "toolchains", tests: named("sdk", "TestToolchains")},
-	{name: "images", tests: named("sdk", "TestInitImages")},
-	{name: "agents", tests: named("sdk", "TestAgentFrameworks TestAgentVersions")},
-	{name: "agents-newest", tests: named("sdk", "TestNewestAgentFrameworks")},
-
-	{name: "sim", tests: in("internal/test/sim internal/devtools/sim")},
-	{name: "sim-programs", make: "sim TESTS=Programs|Requests|NextRuns"},
-	{name: "sim-turns", make: "sim TESTS=Turns|Starts|Chains"},
-	{name: "sim-reads", make: "sim TESTS=Reads"},
-	{name: "sim-lapses", make: "sim TESTS=Lapses"},
-	{name: "sim-books-1", make: "sim TESTS=Books PROGRAMS=5000"},
-	{name: "sim-books-2", make: "sim TESTS=Books PROGRAMS=5000 FROM=5001"},
-	{name: "sim-twins", make: "sim TESTS=Twins"},
-	{name: "sim-unattended", make: "sim-unattended"},
-	{name: "sim-repairs", make: "sim-repairs"},
-	{name: "sim-careless", make: "sim-careless"},
-	{name: "sim-unkind", make: "sim-unkind"},
-	{name: "sim-wallets", make: "sim-wallets"},
-	{name: "sim-lives", make: "sim TESTS=Lives"},
-	{name: "sim-releases", make: "sim TESTS=Releases"},
-
-	{name: "bench", tests: append(in("internal/bench"), modules("internal/bench/dbos", "internal/bench/protoactor", "internal/bench/wals")...)},
-	{name: "deploy", tests: modules("deploy/test")},
-	{name: "tools", tests: modules("tools/release", "tools/site")},
-	{name: "macos", make: "cross/darwin/arm64"},
-	{name: "windows", make: "cross/windows/amd64 test-windows"},
-	{name: "arm64", make: "cross/linux/arm64 test-arm64"},
+	{name: "core", tests: slices.Concat(
+		in("pawltest internal/spec internal/test/dispatch internal/test/httpapi internal/test/house internal/test/suites internal/test/api ."),
+		in("internal/test/gosdk"),
+		in("internal/server/sidecar"),
+		modules("otelpawl"),
+	)},
+	{name: "engines", make: []string{"plainfiles", "mutants"}, tests: slices.Concat(
+		in("internal/engine internal/contract internal/report"),
+		in("queue mesh service internal/replica internal/test/queuesoak internal/test/meshsoak"),
+	)},
+	{name: "servers", tests: slices.Concat(
+		in("engine/postgres outbox"),
+		in("engine/kafka"),
+		in("database internal/test/endings internal/test/starts"),
+		// A named test must not be skipped, so this part fails on a machine that cannot make network namespaces.
+		named("internal/test/apart", "TestScenes TestBadDays TestLanguages"),
+		in("internal/test/apart"),
+	)},
+	{name: "command", tests: slices.Concat(
+		in("cmd"),
+		named("cmd/pawl", "TestUpgrade TestMixedReleases TestRestoreIntoShards"),
+		in("internal/server/httpapi/console internal/test/kit/browser"),
+	)},
+	{name: "kills", make: []string{"evaluation"}, tests: slices.Concat(
+		in("internal/test"),
+		in("examples internal/devtools/slips"),
+		modules("examples/uploads"),
+	)},
+	{name: "sdks", tests: slices.Concat(
+		in("sdk"),
+		named("sdk", "TestPython"),
+		named("sdk", "TestJava TestJavaFixture"),
+		in("internal/test/ordinary"),
+		named("internal/test/ordinary", "TestLives"),
+	)},
+	{name: "packages", tests: slices.Concat(
+		named("sdk", "TestPackages TestInstallFromGit"),
+		named("sdk", "TestToolchains"),
+		named("sdk", "TestInitImages"),
+	)},
+	// This part also tries the frameworks that pip and npm install today, so it can fail without a change of Pawl.
+	{name: "agents", tests: slices.Concat(
+		named("sdk", "TestAgentFrameworks TestAgentVersions"),
+		named("sdk", "TestNewestAgentFrameworks"),
+	)},
+	{name: "sim", seeded: true, tests: in("internal/test/sim internal/devtools/sim"), make: []string{
+		"sim TESTS=Programs|Requests|NextRuns|Turns|Starts|Chains|Reads|Lapses",
+		"sim TESTS=Books",
+		"sim TESTS=Twins|Lives|Releases",
+		"sim-unattended sim-repairs sim-careless sim-unkind sim-wallets",
+	}},
+	{name: "tools", tests: slices.Concat(
+		in("internal/bench internal/devtools/counter"),
+		modules("internal/bench/dbos", "internal/bench/protoactor", "internal/bench/wals", "deploy/test", "tools/release", "tools/site"),
+	)},
+	{name: "platforms", make: []string{"cross/darwin/arm64", "cross/windows/amd64 test-windows", "cross/linux/arm64 test-arm64"}},
 }
 
 func in(folders string) []selection { return []selection{{folders: folders}} }
