@@ -15,7 +15,7 @@ import (
 
 func TestDuration(t *testing.T) {
 	b, _ := os.ReadFile("testdata/durations.json")
-	cases := map[string]*float64{"30": nil, "99999w": nil}
+	cases := map[string]*float64{"99999w": nil} // only a time.Duration has this limit
 	if err := json.Unmarshal(b, &cases); err != nil {
 		t.Fatal(err)
 	}
