@@ -1,5 +1,5 @@
-// Package sqlstate classifies the errors of a database by their SQLSTATE. Each SDK has a twin. The tests of package
-// database hold all four to the table in docs/reference/database.md.
+// Package sqlstate classifies the errors of a database by their SQLSTATE. Each SDK has a twin, since it decides inside
+// an attempt. testdata/classes.json tests all four, and the tests of package database hold them to docs/reference/database.md.
 package sqlstate
 
 import (

@@ -3,8 +3,8 @@ package member
 import (
 	"fmt"
 	"os"
-	"time"
 
+	"github.com/pawl-go/pawl/internal/sys/human"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -14,7 +14,7 @@ func setSuspendAfter(c *dispatch.Config) error {
 	if text == "" {
 		return nil
 	}
-	d, err := time.ParseDuration(text)
+	d, err := human.Duration(text)
 	if err != nil || d < 0 {
 		return fmt.Errorf("PAWL_SUSPEND_AFTER is %q: write a duration such as 0, 30s or 2m", text)
 	}

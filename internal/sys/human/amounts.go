@@ -23,7 +23,7 @@ const day = 24 * time.Hour
 
 // Duration reads numbers with units from ns to weeks, such as "90s", "1h30m", "1.5d" or "7 days",
 // after an optional sign. A day has 24 hours. Only 0 needs no unit, and "M" is refused, since it
-// may mean months. The packages for TypeScript and Python read the same: testdata/durations.json.
+// may mean months. The other SDKs read the same: testdata/durations.json.
 func Duration(text string) (time.Duration, error) {
 	rest, negative := strings.CutPrefix(strings.TrimSpace(text), "-")
 	if !negative {

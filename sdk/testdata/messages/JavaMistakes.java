@@ -54,7 +54,7 @@ final class JavaMistakes {
     public void welcome() {}
   }
 
-  @DefaultPolicy(timeout = "10 seconds")
+  @DefaultPolicy(timeout = "10 sek")
   static class Export extends Workflow {
     public void run() {}
   }

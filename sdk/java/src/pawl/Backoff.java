@@ -111,7 +111,7 @@ public final class Backoff implements ActOption {
   }
 
   private Backoff parsed(BiFunction<Backoff, Duration, Backoff> setter, String text) {
-    return text.isEmpty() ? this : setter.apply(this, Durations.parse("a duration in @DefaultPolicy", text));
+    return text.isEmpty() ? this : setter.apply(this, Durations.ofSetting("a duration in @DefaultPolicy", text));
   }
 
   /** Returns this policy with the settings that it leaves to a default policy. A default wait yields to a contradicting own wait. */

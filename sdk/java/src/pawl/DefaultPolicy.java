@@ -10,7 +10,7 @@ import java.lang.annotation.RetentionPolicy;
  * otherwise has none: {@code @DefaultPolicy(timeout = "10s")}.
  *
  * <p>Put it in the {@code package-info.java} of your application's top package. It then covers the packages below too. On a class, it covers
- * the nested classes and the subclasses. Write durations like {@code 500ms}, {@code 10s} or {@code 1h30m}.
+ * the nested classes and the subclasses. Write durations like {@code 500ms}, {@code 10s}, {@code 1h30m} or {@code 7d}.
  *
  * <p>An action's own {@link Backoff} overrides only the settings that it has. An action with its own {@link Backoff#progressTimeout} does not
  * get the default timeout.

@@ -1,22 +1,42 @@
 package pawl;
 
 import java.time.Duration;
-import java.util.Map;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Durations in variables and annotations, which have the same form in all languages. */
+/** Durations as people type them. The engine reads the same forms: internal/sys/human/testdata/durations.json. */
 final class Durations {
-  private static final Pattern PART = Pattern.compile("(\\d*\\.?\\d+)(ns|us|ms|s|m|h)");
-  private static final Map<String, Double> NANOSECONDS = Map.of("ns", 1.0, "us", 1e3, "ms", 1e6, "s", 1e9, "m", 60e9, "h", 3600e9);
+  private static final Pattern TERM = Pattern.compile("(\\d+(?:\\.\\d*)?|\\.\\d+) *(\\p{L}+) *");
+  private static final Pattern WHOLE = Pattern.compile("[+-]?(0|(" + TERM + ")+)");
 
   private Durations() {}
 
-  /** Returns null for a text that is empty or null. */
-  static Duration parse(String what, String text) {
+  /** Reads the value of a variable or an annotation, which must not be negative. Returns null for a text that is empty or null. */
+  static Duration ofSetting(String what, String text) {
     if (text == null || text.isEmpty()) return null;
-    if (!text.equals("0") && !PART.matcher(text).replaceAll("").isEmpty()) {
-      throw new PawlError("bad_method", what + " is \"" + text + "\": write a duration such as 0, 1s or 2m");
-    }
-    return Duration.ofNanos(Math.round(PART.matcher(text).results().mapToDouble(p -> Double.parseDouble(p.group(1)) * NANOSECONDS.get(p.group(2))).sum()));
+    Duration duration = parse(text);
+    if (duration == null || duration.isNegative()) throw new PawlError("bad_method", what + " is \"" + text + "\": write a duration such as 0, 1s or 2m");
+    return duration;
+  }
+
+  /** Returns null if the text is no duration. */
+  static Duration parse(String text) {
+    double sum = TERM.matcher(text).results().mapToDouble(term -> Double.parseDouble(term.group(1)) * nanosecondsOf(term.group(2))).sum();
+    if (Double.isNaN(sum) || !WHOLE.matcher(text.strip()).matches()) return null;
+    return Duration.ofNanos(Math.round(text.strip().startsWith("-") ? -sum : sum));
+  }
+
+  private static double nanosecondsOf(String unit) {
+    return switch (unit.toLowerCase(Locale.ROOT)) {
+      case "ns" -> 1;
+      case "us", "µs", "μs" -> 1e3;
+      case "ms" -> 1e6;
+      case "s", "sec", "secs", "second", "seconds" -> 1e9;
+      case "m", "min", "mins", "minute", "minutes" -> unit.equals("M") ? Double.NaN : 60e9; // M may mean months
+      case "h", "hr", "hrs", "hour", "hours" -> 3600e9;
+      case "d", "day", "days" -> 86400e9;
+      case "w", "week", "weeks" -> 604800e9;
+      default -> Double.NaN;
+    };
   }
 }

@@ -109,7 +109,7 @@ class Layout {
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds())
         .with("former_steps", formerSteps())
-        .with("suspend_after", type.isWorkflow ? Durations.parse("PAWL_SUSPEND_AFTER", System.getenv("PAWL_SUSPEND_AFTER")) : null)
+        .with("suspend_after", type.isWorkflow ? Durations.ofSetting("PAWL_SUSPEND_AFTER", System.getenv("PAWL_SUSPEND_AFTER")) : null)
         .with("limit_runs", limitOnRuns())
         .with("keep", keep());
     if (type.isWorkflow) described.members().keySet().removeAll(List.of("readonly", "fields", "was")); // it has none of these

@@ -18,12 +18,13 @@ class SharedTablesTest {
   }
 
   private static Double seconds(String text) {
-    try {
-      var duration = Durations.parse("it", text);
-      return duration == null ? null : duration.toNanos() / 1e9;
-    } catch (PawlError refused) {
-      return null;
-    }
+    var duration = Durations.parse(text);
+    return duration == null ? null : duration.toNanos() / 1e9;
+  }
+
+  @Test
+  void aSettingIsNotNegative() {
+    assertThrows(PawlError.class, () -> Durations.ofSetting("PAWL_SUSPEND_AFTER", "-5s"));
   }
 
   @Test

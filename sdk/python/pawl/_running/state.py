@@ -115,7 +115,7 @@ def _suspend_after() -> Message:
     if not (setting := os.environ.get("PAWL_SUSPEND_AFTER")):
         return {}
     with contextlib.suppress(ValueError):
-        if 0 <= seconds(setting) < float("inf"):
+        if seconds(setting) >= 0:
             return {"suspend_after": seconds(setting)}
     raise ValueError(f"PAWL_SUSPEND_AFTER must be a duration such as 0, 1s or 2m; it is {setting!r}")
 

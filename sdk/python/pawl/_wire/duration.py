@@ -1,7 +1,6 @@
 """Durations as people type them. The engine reads the same forms: internal/sys/human/testdata/durations.json."""
 
 import re
-from contextlib import suppress
 from datetime import timedelta
 
 Duration = timedelta | float | str
@@ -29,8 +28,8 @@ def is_duration(text: str) -> bool:
 def seconds(d: Duration) -> float:
     if not isinstance(d, str):
         return d.total_seconds() if isinstance(d, timedelta) else float(d)
-    with suppress(ValueError):
-        return float(d)
+    if d.strip() in ("0", "+0", "-0"):
+        return 0.0
     terms = re.findall(_TERM, d)
     known = all(unit != "M" and unit.lower() in _UNITS for _, unit in terms)  # M may mean months
     if not known or not is_duration(d):

@@ -14,7 +14,7 @@ function read(text: string): number {
   const [, sign, rest = ''] = /^([+-]?)(.*)$/s.exec(text.trim()) ?? []
   if (rest === '0') return 0
   let sum = 0
-  const unread = rest.replace(/((?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?) *(\p{L}+) */guy, (_, count: string, unit: string) => {
+  const unread = rest.replace(/(\d+\.?\d*|\.\d+) *(\p{L}+) */guy, (_, count: string, unit: string) => {
     sum += Number(count) * (unit === 'M' ? NaN : units.get(unit.toLowerCase()) ?? NaN) // M may mean months
     return ''
   })
