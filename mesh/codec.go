@@ -2,6 +2,7 @@ package mesh
 
 import (
 	"bytes"
+	"encoding/binary"
 	"fmt"
 	"sync"
 	"unicode/utf8"
@@ -29,7 +30,7 @@ var cborCodec = sync.OnceValue(func() Codec {
 	if err != nil {
 		panic(fmt.Sprintf("options of the encoder: %v", err))
 	}
-	dec, err := cbor.DecOptions{MaxNestedLevels: maxLevels, MaxArrayElements: 1 << 24, MaxMapPairs: 1 << 24}.DecMode()
+	dec, err := cbor.DecOptions{MaxNestedLevels: 32, MaxArrayElements: 1 << 24, MaxMapPairs: 1 << 24}.DecMode()
 	if err != nil {
 		panic(fmt.Sprintf("options of the decoder: %v", err))
 	}
@@ -46,63 +47,39 @@ func (c cborMode) Append(dst []byte, v any) ([]byte, error) {
 	if err := c.enc.MarshalToBuffer(v, buf); err != nil {
 		return dst, err
 	}
-	if err := c.checkDecodable(buf.Bytes()[len(dst):]); err != nil {
+	// The encoder has no options to reject what the decoder rejects.
+	data := buf.Bytes()[len(dst):]
+	if err := c.dec.Wellformed(data); err != nil {
+		return dst, err
+	}
+	if err := checkStrings(data); err != nil {
 		return dst, err
 	}
 	return buf.Bytes(), nil
 }
 
-// maxLevels is how deeply the decoder lets arrays, maps and structs nest.
-const maxLevels = 32
-
-// The major types of RFC 8949 that checkDecodable tells apart.
-const (
-	majorBytes = 2 + iota
-	majorText
-	majorArray
-	majorMap
-	majorTag
-)
-
-// checkDecodable rejects the output of the encoder that the decoder rejects for any type: a string that is not UTF-8,
-// and nesting beyond maxLevels. It walks the heads of the items, and parses their structure only if there are
-// enough containers to nest that deeply.
-func (c cborMode) checkDecodable(data []byte) error {
-	containers := 0
-	for rest := data; len(rest) > 0; {
-		var major byte
-		var argument uint64
-		major, argument, rest = cutHead(rest)
-		switch major {
-		case majorArray, majorMap, majorTag:
-			containers++
-		case majorBytes, majorText:
-			content := rest[:min(argument, uint64(len(rest)))]
-			if rest = rest[len(content):]; major == majorText && !utf8.Valid(content) {
-				return fmt.Errorf("the string %.40q is not valid UTF-8: use []byte for binary data", content)
-			}
+// checkStrings rejects well-formed CBOR with a string that is not UTF-8. The library finds one only while it
+// decodes or prints the whole value, which costs many times as much as encoding it.
+func checkStrings(data []byte) error {
+	const majorBytes, majorText = 2, 3 // see RFC 8949, section 3
+	for len(data) > 0 {
+		major, length := data[0]>>5, uint64(data[0]&31)
+		if data = data[1:]; length == 31 { // indefinite: the parts follow as items
+			continue
+		}
+		if length >= 24 {
+			var digits [8]byte
+			data = data[copy(digits[8-1<<(length-24):], data):]
+			length = binary.BigEndian.Uint64(digits[:])
+		}
+		if major == majorText && !utf8.Valid(data[:length]) {
+			return fmt.Errorf("the string %.40q is not valid UTF-8: use []byte for binary data", data[:length])
+		}
+		if major == majorText || major == majorBytes {
+			data = data[length:]
 		}
 	}
-	if containers <= maxLevels {
-		return nil
-	}
-	return c.dec.Wellformed(data)
-}
-
-// cutHead cuts the head of an item off b, which is not empty. The argument of an indefinite length is 0.
-func cutHead(b []byte) (major byte, argument uint64, rest []byte) {
-	major, info, rest := b[0]>>5, b[0]&31, b[1:]
-	switch {
-	case info < 24:
-		return major, uint64(info), rest
-	case info > 27:
-		return major, 0, rest
-	}
-	size := min(1<<(info-24), len(rest))
-	for _, digit := range rest[:size] {
-		argument = argument<<8 | uint64(digit)
-	}
-	return major, argument, rest[size:]
+	return nil
 }
 
 func (c cborMode) Decode(data []byte, into any) error { return c.dec.Unmarshal(data, into) }

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/fxamacker/cbor/v2"
+
 	"github.com/pawl-go/pawl/mesh"
 )
 
@@ -28,6 +30,8 @@ func TestCBOREncodesWhatItDecodes(t *testing.T) {
 		"many flat values":   {make([]chain, 100), ""},
 		"bytes":              {[]any{[]byte("\x61\xff"), 0x61ff, -0x61ff61ff, 1.5e300, "café", strings.Repeat("é", 70_000)}, ""},
 		"Latin-1 in a value": {[]any{[]byte{1}, 1 << 40, strings.Repeat("x", 300) + "\xe9"}, "UTF-8"},
+		"indefinite lengths": {cbor.RawMessage("\x9f\x7f\x61a\xff\x5f\x41\xe9\xff\xff"), ""},
+		"Latin-1 in a part":  {cbor.RawMessage("\x7f\x61\xe9\xff"), "UTF-8"},
 		"Latin-1 in a key":   {map[string]int{"caf\xe9": 1}, "UTF-8"},
 	} {
 		header := []byte{0x61, 0xff}
