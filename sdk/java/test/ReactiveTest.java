@@ -17,6 +17,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import kotlinx.coroutines.future.FutureKt;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pawl.*;
@@ -134,6 +135,17 @@ class ReactiveTest {
             case "a", "b", "z" -> note(key, 1);
             default -> decline(key);
           }
+        },
+        key -> { // its copy needs the frames, the handlers and the lambdas of the original
+          long sum = 0;
+          for (int i = 0; i < 3; i++) {
+            try {
+              sum += Long.parseLong(new String(i > 0 ? "1" : "x"));
+            } catch (NumberFormatException e) {
+              sum += Stream.of(key).filter(k -> !k.isEmpty()).count();
+            }
+          }
+          if (sum == 3) decline(key + sum);
         },
         new VoidAction() {
           @Override

@@ -68,7 +68,7 @@ final class DroppedWork {
   static void warnOf(Class<?> owner) {
     boolean runIsAction = !Actor.class.isAssignableFrom(owner) || UndoFunction.class.isAssignableFrom(owner);
     try {
-      for (MethodBody body : ClassBytes.bodiesOf(owner)) {
+      for (MethodBody body : MethodBody.allOf(owner)) {
         boolean isAction = body.name().matches("lambda\\$.+\\$\\p{XDigit}+\\$\\d+") || runIsAction && body.name().equals("run"); // a Serializable lambda has a hash
         for (var drop : body.drops()) {
           if (!Publishers.isLazy(drop.type()) || isAction && drop.isLast()) continue;
@@ -119,7 +119,7 @@ final class DroppedWork {
 
   private static Optional<Source> ofBody(Class<?> owner, String name, MethodType type) throws IOException {
     if (!Actor.class.isAssignableFrom(owner)) warnOf(owner);
-    for (MethodBody body : ClassBytes.bodiesOf(owner)) {
+    for (MethodBody body : MethodBody.allOf(owner)) {
       if (!body.name().equals(name) || !body.descriptor().equals(type.descriptorString())) continue;
       var drops = body.drops().stream().filter(MethodBody.Drop::isLast).toList();
       if (drops.isEmpty()) break;
@@ -131,7 +131,7 @@ final class DroppedWork {
 
   private static String describe(MethodBody body, MethodBody.Drop drop) {
     String method = body.name().replaceAll("^lambda\\$|\\$.*", "");
-    return describe(body.file().of.getName() + "." + method, drop.type(), body.file().memberAt(drop.at()).name());
+    return describe(body.owner.getName() + "." + method, drop.type(), drop.call().member().name());
   }
 
   private static String describe(String place, Class<?> type, String called) {

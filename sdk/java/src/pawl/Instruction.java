@@ -1,60 +1,69 @@
 package pawl;
 
-import java.util.List;
+import java.lang.classfile.Opcode;
+import java.lang.classfile.constantpool.MemberRefEntry;
+import java.lang.classfile.constantpool.MethodHandleEntry;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.InvokeDynamicInstruction;
+import java.lang.classfile.instruction.InvokeInstruction;
+import java.lang.invoke.LambdaMetafactory;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import pawl.ClassBytes.Member;
 
-/** One instruction of a compiled method, at an offset in its file. */
-record Instruction(MethodBody body, int at) {
-  static final int LOAD = 0x19, STORE = 0x3a, RETURN_OBJECT = 0xb0, GET_FIELD = 0xb4, CHECK_CAST = 0xc0;
-  private static final int LOAD_0 = 0x2a, STORE_0 = 0x4b, INVOKE_DYNAMIC = 0xba;
-
-  static List<Instruction> allOf(MethodBody body) {
-    return body.instructions(0, 0xff).map(at -> new Instruction(body, at)).toList();
+/** One instruction of a compiled method. Its line number is 0 if the class was compiled without lines. */
+record Instruction(MethodBody body, int index, java.lang.classfile.Instruction code, int lineNumber) {
+  /** A field or a method that an instruction names. The name of its owner has slashes. */
+  record Member(String owner, String name, String descriptor) {
+    /** Reports whether a pattern matches the start of a text such as java/lang/Thread.sleep(J)V. */
+    boolean matches(Pattern pattern) {
+      return pattern.matcher(owner + "." + name + descriptor).lookingAt();
+    }
   }
 
-  /** Returns LOAD and STORE also for their short forms. */
-  int opcode() {
-    int opcode = body.opcode(at);
-    return opcode >= LOAD_0 && opcode < LOAD_0 + 4 ? LOAD : opcode >= STORE_0 && opcode < STORE_0 + 4 ? STORE : opcode;
-  }
-
-  /** Returns the local variable of a LOAD or a STORE. */
-  int variable() {
-    return body.opcode(at) == opcode() ? body.opcode(at + 1) : body.opcode(at) - (opcode() == LOAD ? LOAD_0 : STORE_0);
+  Opcode opcode() {
+    return code.opcode();
   }
 
   boolean isCall() {
-    return opcode() >= MethodBody.INVOKE_VIRTUAL && opcode() <= MethodBody.INVOKE_INTERFACE;
+    return code instanceof InvokeInstruction;
   }
 
   /** Reports whether it creates a lambda or a method reference. */
   boolean isLambda() {
-    return opcode() == INVOKE_DYNAMIC && member() != null;
+    return code instanceof InvokeDynamicInstruction site && site.bootstrapMethod().owner().descriptorString().equals(LambdaMetafactory.class.descriptorString());
   }
 
   /** Returns the field or the method that it uses. For a lambda that is the method with its code. */
   Member member() {
-    return opcode() == INVOKE_DYNAMIC ? body.file().lambdaAt(at) : body.file().memberAt(at);
+    MemberRefEntry used = switch (code) {
+      case InvokeInstruction call -> call.method();
+      case FieldInstruction access -> access.field();
+      default -> ((MethodHandleEntry) lambda().invokedynamic().bootstrap().arguments().get(1)).reference();
+    };
+    return new Member(used.owner().asInternalName(), used.name().stringValue(), used.type().stringValue());
   }
 
   String interfaceOfLambda() {
-    return body.file().descriptorAt(at).replaceAll(".*\\)L|;$", "");
+    return lambda().typeSymbol().returnType().descriptorString().replaceAll("^L|;$", "");
   }
 
   /** Returns the number of values that a lambda captures. */
   int captures() {
-    return body.file().descriptorAt(at).replaceAll("\\).*|[(\\[]", "").replaceAll("L[^;]*;", "L").length();
+    return lambda().typeSymbol().parameterCount();
+  }
+
+  private InvokeDynamicInstruction lambda() {
+    return (InvokeDynamicInstruction) code;
   }
 
   Stream<Instruction> following() {
-    return allOf(body).stream().filter(other -> other.at > at);
+    return body.instructions.stream().skip(index + 1);
   }
 
   /** Returns the instructions before this one, the nearest first. */
   Stream<Instruction> preceding() {
-    return allOf(body).stream().filter(other -> other.at < at).sorted((a, b) -> b.at - a.at);
+    return body.instructions.subList(0, index).reversed().stream();
   }
 
   Optional<Instruction> previous() {
@@ -62,6 +71,6 @@ record Instruction(MethodBody body, int at) {
   }
 
   SourceLine line() {
-    return new SourceLine(body.file().of.getPackageName(), body.file().sourceFile(), body.lineOf(at));
+    return new SourceLine(body.owner.getPackageName(), body.sourceFile(), lineNumber);
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import pawl.ClassBytes.Member;
+import pawl.Instruction.Member;
 
 /** Reads the classes of a workflow's application: those in a directory, in the workflow's jar, or under the first two names of its package. */
 final class OwnClasses {
@@ -45,8 +45,8 @@ final class OwnClasses {
   List<MethodBody> bodiesOf(Class<?> owner) {
     return bodies.computeIfAbsent(owner, c -> {
       try {
-        return has(c) ? ClassBytes.bodiesOf(c) : List.of();
-      } catch (IOException e) {
+        return has(c) ? MethodBody.allOf(c) : List.of();
+      } catch (IOException | IllegalArgumentException e) {
         Log.warn("Pawl cannot tell whether " + c.getName() + " is deterministic: " + e.getMessage());
         return List.of();
       }

@@ -1,10 +1,16 @@
 package pawl;
 
+import java.lang.classfile.Opcode;
+import java.lang.classfile.TypeKind;
+import java.lang.classfile.instruction.FieldInstruction;
+import java.lang.classfile.instruction.LoadInstruction;
+import java.lang.classfile.instruction.StoreInstruction;
+import java.lang.classfile.instruction.TypeCheckInstruction;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
-import pawl.ClassBytes.Member;
+import pawl.Instruction.Member;
 
 /** Finds code that depends on the order of a Set.of or a Map.of. That order is the same within a JVM, so no replay of a test shows it. */
 final class SetOrder {
@@ -48,22 +54,23 @@ final class SetOrder {
   /** Returns the instruction that has taken the value which another one yields. */
   private Optional<Instruction> sourceOf(Instruction value) {
     if (value.isCall()) return value.member().matches(VIEW) ? Optional.of(value) : returnOf(value.member());
-    return switch (value.opcode()) {
-      case Instruction.CHECK_CAST -> Optional.of(value);
-      case Instruction.LOAD -> value.preceding().filter(i -> i.opcode() == Instruction.STORE && i.variable() == value.variable()).findFirst();
-      case Instruction.GET_FIELD, MethodBody.GET_STATIC -> assignmentOf(value);
+    return switch (value.code()) {
+      case TypeCheckInstruction check when check.opcode() == Opcode.CHECKCAST -> Optional.of(value);
+      case LoadInstruction load when load.typeKind() == TypeKind.REFERENCE -> value.preceding()
+          .filter(i -> i.code() instanceof StoreInstruction store && store.typeKind() == TypeKind.REFERENCE && store.slot() == load.slot()).findFirst();
+      case FieldInstruction get when get.opcode() == Opcode.GETFIELD -> assignmentOf(value, Opcode.PUTFIELD);
+      case FieldInstruction get when get.opcode() == Opcode.GETSTATIC -> assignmentOf(value, Opcode.PUTSTATIC);
       default -> Optional.empty();
     };
   }
 
   private Optional<Instruction> returnOf(Member called) {
-    return classes.bodyOf(classes.ownerOf(called), called).stream().flatMap(body -> Instruction.allOf(body).stream())
-        .filter(i -> i.opcode() == Instruction.RETURN_OBJECT).findFirst();
+    return classes.bodyOf(classes.ownerOf(called), called).stream().flatMap(body -> body.instructions.stream())
+        .filter(i -> i.opcode() == Opcode.ARETURN).findFirst();
   }
 
-  private Optional<Instruction> assignmentOf(Instruction get) {
-    int put = get.opcode() + 1;
-    return classes.bodiesOf(classes.ownerOf(get.member())).stream().flatMap(body -> Instruction.allOf(body).stream())
+  private Optional<Instruction> assignmentOf(Instruction get, Opcode put) {
+    return classes.bodiesOf(classes.ownerOf(get.member())).stream().flatMap(body -> body.instructions.stream())
         .filter(i -> i.opcode() == put && i.member().equals(get.member())).findFirst();
   }
 }

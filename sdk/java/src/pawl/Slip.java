@@ -39,7 +39,7 @@ enum Slip {
   }
 
   /** Returns the slip that a call of a method is. */
-  static Optional<Slip> of(ClassBytes.Member called) {
+  static Optional<Slip> of(Instruction.Member called) {
     return Stream.of(values()).filter(slip -> Stream.of(slip.calls).anyMatch(called::matches)).findFirst();
   }
 

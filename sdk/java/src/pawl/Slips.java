@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import pawl.ClassBytes.Member;
+import pawl.Instruction.Member;
 
 /** Names each {@link Slip} in the compiled code of a workflow. Only an exploration looks for them. */
 final class Slips {

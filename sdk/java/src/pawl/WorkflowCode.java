@@ -8,7 +8,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import pawl.ClassBytes.Member;
+import pawl.Instruction.Member;
 
 /** Finds the calls that the function of a workflow can make outside of its actions, also through the application's helpers. */
 final class WorkflowCode {
@@ -56,7 +56,7 @@ final class WorkflowCode {
 
   private void visit(MethodBody body) {
     if (!visited.add(body)) return;
-    for (Instruction instruction : Instruction.allOf(body)) {
+    for (Instruction instruction : body.instructions) {
       if (instruction.isCall()) calls.add(instruction);
       if (instruction.isLambda()) lambdas.add(instruction);
     }
