@@ -157,7 +157,7 @@ final class Actions {
     if (restored != null && !problem.has("stack")) Errors.REJECTIONS.add(restored);
     if (restored != null) return declarable(restored);
     String why = "the action \"" + name + "\" threw a " + thrown.javaClass() + ", and this release does not have that class: restore the class and resume the run";
-    Waivers.parkUnlessWaived(run, "class " + thrown.javaClass(), why);
+    Waivers.parkUnlessWaived(run, StoredTexts.missingClass(thrown.javaClass()), why);
     return plain;
   }
 
@@ -185,7 +185,7 @@ final class Actions {
       T value = result.read(resultPath(), json);
       if (replayed) {
         for (String member : Readings.lost(json, result, value, true)) {
-          Waivers.parkUnlessWaived(run, "member " + member, resultPath() + member + " is recorded, but its type lacks that field: restore the type and resume the run");
+          Waivers.parkUnlessWaived(run, StoredTexts.lostField(member), resultPath() + member + " is recorded, but its type lacks that field: restore the type and resume the run");
         }
       }
       return value;

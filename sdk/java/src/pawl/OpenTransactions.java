@@ -35,7 +35,7 @@ final class OpenTransactions {
   static void check(Run run, String kind, String name) {
     if (current() == null) return;
     String message = "the " + kind + " \"" + name + "\" is inside a transaction of the database, which a long wait or a crash rolls back: " + ADVICE;
-    if (run.isWorkflow()) Waivers.parkUnlessWaived(run, "a step in a transaction", message + ". Then resume the run");
+    if (run.isWorkflow()) Waivers.parkUnlessWaived(run, StoredTexts.stepInTransaction(), message + ". Then resume the run");
     else throw run.mistake = new PawlError("bad_method", message);
   }
 
@@ -67,6 +67,6 @@ final class OpenTransactions {
     String action = transaction == null || Pawl.replaying() ? null : SKIPPED.get(transaction);
     if (action == null) return;
     String message = "the action \"" + action + "\" is recorded, and a wait has rolled back the transaction around it: " + ADVICE + " under a new name";
-    Waivers.parkUnlessWaived(run, "rolled back " + action, message + ". Then resume the run");
+    Waivers.parkUnlessWaived(run, StoredTexts.rolledBack(action), message + ". Then resume the run");
   }
 }

@@ -26,7 +26,7 @@ final class Readings {
     if (run == null || run.replay == null) return;
     String name = callee.owner().name + "." + callee.reflected().getName();
     for (String member : lost(recorded, callee.result(), value, false)) {
-      String cause = "member " + callee.owner().name + member;
+      String cause = StoredTexts.lostFieldOfCallee(callee.owner().name, member);
       if (!run.replay.replays) Waivers.waive(run, cause);
       Waivers.parkUnlessWaived(run, cause, "the result of " + name + " has recorded " + member.substring(1) + ", and its type lacks that field: restore the type and resume the run");
     }

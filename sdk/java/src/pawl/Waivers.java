@@ -16,7 +16,7 @@ final class Waivers {
     accepts = run.has("accepts");
   }
 
-  /** Parks a run, unless an operator has accepted the cause. That names the difference in words that are the same in each attempt. */
+  /** Parks a run, unless an operator has accepted the cause. That is one of the {@link StoredTexts}. */
   static void parkUnlessWaived(Run run, String cause, String why) {
     Waivers waivers = run.replay == null ? null : run.replay.waivers;
     if (waivers != null && waivers.accepts) waive(run, cause);

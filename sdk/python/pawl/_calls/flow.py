@@ -20,6 +20,7 @@ from .._running.run import Run
 from .._running.timers import has_timer
 from .._running.try_input import TryInput
 from .._running.waiting import Done, Work, block, running_loop, tracked
+from .._values import stored_texts
 from .._values.data import Codec, at, codec, loose
 from .._values.models import Adapter
 from .._values.decoders import decoder_of
@@ -221,10 +222,8 @@ class Question(Done, Generic[T]):
     def __bool__(self) -> bool:
         if run := context.get().run:
             advice = "test its answer, from receive, wait or aresult, or write `is not None`"
-            # stored text: the record of a run has it once an operator accepted this mistake
-            cause = f"{run.name} tests a question, which is true whatever its answer: {advice}"
             text = f"{run.name} uses a `Question` as a condition, but that object is always true: {advice}"
-            run.complain("bad_method", text, cause=cause)
+            run.complain("bad_method", text, cause=stored_texts.question_as_condition(run.name))
         return True
 
     def wait(self) -> T:

@@ -7,6 +7,7 @@ import inspect
 from collections.abc import Awaitable, Callable
 from typing import Any
 
+from .._values import stored_texts
 from .._values.data import Codec, Mismatch, at
 from .._values.ending import ending
 from .._values.thrown import thrown_of
@@ -218,7 +219,7 @@ class Action:
         if reply.get("guess"):
             return placeholder(self._run, reply, self._result)
         if self._run.replay and not self._tried:
-            what = f'the result of the action "{self._name}"'
+            what = stored_texts.result_of_action(self._name)
             return decode_or_park(self._run, what, self._result, reply.get("value"), only_renamed=False)
         decode = self._result.decode if self._tried else self._decode_unless_renamed
         return await self._convert(decode, reply.get("value"))

@@ -11,6 +11,7 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta, timezone
 from typing import Any, Literal, NamedTuple
 
+from .._values import stored_texts
 from .._values.times import read_datetime
 from .._wire.messages import text
 from .misuse import misuse
@@ -95,9 +96,7 @@ def maybe_running(what: str) -> "Run | None":
     """Returns the run of the calling code, if it is part of a method."""
     run, _, action, _, _, submitter, _ = context.get()
     if submitter and not run:
-        advice = "write pool.submit(contextvars.copy_context().run, job), or put the job's code in `with outside()`"
-        # stored text: the record of a run has it once an operator accepted this mistake
-        submitter.complain("bad_method", f"{submitter.name} uses {what} in a thread without its context, where each replay repeats it: {advice}")
+        submitter.complain("bad_method", stored_texts.thread_without_context(submitter.name, what))
     if run and run.is_workflow and (run.over or run.failed):
         run.refusals.count()
         if run.refusals.ignored:

@@ -12,6 +12,7 @@ import weakref
 from collections.abc import Awaitable, Callable, Generator
 from typing import Any, cast
 
+from .._values import stored_texts
 from .._wire.errors import PawlError
 from .context import Context, leave_action
 from .misuse import misuse
@@ -65,12 +66,7 @@ class Guard:
         return misuse("not_in_method", f"{self._type}.{name} is changed {when}. {advice}")
 
     def in_action(self, run: Run, action: str, name: str) -> None:
-        advice = "return the value from the action, and assign it after act returns"
-        change = (
-            f"changes {self._type}.{name}, but an action is skipped once its result is recorded, so a retry of the "
-            f"method would lose the change: {advice}"
-        )
-        run.complain("read_only", f'the action "{action}" {change}')
+        run.complain("read_only", stored_texts.change_in_action(action, self._type, name))
 
     def texts(self) -> dict[str, str] | None:
         """Returns the texts of the fields, unless another method may change them, or one is not data for now."""

@@ -5,9 +5,10 @@ from typing import Any
 
 from .._values.codec import FAULTS, Codec, Mismatch, at, uncompared
 from .._values.data import ANY
-from .._values.members import default_cause, defaults_in, lost_members
+from .._values.members import defaults_in, lost_members
 from .._values.quoted import without_values
 from .._values.snapshot import Snapshot, rebuilt
+from .._values.stored_texts import field_with_default, lost_field, result_of_call
 from .._wire.errors import PawlError
 from .._wire.messages import Message
 from .method import Method
@@ -17,7 +18,7 @@ from .run import Run, line_of
 def decode_or_park(run: Run, what: str, kind: Codec, plain: Any, only_renamed: bool) -> Any:
     """Parks the run if a recorded value does not fit its type, or would lose a field.
 
-    Once an operator has accepted a value that does not fit, the result is the recorded JSON.
+    Once an operator has accepted a value that does not fit, the result is the recorded JSON. `what` is a stored text.
     """
     try:
         value = at(what, kind.decode, plain)
@@ -27,11 +28,11 @@ def decode_or_park(run: Run, what: str, kind: Codec, plain: Any, only_renamed: b
     if kind is not ANY and plain.__class__ in (dict, list):
         with contextlib.suppress(Mismatch):  # a type that only reads cannot be compared
             for lost in lost_members(what, plain, uncompared(what, kind, value)):
-                if lost.is_renamed or not (only_renamed or run.waivers.has(default_cause(lost.name, lost.value))):
+                if lost.is_renamed or not (only_renamed or run.waivers.has(field_with_default(lost.name, lost.value))):
                     why = (
                         f"{lost.path} is recorded, but its type lacks that field: restore the field and resume the run"
                     )
-                    run.park_unless_waived(f"member {lost.name}", why)
+                    run.park_unless_waived(lost_field(lost.name), why)
     return value
 
 
@@ -45,7 +46,7 @@ def note_defaults(run: Run, kind: Codec, value: Any, plain: Any) -> None:
 def decode_result(run: Run | None, kind: Codec, plain: Any) -> Any:
     """Decodes the result of a call. Its type may be narrower than the callee's, so only a replay is parked."""
     if run and run.replays:
-        return decode_or_park(run, "the result", kind, plain, only_renamed=True)
+        return decode_or_park(run, result_of_call(), kind, plain, only_renamed=True)
     return at("the result", kind.decode, plain)
 
 

@@ -147,7 +147,7 @@ class Run:
         A workflow is parked. A method gets an error at once, and fails even if it catches that.
 
         If an operator accepts the mistake, it is only a warning, except in `explore`. The run's record then stores
-        `cause`, or else `text`. That string must never change.
+        `cause`, or else `text`. That string must come from `stored_texts`.
         """
         cause = cause or text
         if self.is_workflow and not self.over:

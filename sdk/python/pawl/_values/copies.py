@@ -4,6 +4,7 @@ import itertools
 from collections.abc import Callable
 from typing import Any, NamedTuple
 
+from . import stored_texts
 from .codec import Codec, Mismatch, uncompared
 from .unknown import Unknown
 
@@ -56,8 +57,4 @@ class Copies:
     def check(self, complain: Callable[[str, str], None]) -> None:
         """Complains of each copy that has changed after the last write of its entry."""
         for copy in filter(self._lost, list(self._all.values())):
-            text = (
-                "is a copy, because a Map returns copies, so your change to it is not recorded: "
-                "assign it to the Map again. For a temporary change, use a deepcopy"
-            )
-            complain("bad_payload", f"{copy.map}[{copy.key!r}] {text}")
+            complain("bad_payload", stored_texts.changed_copy(copy.map, copy.key))

@@ -2,12 +2,12 @@
 
 import dataclasses
 import functools
-import json
 from collections.abc import Iterator
 from typing import Any, NamedTuple
 
 from .codec import SIMPLE
 from .compare import is_dict, is_sequence
+from .stored_texts import field_with_default
 
 
 class LostMember(NamedTuple):
@@ -34,18 +34,13 @@ def lost_members(path: str, recorded: Any, kept: Any) -> Iterator[LostMember]:
             yield from lost_members(f"{path}[{i}]", item, copy)
 
 
-def default_cause(name: str, plain: Any) -> str:
-    """Returns the cause of the waiver which says that a field has had its default."""
-    return f"default {name} {json.dumps(plain, sort_keys=True, default=str)}"
-
-
 def defaults_in(value: Any, plain: Any) -> Iterator[str]:
-    """Yields a `default_cause` for each field of a value that has its default and is not empty. `plain` is the encoded value."""
+    """Yields the cause of a waiver for each field of a value that has its default and is not empty. `plain` is the encoded value."""
     if (fields := _defaults_of(value.__class__)) and plain.__class__ is dict:
         for name, alias, default in fields:
             member, encoded = getattr(value, name, None), plain.get(alias if alias in plain else name)
             if member.__class__ is default.__class__ and member == default and not is_empty(encoded):
-                yield default_cause(alias if alias in plain else name, encoded)
+                yield field_with_default(alias if alias in plain else name, encoded)
             elif member.__class__ not in SIMPLE:
                 yield from defaults_in(member, encoded)
     elif is_dict(value) and plain.__class__ is dict:

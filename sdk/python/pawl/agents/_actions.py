@@ -17,6 +17,7 @@ from .._running.limit import Limit
 from .._running.misuse import misuse
 from .._running.placeholder import Placeholder, needs_result
 from .._running.run import Run
+from .._values import stored_texts
 from .._values.network import of_network
 from .._wire.errors import (
     DOUBT,
@@ -129,8 +130,7 @@ class AgentActions:
             elif not self._scope.unlisted.assign(found.get("prompts", {})):
                 subject = f'one of the runs of agents with the name "{self.adapter.name}"'
                 advice = "put the added run under patched"
-                # stored text: the record of a run has it once an operator accepted this mistake
-                cause = f"{subject} has got the answers of another: {advice}"
+                cause = stored_texts.answers_of_another_agent(self.adapter.name)
                 self.run.complain("bad_method", f"{subject} received the answers of another: {advice}", cause=cause)
 
     async def call_model(self, request: Callable[[Show], Awaitable[Any]]) -> Any:

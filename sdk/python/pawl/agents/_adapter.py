@@ -5,6 +5,7 @@ from dataclasses import dataclass, field
 from .._calls.actor import Actor
 from .._running.context import context, leave_action, running, within
 from .._running.guard import context_of
+from .._values import stored_texts
 from ._actions import AgentActions, digest_of, in_plain_code
 from ._identity import Identity
 from ._lanes import Lane, namesakes_in
@@ -51,6 +52,5 @@ def enclosing_step() -> Step | None:
     """Returns the step that records an agent which begins here without an adapter."""
     step, c = running_step(), context.get()
     if not step and in_plain_code.get() and c.run and not c.action:
-        text = f"{c.run.name} runs an agent in a plain tool, which each replay repeats"
-        c.run.complain("bad_method", f"{text}: give that agent an adapter of its own")
+        c.run.complain("bad_method", stored_texts.agent_in_plain_tool(c.run.name))
     return step

@@ -13,6 +13,7 @@ from typing import Any
 
 from .._running.context import Context, Try, context
 from .._running.guard import Watch
+from .._values import stored_texts
 
 End = dict[str, Any]
 Code = Callable[[str], Awaitable[Any]]
@@ -55,8 +56,7 @@ class Journal:
         """
         if path not in self._ends:
             if not self.records and (run := self._outside.run) and not run.interrupted:
-                text = f"{run.name} runs an agent in a callback that each replay repeats"
-                run.complain("bad_method", f"{text}: give that agent an adapter of its own")
+                run.complain("bad_method", stored_texts.agent_in_callback(run.name))
             self._ends[path] = self._unsaved[path] = await code()
         end = self._ends[path]
         if "temporary" in end or self.at_most_once:

@@ -8,6 +8,7 @@ from typing import Any, NamedTuple, TypeVar
 
 from .._running.context import context
 from .._running.misuse import misuse
+from .._values import stored_texts
 from .._values.codec import FAULTS
 from .._values.snapshot import Snapshot, rebuilt
 from ._errors import error_in, form_of
@@ -146,15 +147,14 @@ class Callback(Step):
         return {"passes on": places[0]} if places else {}
 
     def _end_with(self, value: Any) -> End:
-        reason = "changes an argument"
+        complaint = stored_texts.callback_changes_argument(self.name)
         if not any(differences(self._before, view_of(self._arguments))):
             try:
                 return {"value": _Result(self._known).of(value)}
             except FAULTS:
-                reason = f"returns a {type(value).__name__}, which cannot be recorded"
+                complaint = stored_texts.callback_returns_no_data(self.name, type(value).__name__)
         if self.took_key and (run := context.get().run):
-            advice = "move its effect to another callback"
-            run.complain("bad_method", f"each replay repeats the callback {self.name}, since it {reason}: {advice}")
+            run.complain("bad_method", complaint)
         return {"again": True}
 
     def _value_of(self, end: End) -> Any:

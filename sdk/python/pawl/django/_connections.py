@@ -16,6 +16,7 @@ from .._running.drivers import is_disconnect
 from .._running.misuse import misuse
 from .._running.run import Run
 from .._running.waiting import running_loop
+from .._values import stored_texts
 from .._values.sqlstate import class_of
 from .._wire.errors import Retry
 
@@ -40,11 +41,7 @@ def prepare_to_block(run: Run, op: str) -> None:
     """Closes the idle connections of this thread, and rejects a step whose record would outlast a rollback."""
     for connection in db.connections.all(initialized_only=True):
         if connection.in_atomic_block and (op == "act" or (run.is_workflow and op in ("wait", "await"))):
-            # stored text: the record of a run has it once an operator accepted this mistake
-            text = (
-                f"{run.name} has an action or a wait inside atomic(). A crash or a long wait would roll the block back, "
-                "and leave its steps recorded: move the statements into transact, and the steps out of the block"
-            )
+            text = stored_texts.step_in_atomic(run.name)
             if not run.replay:
                 raise misuse("bad_method", text)
             run.park_unless_waived(text, f"{text}. Then resume the run")

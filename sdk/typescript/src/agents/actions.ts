@@ -14,6 +14,7 @@ import { misuse } from '../running/misuse.js'
 import { needsResult } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { isData } from '../values/data.js'
+import * as stored from '../values/storedtexts.js'
 import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, problems, Retry, undeclaredOfAgents } from '../wire/errors.js'
 import type { Description } from '../wire/messages.js'
 import { fromSteps, stepsOf } from '../wire/sources.js'
@@ -262,7 +263,7 @@ export class AgentActions {
       const timer = setImmediate(() => (waited = true))
       const value = await (result = (async () => call())()).finally(() => clearImmediate(timer))
       if (isData(value)) return waited || step.isLasting ? { value } : { again: true }
-      if (step.isLasting) this.#run.complain('bad_method', `each replay repeats ${callback}, since its result is not data: move its effect to another callback`)
+      if (step.isLasting) this.#run.complain('bad_method', stored.callbackReturnsNoData(callback))
       return { again: true }
     }
     const name = counted(this.#counts, callId ? `callback ${callback} ${callId}` : `callback ${callback}`)

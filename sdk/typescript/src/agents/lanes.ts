@@ -2,6 +2,7 @@
 
 import { misuse } from '../running/misuse.js'
 import type { Run } from '../running/run.js'
+import * as stored from '../values/storedtexts.js'
 import { Memory } from './memory.js'
 
 const attempts = new WeakMap<Run, Map<string, Namesakes>>()
@@ -42,8 +43,7 @@ export class Namesakes {
       const free = own.find(lane => !this.#taken.has(lane))
       if (free && this.#answered.has(number)) number = free
       else if (own.some(lane => (this.#taken.get(lane) ?? prompt) !== prompt)) {
-        // stored text: a run records this text when an operator accepts it, and a replay compares it.
-        run.complain('bad_method', `one of the runs of agents with the name "${this.name}" has got the answers of another: put the added run under patched`)
+        run.complain('bad_method', stored.answersOfAnotherAgent(this.name))
       }
     }
     this.#taken.set(number, prompt)

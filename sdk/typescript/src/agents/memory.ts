@@ -4,6 +4,7 @@
 
 import { createHash } from 'node:crypto'
 import { isData, isRecord } from '../values/data.js'
+import * as stored from '../values/storedtexts.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fields } from '../wire/messages.js'
 import { context } from '../running/context.js'
@@ -35,7 +36,7 @@ function viewOf(root: unknown): View {
     const entries = path.has(value) ? undefined : membersOf(value)
     if (!entries) return { value }
     if (entries.length > room) {
-      reportLoss(`a context has over ${mostValues} values: a replay may lack an agent's changes`)
+      reportLoss(stored.contextTooLarge(mostValues))
       return { value }
     }
     room -= entries.length
@@ -97,7 +98,7 @@ export class Tracked {
     const changes = [...this.#unrecorded.splice(0), ...differences(this.#view!, (this.#view = viewOf(this.root)), [])]
     const odd = changes.find(change => !isData(change))
     if (!odd) return structuredClone(changes)
-    reportLoss(`an agent has stored a value that is not data in ${String(odd[0][0])} of its context, so a replay lacks that step's changes`)
+    reportLoss(stored.contextWithoutData(String(odd[0][0])))
     return [] // the others may depend on it, as a flag does on a connection
   }
 

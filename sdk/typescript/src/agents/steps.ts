@@ -3,6 +3,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { context } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
+import * as stored from '../values/storedtexts.js'
 import type { Journal } from './journal.js'
 import { Memory } from './memory.js'
 
@@ -43,7 +44,7 @@ export function toolKey(): string {
   if (!stray) return step.key
   stray.path ??= `${step.path}/stray ${++step.strayKeys}`
   const run = context.getStore()?.run
-  run?.complain('bad_method', 'a tool of a sub-agent takes a key, but the sub-agent starts again after a crash and may decide differently: pass its settings through durable')
+  run?.complain('bad_method', stored.keyInSubAgent)
   if (run?.mistake) throw run.mistake // before the effect, since the fixed code has another key
   return step.journal.keyOf(stray.path)
 }

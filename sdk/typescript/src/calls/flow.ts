@@ -1,5 +1,6 @@
 // Flows from top to bottom: actions and questions.
 
+import * as stored from '../values/storedtexts.js'
 import { Actor, actorOf, targetOf } from './actor.js'
 import { link } from './process.js'
 import { undoOf, type Undo } from './calls.js'
@@ -219,8 +220,7 @@ function continuation(run: Run, method: Fn, questions: object[]): Fields {
   const tail = targetOf(method)
   const isDeclared = run.link.types.get(tail.to[0])?.of.input?.[tail.method]
   if (!isDeclared && questions.some(q => parts.get(q)?.validator)) {
-    const advice = `declare static input = { ${tail.method}: schema }, and pass the same schema to ask`
-    run.complain('bad_method', `the schema of the answers for ${run.type.name}.${tail.method} is lost when the process ends: ${advice}`)
+    run.complain('bad_method', stored.lostSchemaOfAnswers(run.type.name, tail.method))
   }
   return { tail }
 }

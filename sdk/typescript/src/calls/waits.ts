@@ -6,6 +6,7 @@ import { placeholder } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { present, received } from '../values/data.js'
 import { validatorOf, type Schema } from '../values/shape.js'
+import * as stored from '../values/storedtexts.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { restored } from '../wire/marks.js'
 import { moment, text, type Duration, type Fields, type Message } from '../wire/messages.js'
@@ -55,7 +56,7 @@ export function begin<T>(run: Run, what: string, m: Fields & { name: string }, v
   const [wait, begun] = [new Wait<T>(), run.places.note()]
   const id = run.link.value(m, run) as Promise<string>
   id.catch(() => {}) // the wait throws the error
-  const complaint = () => `${run.name} does not await ${what}${run.places.at(begun)}: add await, or pass it to all or any`
+  const complaint = () => stored.unawaitedWait(run.name, what, run.places.at(begun))
   run.unawaited.add(complaint)
   parts.set(wait, { run, name: m.name, id, validator, isSleep: m['op'] === 'sleep', awaited: () => run.unawaited.delete(complaint) })
   return wait

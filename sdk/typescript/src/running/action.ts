@@ -5,6 +5,7 @@ import { data, valueOf } from '../values/data.js'
 import { isObservable } from '../values/lazy.js'
 import { problemOf, withoutValues } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
+import * as stored from '../values/storedtexts.js'
 import { exceptionOf, knownClass } from '../values/thrown.js'
 import { errorOf, Failure, InDoubt, inDoubt, inherits, madeFrom, meaningOf, PawlError } from '../wire/errors.js'
 import { logLine, logOnce } from '../wire/logging.js'
@@ -100,7 +101,7 @@ export class Action {
       return await (run.replay ? run.replay.validate(decode()) : decode())
     } catch (e) {
       const text = `the record of the action "${this.name}" is not compatible with the code: ${withoutValues(problemOf(e).message)}. Change the action's schema or the workflow's errors to accept the record, and resume the invocation`
-      if (run.replay) return run.waivers.passes(`the record of ${this.name}`) ? asRecorded() : run.park(`${text}, or resume it with --accept recorded to continue with the code as it is`)
+      if (run.replay) return run.waivers.passes(stored.recordOfAction(this.name)) ? asRecorded() : run.park(`${text}, or resume it with --accept recorded to continue with the code as it is`)
       const error = new PawlError('bad_state', text)
       await this.#request({ op: 'acted', error: problemOf(error), happened: true })
       throw error

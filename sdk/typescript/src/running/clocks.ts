@@ -3,12 +3,10 @@
 // A replay must see the kind of values that the first attempt has seen. So a run records its reach when it begins, as a waiver, and keeps
 // it on every later release. A run without that record started in a bundle without runClock, or was stored by Pawl 0.10 or earlier.
 
+import * as stored from '../values/storedtexts.js'
 import { logOnce } from '../wire/logging.js'
 import { sourceOf, type Source } from './caller.js'
 import type { Run } from './run.js'
-
-/** The names are stored with the runs. */
-const reaches = { packages: "the run's clock in packages", all: "the run's clock in all code" }
 
 let hasRunClock = false
 
@@ -22,19 +20,19 @@ const isBundled = ({ type }: Run): boolean => !!type.file && sourceOf(type.file)
 /** Is called before each attempt of a workflow. */
 export function recordReach(run: Run): void {
   const { message, waivers } = run
-  if (message.replays || waivers.has(reaches.all) || waivers.has(reaches.packages)) return
-  if (hasRunClock) waivers.assume(reaches.all)
-  else if (!isBundled(run)) waivers.assume(reaches.packages)
+  if (message.replays || waivers.has(stored.clockInAllCode) || waivers.has(stored.clockInPackages)) return
+  if (hasRunClock) waivers.assume(stored.clockInAllCode)
+  else if (!isBundled(run)) waivers.assume(stored.clockInPackages)
 }
 
 /** Reports whether a caller gets the run's random values. Other libraries never do, since the ids of a tracer must not repeat. */
 export function getsDraws(run: Run, caller: Source): boolean {
   if (caller !== 'package' && caller !== 'bundle') return caller === 'application'
-  return run.waivers.has(reaches.all) || (run.waivers.has(reaches.packages) && (caller === 'package' || isBundled(run)))
+  return run.waivers.has(stored.clockInAllCode) || (run.waivers.has(stored.clockInPackages) && (caller === 'package' || isBundled(run)))
 }
 
 /** Reports whether a caller gets the run's time. */
-export const getsTime = (run: Run, caller: Source): boolean => getsDraws(run, caller) || (caller === 'library' && run.waivers.has(reaches.all))
+export const getsTime = (run: Run, caller: Source): boolean => getsDraws(run, caller) || (caller === 'library' && run.waivers.has(stored.clockInAllCode))
 
 /** The remedy for a read that is not repeatable. */
 export const setRunClock = 'write defaultPolicy(policy, { runClock: true })'

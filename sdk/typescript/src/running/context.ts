@@ -1,6 +1,7 @@
 // The method, action and labels of the code that runs. They follow the code through every await.
 
 import { AsyncLocalStorage } from 'node:async_hooks'
+import * as stored from '../values/storedtexts.js'
 import { misuse } from './misuse.js'
 import { runsOfActors, type Run } from './run.js'
 import { logOnce } from '../wire/logging.js'
@@ -63,7 +64,7 @@ export function maybeRunning(what: string): Run | undefined {
 /** Parks the run, so the step that follows has no effect. */
 function reportForeignWait(run: Run): void {
   const text = `${run.name} has waited for a promise that is not Pawl's, so a replay may repeat that work: do the work in an action. In the task of a shared queue, write actOn(run, name, ...) with the third argument of the workflow's function`
-  if (!run.waivers.passes("a promise that is not Pawl's")) void run.park(`${text}. Then resume the run, or resume it with --accept recorded to continue with the code as it is`)
+  if (!run.waivers.passes(stored.foreignPromise)) void run.park(`${text}. Then resume the run, or resume it with --accept recorded to continue with the code as it is`)
 }
 
 /** Counts a step that a workflow begins after its end, and reports whether the run is muted. */

@@ -1,6 +1,7 @@
 // A read of a large map returns a copy. A change of a copy that is not set again is reported.
 
 import { data } from '../values/data.js'
+import * as stored from '../values/storedtexts.js'
 import { textOf } from '../wire/marks.js'
 import type { Run } from './run.js'
 
@@ -42,7 +43,7 @@ export class Copies {
     if (!copies || run.message.read) return
     for (const [value, copy] of copies.#all) {
       if (!copies.#lost(value, copy)) continue
-      run.complain('bad_payload', `${run.type.name}.${copy.map}[${copy.key}] is a copy, and its change in ${run.name} is not recorded: call set again to store the change, or change a clone`)
+      run.complain('bad_payload', stored.changedCopy(run.type.name, copy.map, copy.key, run.name))
     }
   }
 

@@ -3,6 +3,7 @@
 
 import { executionAsyncResource } from 'node:async_hooks'
 import { inspect } from 'node:util'
+import * as stored from '../values/storedtexts.js'
 import { context, leaveAction } from './context.js'
 import { data } from '../values/data.js'
 import { logOnce } from '../wire/logging.js'
@@ -75,7 +76,7 @@ export class Guard {
   }
 
   #inAction(run: Run, action: string, name: string, place = ''): void {
-    run.complain('read_only', `the action "${action}" changes ${this.state.type}.${name}${place}, which a retry would lose: return the value, and assign it after the action`)
+    run.complain('read_only', stored.changeInAction(action, this.state.type, name, place))
   }
 
   #log(name: string, when: string): void {

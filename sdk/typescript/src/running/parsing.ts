@@ -2,9 +2,10 @@
 
 import { isDeepStrictEqual } from 'node:util'
 import { data, isData, isRecord, valueOf } from '../values/data.js'
-import { defaultCause, lostMembers } from '../values/members.js'
+import { lostMembers } from '../values/members.js'
 import { withoutValues } from '../values/problem.js'
 import { incomplete, parsed, type Schema } from '../values/shape.js'
+import * as stored from '../values/storedtexts.js'
 import { PawlError } from '../wire/errors.js'
 import { reportReading } from './reading.js'
 import type { Run } from './run.js'
@@ -22,7 +23,7 @@ function noteOf(raw: unknown, value: unknown): unknown {
 /** Returns the input of a workflow, or the answer to a `Question`, as the schema has parsed it the first time. */
 export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unknown, question?: { name: string; id: string }): Promise<unknown> {
   const { replay, link } = run
-  const [what, name] = question === undefined ? ['input', 'input'] : ['the answer', `answer ${question.name}`]
+  const [what, name, cause] = question === undefined ? ['input', 'input', stored.schemaOfInput] : ['the answer', `answer ${question.name}`, stored.schemaOfAnswer]
   const present = parsed(what, schema, raw)
   if (!schema || !replay) return present
   const [end] = await Promise.allSettled([replay.validate(present)])
@@ -43,12 +44,12 @@ export async function parsedOnce(run: Run, schema: Schema | undefined, raw: unkn
   if (reply.error?.code === 'not_found') return present
   const note = valueOf(reply) as Note
   if (!accepted) reportReading(run, schema, raw, undefined, question?.id)
-  if (!accepted && incomplete.has(end.reason) && !run.waivers.passes(`the schema of ${what}`)) {
+  if (!accepted && incomplete.has(end.reason) && !run.waivers.passes(cause)) {
     const remedy = 'restore its name or give it a default, and resume the run. With --accept recorded the run continues without the field'
     return run.park(`the schema requires a field that the run has not recorded (${withoutValues(end.reason.message)}): ${remedy}`)
   }
   if (!note.unchanged && !('parsed' in note)) {
-    if (accepted || run.waivers.passes(`the schema of ${what}`)) return accepted ? present : raw
+    if (accepted || run.waivers.passes(cause)) return accepted ? present : raw
     const remedy = 'fix the schema and resume the run, or resume it with --accept recorded to continue with the unparsed value'
     return run.park(`the schema rejects a value that it accepted earlier (${withoutValues(String(end.reason))}), and its result was not data: ${remedy}`)
   }
@@ -75,7 +76,7 @@ function withAddedMembers(first: unknown, present: unknown): unknown {
 /** Returns the result of an action as it is recorded. A replay parses that record, so the schema must not change it again. */
 export async function parsedResult(run: Run, what: string, schema: Schema, raw: unknown): Promise<unknown> {
   const value = await parsed(what, schema, raw)
-  if (run.inWorkflow) for (const { name, member } of lostMembers(value, raw)) run.waivers.noteDefault(defaultCause(name, member)) // the schema has added them
+  if (run.inWorkflow) for (const { name, member } of lostMembers(value, raw)) run.waivers.noteDefault(stored.fieldWithDefault(name, member)) // the schema has added them
   if (await parsed(what, schema, value).then(again => isDeepStrictEqual(again, value), () => false)) return value
   throw new PawlError('bad_payload', `the schema for ${what} changes or rejects its own output: transform the value in the action's function`)
 }
@@ -84,8 +85,8 @@ export async function parsedResult(run: Run, what: string, schema: Schema, raw: 
 export async function parsedRecord(run: Run, what: string, schema: Schema, recorded: unknown): Promise<unknown> {
   const value = await parsed(what, schema, recorded)
   for (const { path, name, member, isRenamed } of lostMembers(recorded, value)) {
-    const counts = isRenamed || (run.inWorkflow && !run.waivers.has(defaultCause(name, member)))
-    if (counts && !run.waivers.passes(`member ${name}`)) throw new PawlError('bad_payload', `${what}${path} is not in the schema`)
+    const counts = isRenamed || (run.inWorkflow && !run.waivers.has(stored.fieldWithDefault(name, member)))
+    if (counts && !run.waivers.passes(stored.lostField(name))) throw new PawlError('bad_payload', `${what}${path} is not in the schema`)
   }
   return value
 }

@@ -192,7 +192,7 @@ export abstract class Run {
   /**
    * Reports code that is probably wrong, but may be meant: an error, or only a warning once an operator has accepted it.
    *
-   * A workflow's run records `text` when an operator accepts it, so a text that a workflow can get must not change.
+   * A workflow's run records `text` when an operator accepts it, so it must come from storedtexts.ts.
    */
   complain(code: string, text: string): void {
     if (this.link.where || !this.waivers.passes(text)) this.mistake ??= new PawlError(code, text)

@@ -1,8 +1,7 @@
 // The fields of a recorded value that its schema drops.
 
 import { isDeepStrictEqual } from 'node:util'
-import { textOf } from '../wire/marks.js'
-import { data, isData, isRecord } from './data.js'
+import { isRecord } from './data.js'
 
 export interface LostMember {
   path: string
@@ -62,6 +61,3 @@ export function shapeLike(value: unknown): Shape {
   if (Array.isArray(value)) return { items: shapeLike(value[0]) }
   return isRecord(value) ? { properties: Object.fromEntries(Object.entries(value).map(([name, member]) => [name, shapeLike(member)])) } : {}
 }
-
-/** Returns the cause of the waiver which says that a field has had its default. */
-export const defaultCause = (name: string, member: unknown): string => `default ${name} ${isData(member) ? textOf(data('', member)) : ''}`
