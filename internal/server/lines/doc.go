@@ -11,7 +11,7 @@
 // # The files
 //
 // The connection:
-//   - The messages, the fields of each op, and a fast decoder for frequent messages: message.go, ops.go, quick.go.
+//   - The messages, and the fields of each op: message.go, ops.go.
 //   - Reading and writing messages, and the goroutines that handle them: conn.go, workers.go, unanswered.go.
 //   - One connection, and the types that it hosts: link.go, hello.go.
 //   - Errors, and the engine's warnings for the application's logger: problem.go, enginelog.go.

@@ -118,9 +118,6 @@ func Decode(line []byte) (*Message, error) {
 	if !utf8.Valid(line) {
 		return nil, errors.New("a line is not UTF-8")
 	}
-	if m := decodeQuickly(line); m != nil {
-		return m, nil
-	}
 	m := &Message{}
 	if err := json.Unmarshal(line, m); err != nil {
 		return nil, fmt.Errorf("the line %.80q is not a message: %w", line, err)
@@ -130,6 +127,7 @@ func Decode(line []byte) (*Message, error) {
 }
 
 // Append appends the line of m to b. Its JSON values must be valid, and without line breaks.
+// It writes the frequent fields itself, since that shows in the CPU time of a whole order.
 func (m *Message) Append(b []byte) []byte {
 	m = m.detachMarks()
 	b = appendString(append(b, `{"op":`...), m.Op)
