@@ -11,8 +11,8 @@ import (
 )
 
 // Most arguments and results are plain (an integer, a boolean, a string) or flat
-// (a struct of those). This file handles them, and leaves everything else to encoding/json,
-// including all errors. FuzzPlainJSON compares the two.
+// (a struct of those). This file handles them, since that shows in the CPU time of a whole order.
+// It leaves everything else to encoding/json, including all errors. FuzzPlainJSON compares the two.
 
 // MarshalPlain returns nil if v is not plain.
 func MarshalPlain(v any) []byte {

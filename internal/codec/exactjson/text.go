@@ -12,6 +12,7 @@ import (
 
 // Most bytes of a large value are in its strings. This file writes and reads them as encoding/json does, but passes over
 // ordinary text eight bytes at a time, and copies it once. FuzzPlainJSON and FuzzFlatStructs compare the two.
+// With jsontext, an order whose results are long texts takes over twice the CPU time.
 
 const (
 	ones  = 0x0101010101010101

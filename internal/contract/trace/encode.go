@@ -27,6 +27,7 @@ func Hash(values ...[]byte) string {
 }
 
 // Append appends the event's JSON object to b, without an end of line.
+// It does without reflection, since that shows in the CPU time of a traced order.
 func (e *Event) Append(b []byte) []byte {
 	b = append(b, '{')
 	b = putString(b, "kind", string(e.Kind))

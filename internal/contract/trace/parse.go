@@ -26,8 +26,8 @@ func Parse(line []byte) (Event, error) {
 	return e, nil
 }
 
-// parser parses the JSON of a line. It does not use encoding/json, which takes
-// eight times as long. After an error it reads nothing more.
+// parser parses the JSON of a line. It does not use encoding/json, which also accepts what
+// Append never writes, such as false and escaped names. After an error it reads nothing more.
 type parser struct {
 	b   []byte
 	at  int
