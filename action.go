@@ -9,10 +9,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
+	"github.com/pawl-go/pawl/internal/worker/recorded"
 )
 
 // Act runs f as an action: code with a side effect, such as an HTTP request. Pawl records the result under the name. If
@@ -114,9 +117,9 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 	if err != nil {
 		return out, err
 	}
-	input, err := encode(o.app.cfg.Codec, in)
+	input, err := valuecodec.Encode(o.app.cfg.Codec, in)
 	if err != nil {
-		return out, badPayload("encode", "input", in, err)
+		return out, valuecodec.BadPayload("encode", "input", in, err)
 	}
 	noteFormerEncoding(&o, input, in)
 	return perform(ctx, &action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, withOwnInput(f, in, input), opts)
@@ -139,16 +142,16 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 	if res.Failure != nil && ctx.Err() != nil { // a group discards the errors of its canceled branches
 		a.LeaveValue(dispatch.Unawaited)
 	}
-	if out, is := placeholderFor[T](ctx, o.run(), res); is {
+	if out, is := recorded.PlaceholderFor[T](ctx, o.run(), res); is {
 		return out, nil
 	}
 	if run := o.run(); run != nil && a.Kept != nil {
-		if err := parkIfLossy[T](run, o.app, fmt.Sprintf("the action %q", a.Name()), res.Value, false); err != nil {
+		if err := recorded.ParkIfLossy[T](run, o.app.values, fmt.Sprintf("the action %q", a.Name()), res.Value, false); err != nil {
 			return out, err
 		}
 	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
-		err = o.attempt.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, faultOfDecoding(err))))
+		err = o.attempt.Fault(name, misuse.New(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, faultOfDecoding(err))))
 	}
 	if a.GivenUp() {
 		err = Final(err)
@@ -276,9 +279,9 @@ func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error)
 
 // end records the value of the action's code.
 func (a *action) end(ctx context.Context, v any) (*engine.Outcome, error) {
-	value, err := encode(a.app.cfg.Codec, v)
+	value, err := valuecodec.Encode(a.app.cfg.Codec, v)
 	if err != nil {
-		return nil, a.LoseResult(badPayload("encode", "result", v, err))
+		return nil, a.LoseResult(valuecodec.BadPayload("encode", "result", v, err))
 	}
 	o := &engine.Outcome{Value: value}
 	return o, cmp.Or(a.End(o), a.Withhold(ctx), a.attempt.Check(), a.attempt.Returned())
@@ -295,7 +298,7 @@ func (a *action) refuse(did, fix string) error {
 	if a.run() != nil {
 		caller = "workflow"
 	}
-	return a.app.logged(misuse(ErrReadOnly, fmt.Errorf("action %q %s into the %s, after %[1]q returns", a.Name(), did+". "+fix, caller)))
+	return a.app.logged(misuse.New(ErrReadOnly, fmt.Errorf("action %q %s into the %s, after %[1]q returns", a.Name(), did+". "+fix, caller)))
 }
 
 // refuseCall is refuse for a function of Pawl. Its name is "" if it is not known.
@@ -309,16 +312,11 @@ func (a *action) refuseCall(function string) error {
 	return a.refuse("called "+function, "An action cannot wait for Pawl or take steps. Move that call")
 }
 
-// refuseChange is refuse for a write to the state of the actor.
-func (a *action) refuseChange(state fmt.Stringer) error {
-	return a.refuse("tried to change "+state.String(), "An action cannot change durable fields. Return the value, and move the write")
-}
-
 // stepOrigin is originOf for a function that only methods may call.
 func stepOrigin(ctx context.Context, what string) (origin, error) {
 	o, err := originFor(ctx, what)
 	if dispatch.From(ctx) == nil || err == nil && o.attempt == nil {
-		err = misuse(ErrNotInMethod, fmt.Errorf("%s: %w", what, errNeedsMethod))
+		err = misuse.New(ErrNotInMethod, fmt.Errorf("%s: %w", what, misuse.ErrNeedsMethod))
 	}
 	return o, err
 }
@@ -326,7 +324,7 @@ func stepOrigin(ctx context.Context, what string) (origin, error) {
 // placed adds the caller's file and line to an error about a name, and logs that.
 func (a *App) placed(err error) error {
 	if e, ok := errors.AsType[*Error](err); ok && (e.Code == ErrKeyReused || e.Code == ErrBadMethod) {
-		e.Err = at(callerPlace(), e.Err)
+		e.Err = misuse.At(misuse.CallerPlace(), e.Err)
 		return a.logged(err)
 	}
 	return err
@@ -335,7 +333,7 @@ func (a *App) placed(err error) error {
 // logged logs a misuse, once for each line of the application, and returns it. The error alone would go
 // unnoticed on a goroutine that nobody waits for, or in a library that swallows the errors of its callbacks.
 func (a *App) logged(err error) error {
-	place := callerPlace()
+	place := misuse.CallerPlace()
 	if _, known := a.misuses.LoadOrStore(place, true); !known {
 		a.cfg.Logger.Warn("a workflow or a method misuses Pawl", "at", place, "error", err)
 	}

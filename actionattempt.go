@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/structcopy"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/instance"
 	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
@@ -21,18 +23,27 @@ type attemptContext struct {
 	token  dispatch.AttemptToken
 }
 
-type attemptKey struct{}
-
 func (c *attemptContext) Value(key any) any {
-	if key == (attemptKey{}) {
+	if key == (instance.ActionKey{}) {
 		return c
 	}
 	return c.Context.Value(key)
 }
 
+// Instance implements instance.Action.
+func (c *attemptContext) Instance() dispatch.Instance { return c.action.attempt.Instance() }
+
+// Preview implements instance.Action.
+func (c *attemptContext) Preview(log, text string) { c.action.Preview(c.turn, log, text) }
+
+// RefuseChange implements instance.Action.
+func (c *attemptContext) RefuseChange(state fmt.Stringer) error {
+	return c.action.refuse("tried to change "+state.String(), "An action cannot change durable fields. Return the value, and move the write")
+}
+
 // attemptOf returns the attempt to which ctx belongs, or nil outside of actions.
 func attemptOf(ctx context.Context) *attemptContext {
-	c, _ := ctx.Value(attemptKey{}).(*attemptContext)
+	c, _ := ctx.Value(instance.ActionKey{}).(*attemptContext)
 	return c
 }
 
@@ -119,7 +130,7 @@ func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, enco
 			return f(ctx, in)
 		}
 		if a.Try() > 1 && encoded != nil {
-			if now, err := encode(a.app.cfg.Codec, in); err == nil && !a.app.codec.sameValue(now, encoded) {
+			if now, err := valuecodec.Encode(a.app.cfg.Codec, in); err == nil && !a.app.values.SameValue(now, encoded) {
 				encoded = nil
 				a.app.cfg.Logger.Warn("an action has changed its input, so its next attempt sends different data with the same idempotency key. Change only a copy of the input",
 					"action", a.Name(), "invocation", a.attempt.ID())

@@ -1,31 +1,9 @@
 package pawl
 
 import (
-	"encoding/json"
-	"errors"
-	"reflect"
-	"slices"
-	"strings"
-
 	"github.com/pawl-go/pawl/internal/codec/errcodec"
-	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
-
-// The error of a workflow's action is recorded with the types and fields of all errors in its tree, registered or not. So errors.Is
-// and errors.As find the errors of other libraries, and find the same the first time and in a replay.
-
-// returnedErrors is the message of the cause whose detail lists those errors.
-const returnedErrors = "the errors as they were returned"
-
-// mostErrorBytes bounds the recorded fields of one error.
-const mostErrorBytes = 16 << 10
-
-type returnedError struct {
-	Type    string          `json:"type"`
-	Message string          `json:"message"`
-	Fields  json.RawMessage `json:"fields,omitempty"`
-}
 
 // failureOf encodes the error of the action's code.
 func (a *action) failureOf(err error) *engine.Failure {
@@ -33,74 +11,18 @@ func (a *action) failureOf(err error) *engine.Failure {
 	if a.run() == nil || f.Kind != engine.FailureApp {
 		return f
 	}
-	var list []returnedError
-	for open := []error{err}; len(open) > 0 && len(list) < errcodec.MaxCauses; open = slices.Concat(errcodec.Unwrap(open[0]), open[1:]) {
-		if e := open[0]; e != nil {
-			fields, _ := json.Marshal(e) // without fields it is still found by errors.Is
-			if len(fields) > mostErrorBytes {
-				fields = nil
-			}
-			list = append(list, returnedError{errorTypeName(reflect.TypeOf(e)), e.Error(), fields})
-		}
-	}
-	detail, _ := json.Marshal(list) // its parts are JSON
-	f.Causes = append(f.Causes, &engine.Failure{Message: returnedErrors, Detail: detail})
+	f.Causes = append(f.Causes, errcodec.ListReturned(err))
 	return f
 }
 
-// errorTypeName leaves the path of the package out, which changes with the major version of a library. Records name Pawl's
-// own types engine.Error and engine.Code.
-func errorTypeName(t reflect.Type) string {
-	return strings.Replace(t.String(), "pawltype.", "engine.", 1)
-}
-
-func (e *AppError) returned() (list []returnedError) {
-	if e.Code == "" && e.Message == returnedErrors {
-		_ = json.Unmarshal(e.Detail, &list) // a shortened failure has lost the list
-	}
-	return list
+func (e *AppError) returned() errcodec.Returned {
+	return errcodec.ReturnedIn(e.Code, e.Message, e.Detail)
 }
 
 // Is lets errors.Is find an unregistered error that an action of a workflow returned, such as sql.ErrNoRows. It
 // compares the type and the message, so the result is the same in a replay.
-func (e *AppError) Is(target error) bool {
-	return slices.ContainsFunc(e.returned(), func(x returnedError) bool {
-		return x.Type == errorTypeName(reflect.TypeOf(target)) && hasMessage(target, x.Message) && errcodec.RegisteredAs(target) == nil
-	})
-}
+func (e *AppError) Is(target error) bool { return e.returned().Has(target) }
 
 // As lets errors.As find an unregistered error that an action of a workflow returned. That works only if the exported
 // fields of the error are enough to rebuild it with the same message.
-func (e *AppError) As(target any) bool {
-	to, list := reflect.ValueOf(target).Elem(), e.returned()
-	for i, x := range list {
-		if x.Type != errorTypeName(to.Type()) {
-			continue
-		}
-		v := reflect.New(to.Type())
-		_ = json.Unmarshal(exactjson.FromGo126(x.Fields, to.Type()), v.Interface()) // it skips a field of the type error
-		if i+1 < len(list) {
-			setCause(reflect.Indirect(v.Elem()), errors.New(list[i+1].Message))
-		}
-		if restored, ok := reflect.TypeAssert[error](v.Elem()); ok && hasMessage(restored, x.Message) {
-			to.Set(v.Elem())
-			return true
-		}
-	}
-	return false
-}
-
-// setCause fills the exported fields of the type error, if v is a struct.
-func setCause(v reflect.Value, cause error) {
-	for i := 0; v.Kind() == reflect.Struct && i < v.NumField(); i++ {
-		if f := v.Field(i); f.CanSet() && f.Type() == reflect.TypeFor[error]() {
-			f.Set(reflect.ValueOf(cause))
-		}
-	}
-}
-
-// hasMessage is false if the method Error panics, as it may for an error that lacks its unexported fields.
-func hasMessage(err error, message string) bool {
-	defer func() { _ = recover() }()
-	return err.Error() == message
-}
+func (e *AppError) As(target any) bool { return e.returned().Restore(target) }

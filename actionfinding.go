@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/errcodec"
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
@@ -30,7 +31,7 @@ func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect
 			err = fmt.Errorf("the decoder of %v panics: %v", t, v)
 		}
 	}()
-	if err := decode(c, value, reflect.New(t).Interface()); err != nil {
+	if err := valuecodec.Decode(c, value, reflect.New(t).Interface()); err != nil {
 		return fmt.Errorf("%s does not decode as %v: %w", what, t, err)
 	}
 	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {

@@ -3,36 +3,30 @@ package pawl
 import (
 	"context"
 	"errors"
-	"fmt"
 	"reflect"
-	"sync"
 	"sync/atomic"
+	"unsafe"
 
 	"github.com/pawl-go/pawl/internal/codec/errcodec"
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/errmark"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/instance"
 )
 
-// actorType is a registered actor type.
+// actorType is a registered actor type. It implements instance.Code.
 type actorType struct {
 	app      *App
 	goType   reflect.Type // a pointer to a struct, or a Workflow
 	where    string       // file and line of the call of Register
 	newActor func(id string) any
-	codec    Codec // encodes the state
 	rt       dispatch.Type
-	fields   []scan.Field
-	keys     map[string]scan.KeyOwner // state keys of the durable fields, without maps
+	state    instance.Type
 
 	retryErrors bool // whether RetryErrors was set
-
-	tails   sync.Mutex // guards the tail calls of attempts, which other goroutines than that of the method may make too
-	orphans sync.Map   // the state keys and durable fields whose misfits were logged already
-
-	fieldReports dispatch.FieldReports
 }
 
 func (t *actorType) isWorkflow() bool { return t.rt.Methods[engine.WorkflowMethod] != nil }
@@ -50,17 +44,29 @@ func (t *actorType) goName() string {
 	return exactjson.TypeLabel(t.goType)
 }
 
-// instance returns an instance whose actor is created by Load.
-func (t *actorType) instance(id string) dispatch.Instance { return &instance{t: t, id: id} }
+// NewActor implements instance.Code.
+func (t *actorType) NewActor(id string) any { return t.newActor(id) }
 
-func (t *actorType) actor(id string) engine.Actor { return engine.Actor{Type: t.rt.Name, ID: id} }
+// FieldIn implements instance.Code.
+func (*actorType) FieldIn(actor any, s *scan.Field) instance.Field {
+	return reflect.NewAt(s.Type, unsafe.Add(reflect.ValueOf(actor).UnsafePointer(), s.Offset)).Interface().(durable).inner()
+}
 
-// orphan logs a recorded key that no durable field has, once for each key. The key is kept.
-func (t *actorType) orphan(key, id string) {
-	if _, known := t.orphans.LoadOrStore(key, true); !known {
-		t.app.cfg.Logger.Warn("stored state has a key that matches no durable field of the actor. The value is kept. "+
-			"If you renamed the field, tag it `pawl:\"new,was=old\"`", "type", t.rt.Name, "key", key, "first_seen_at", id)
+// Activated implements instance.Code.
+func (t *actorType) Activated(attempt *dispatch.Attempt, err error) error {
+	if tail := t.app.tailOf(attempt); tail != nil {
+		return &dispatch.FailureError{Failure: tail.misused("made by Activate, which has no step to end").Failure}
 	}
+	if err != nil {
+		return &dispatch.ResultError{Result: t.result(attempt, err)}
+	}
+	return nil
+}
+
+// Run implements instance.Code.
+func (t *actorType) Run(actor any, attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) dispatch.Result {
+	host := m.Code.(*method) // made by addMethod
+	return (*host.thunk.Load())(t, actor, attempt, payload)
 }
 
 // result returns the result of an attempt whose method has returned err.
@@ -81,7 +87,7 @@ func (t *actorType) result(attempt *dispatch.Attempt, err error) dispatch.Result
 	return dispatch.Result{Failure: f, IsPlain: isOwn && f.Kind == engine.FailureApp && f.Code == ""}
 }
 
-// failureIn encodes the error of an attempt. Runs and undos read values that another release may have recorded: see refusedValue.
+// failureIn encodes the error of an attempt. Runs and undos read values that another release may have recorded: see valuecodec.HideValues.
 func failureIn(attempt *dispatch.Attempt, err error) *engine.Failure {
 	if attempt.Run() != nil || attempt.Request().Undo != nil {
 		return failureWithoutValues(err)
@@ -90,7 +96,7 @@ func failureIn(attempt *dispatch.Attempt, err error) *engine.Failure {
 }
 
 func badArgument(attempt *dispatch.Attempt, in any, err error) dispatch.Result {
-	return dispatch.Result{Failure: failureIn(attempt, badPayload("decode", "argument", in, err))}
+	return dispatch.Result{Failure: failureIn(attempt, valuecodec.BadPayload("decode", "argument", in, err))}
 }
 
 // retryOf returns the retry that err asks for, or nil.
@@ -114,29 +120,29 @@ type method struct {
 }
 
 // thunk decodes the argument, runs the method and encodes its result.
-type thunk func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result
+type thunk func(t *actorType, actor any, attempt *dispatch.Attempt, payload []byte) dispatch.Result
 
 // typedMethod is a method expression.
 type typedMethod[A, In, Out any] func(A, context.Context, In) (Out, error)
 
 // thunk returns a thunk that runs the method without reflection.
 func (m typedMethod[A, In, Out]) thunk() thunk {
-	return func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
-		if err := checkUndoValue(attempt, i.t.app, payload, reflect.TypeFor[In]()); err != nil {
-			return i.fail(err)
+	return func(t *actorType, actor any, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
+		if err := t.app.values.CheckUndoValue(attempt, payload, reflect.TypeFor[In]()); err != nil {
+			return failedResult(err)
 		}
-		in, err := argumentAs[In](i, attempt, payload)
+		in, err := argumentAs[In](t.app, attempt, payload)
 		if err != nil {
 			return badArgument(attempt, in, err)
 		}
-		out, err := m.run(i, attempt, in)
-		if t := i.tailOf(attempt); t != nil {
-			return t.end(err)
+		out, err := m.run(t.app, actor, attempt, in)
+		if tail := t.app.tailOf(attempt); tail != nil {
+			return tail.end(err)
 		}
 		if err != nil {
-			return i.t.result(attempt, err)
+			return t.result(attempt, err)
 		}
-		return returned(i, out)
+		return returned(t.app, out)
 	}
 }
 
@@ -149,55 +155,47 @@ func reflectThunk(m reflect.Value, in reflect.Type) thunk {
 		err, _ := reflect.TypeAssert[error](res[1])
 		return res[0].Interface(), err
 	})
-	return func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
-		if err := checkUndoValue(attempt, i.t.app, payload, in); err != nil {
-			return i.fail(err)
+	return func(t *actorType, actor any, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
+		if err := t.app.values.CheckUndoValue(attempt, payload, in); err != nil {
+			return failedResult(err)
 		}
 		arg := reflect.New(in)
-		if err := i.argument(attempt, payload, arg.Interface()); err != nil {
+		if err := t.app.argument(attempt, payload, arg.Interface()); err != nil {
 			return badArgument(attempt, arg.Elem().Interface(), err)
 		}
-		out, err := call.run(i, attempt, arg.Elem())
-		if t := i.tailOf(attempt); t != nil {
-			return t.end(err)
+		out, err := call.run(t.app, actor, attempt, arg.Elem())
+		if tail := t.app.tailOf(attempt); tail != nil {
+			return tail.end(err)
 		}
 		if err != nil {
-			return i.t.result(attempt, err)
+			return t.result(attempt, err)
 		}
-		return returned(i, out)
+		return returned(t.app, out)
 	}
 }
 
 // returned returns the result of a method that has returned out.
-func returned[Out any](i *instance, out Out) dispatch.Result {
-	b, err := encodeFor(exactjson.AnyCaller, i.t.app.cfg.Codec, out)
+func returned[Out any](app *App, out Out) dispatch.Result {
+	b, err := valuecodec.EncodeFor(exactjson.AnyCaller, app.cfg.Codec, out)
 	if err != nil {
-		return i.fail(badPayload("encode", "result", out, err))
+		return failedResult(valuecodec.BadPayload("encode", "result", out, err))
 	}
-	if err := engine.CheckSize("the result", len(b), i.t.app.cfg.Limits.Payload); err != nil {
-		return i.fail(err)
+	if err := engine.CheckSize("the result", len(b), app.cfg.Limits.Payload); err != nil {
+		return failedResult(err)
 	}
 	return dispatch.Result{Value: b}
 }
 
-// fail returns the result of a method that could not run, or whose result cannot be encoded.
-func (i *instance) fail(err error) dispatch.Result {
+// failedResult returns the result of a method that could not run, or whose result cannot be encoded.
+func failedResult(err error) dispatch.Result {
 	return dispatch.Result{Failure: failureOf(err)}
 }
 
-// recovered returns the failure for a panic of a durable field. ok is false for other panics.
-func recovered(v any) (dispatch.Result, bool) {
+// Recovered implements instance.Code.
+func (*actorType) Recovered(v any) (dispatch.Result, bool) {
 	e, ok := v.(*Error)
 	if ok && (e.Code == ErrReadOnly || e.Code == ErrBadState) {
 		return dispatch.Result{Failure: failureOf(e)}, true
 	}
 	return dispatch.Result{}, false
-}
-
-// badState returns the error for recorded state that cannot be decoded.
-func (i *instance) badState(s *scan.Field, size int, err error) *Error {
-	return &Error{
-		Code: ErrBadState, Actor: i.t.actor(i.id).String(),
-		Err: fmt.Errorf("decode %d bytes of %v: %w", size, s, err),
-	}
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/topics"
@@ -123,8 +124,8 @@ func (a *Admin) Answer(ctx context.Context, id string, out any, err error) error
 	if err != nil {
 		o.Failure = failureOf(err)
 	} else if out != nil {
-		if o.Value, err = encodeFor(exactjson.AnyCaller, a.app.cfg.Codec, out); err != nil {
-			return badPayload("encode", "result", out, err)
+		if o.Value, err = valuecodec.EncodeFor(exactjson.AnyCaller, a.app.cfg.Codec, out); err != nil {
+			return valuecodec.BadPayload("encode", "result", out, err)
 		}
 		if err := engine.CheckSize("the result", len(o.Value), a.app.cfg.Limits.Payload); err != nil {
 			return err

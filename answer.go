@@ -12,9 +12,11 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/view"
-	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Answer sends an event to a run or an actor that is already waiting for an event with this name ([Receive], [Ask]). It
@@ -49,14 +51,14 @@ func sendAnswer(ctx context.Context, answer any, send func(engine.Operator, []by
 	if err != nil {
 		return err
 	}
-	b, err := encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer)
+	b, err := valuecodec.EncodeFor(exactjson.PlainJSON, o.app.cfg.Codec, answer)
 	if err != nil {
-		return badPayload("encode", "answer", answer, err)
+		return valuecodec.BadPayload("encode", "answer", answer, err)
 	}
 	if err := engine.CheckSize("the answer", len(b), o.app.cfg.Limits.Payload); err != nil {
 		return err
 	}
-	return o.app.sendInEitherEncoding(b, answer, func(b []byte) error { return send(engine.Answering(o.comp.Session()), b) })
+	return o.app.values.SendInEitherEncoding(b, answer, func(b []byte) error { return send(engine.Answering(o.comp.Session()), b) })
 }
 
 // answerOrigin is originOf for an answer or a request, which a method sends inside an action and nowhere else.
@@ -68,7 +70,7 @@ func answerOrigin(ctx context.Context, what string) (origin, error) {
 	}
 	o, err := originOf(ctx)
 	if err == nil && o.attempt != nil {
-		err = misuse(ErrBadMethod, errors.New(what+" takes effect at once, and would be sent again if this code ran again: send it inside Act or ActOn, which make it a recorded action"))
+		err = misuse.New(ErrBadMethod, errors.New(what+" takes effect at once, and would be sent again if this code ran again: send it inside Act or ActOn, which make it a recorded action"))
 	}
 	return o, err
 }
@@ -128,7 +130,7 @@ func AnswerLink(base, id string, answer any) string {
 	}
 	b, err := exactjson.Marshal(answer, exactjson.PlainJSON)
 	if err != nil {
-		panic(badPayload("encode", "answer", answer, err))
+		panic(valuecodec.BadPayload("encode", "answer", answer, err))
 	}
 	return link + "?answer=" + url.QueryEscape(string(b))
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/live"
 	"github.com/pawl-go/pawl/internal/worker/probe"
+	"github.com/pawl-go/pawl/internal/worker/recorded"
 	"github.com/pawl-go/pawl/internal/worker/testengine"
 )
 
@@ -108,13 +109,15 @@ type App struct {
 
 	engineURL string // as Open has opened it
 
-	cfg   Config
-	codec *customCodec // nil for the default codec
-	eng   engine.Engine
-	reg   registry
-	hooks []Hook // the outermost first
+	cfg    Config
+	values *recorded.Reader
+	eng    engine.Engine
+	reg    registry
+	hooks  []Hook // the outermost first
 	// probe observes methods in tests; nil otherwise.
 	probe probe.Probe
+	// tails guards the tail calls of attempts, which other goroutines than that of the method may make too.
+	tails sync.Mutex
 
 	joined  atomic.Bool        // whether Start has succeeded
 	running atomic.Bool        // whether Run was called
@@ -188,7 +191,10 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 }
 
 func newApp(eng engine.Engine, cfg Config) *App {
-	return &App{cfg: cfg, codec: newCustomCodec(&cfg), eng: eng, probe: probeOf(eng), drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()}}
+	return &App{
+		cfg: cfg, values: recorded.NewReader(cfg.Codec, cfg.Logger), eng: eng, probe: probeOf(eng),
+		drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()},
+	}
 }
 
 // Start connects the app to its engine and returns. From then on you can make calls, and pending work for the
@@ -246,7 +252,7 @@ func (a *App) start(ctx context.Context) error {
 		}
 	}
 	if slices.ContainsFunc(types, func(t *dispatch.Type) bool { return t.Methods[engine.WorkflowMethod] != nil }) {
-		a.codec.warnAtStart()
+		a.values.WarnAtStart()
 	}
 	m, err := member.New(a.eng, cfg)
 	if err != nil {

@@ -8,8 +8,10 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/recorded"
 )
 
 // Ask opens a wait for an event of type T, such as a person's approval, and returns without blocking. The subject tells
@@ -40,8 +42,8 @@ func ask[T any](ctx context.Context, open asker, name string, subject any, opts 
 	}
 	var about []byte
 	if subject != nil {
-		if about, err = encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, subject); err != nil {
-			return &Question[T]{err: badPayload("encode", "subject", subject, err)}
+		if about, err = valuecodec.EncodeFor(exactjson.PlainJSON, o.app.cfg.Codec, subject); err != nil {
+			return &Question[T]{err: valuecodec.BadPayload("encode", "subject", subject, err)}
 		}
 		noteFormerEncoding(&o, about, subject)
 	}
@@ -176,29 +178,29 @@ func (r *Result[T]) setAnswer(app *App, name string, o *engine.Outcome) {
 }
 
 // argument decodes the argument of an attempt into the value to which in points.
-func (i *instance) argument(attempt *dispatch.Attempt, payload []byte, in any) error {
+func (a *App) argument(attempt *dispatch.Attempt, payload []byte, in any) error {
 	req := attempt.Request()
 	if req.After == nil {
-		return decode(i.t.app.cfg.Codec, payload, in)
+		return valuecodec.Decode(a.cfg.Codec, payload, in)
 	}
 	if j := req.After.Join; j != nil && j.All {
-		return setAnswers(i.t.app, req, in)
+		return setAnswers(a, req, in)
 	}
 	r, ok := in.(answered)
 	if !ok {
 		return errors.New("the method continues after a wait for an event, so it must take a pawl.Result")
 	}
-	r.setAnswer(i.t.app, req.After.Name, &engine.Outcome{Value: req.Payload, Failure: req.After.Failure})
+	r.setAnswer(a, req.After.Name, &engine.Outcome{Value: req.Payload, Failure: req.After.Failure})
 	return nil
 }
 
-// argumentAs is instance.argument into a new value, which stays off the heap if it is plain.
-func argumentAs[In any](i *instance, attempt *dispatch.Attempt, payload []byte) (In, error) {
+// argumentAs is App.argument into a new value, which stays off the heap if it is plain.
+func argumentAs[In any](app *App, attempt *dispatch.Attempt, payload []byte) (In, error) {
 	if attempt.Request().After == nil {
-		return decodeAs[In](i.t.app.cfg.Codec, payload)
+		return valuecodec.DecodeAs[In](app.cfg.Codec, payload)
 	}
 	var in In
-	err := i.argument(attempt, payload, &in)
+	err := app.argument(attempt, payload, &in)
 	return in, err
 }
 
@@ -264,6 +266,6 @@ func decodeBatch[T any](run *dispatch.Run, q *Question[[]T], answer []byte) (eve
 			err = errors.Join(err, misfit)
 		}
 	}
-	noteDecoded[T](run, q.app, q.q, values...)
+	recorded.NoteDecoded[T](run, q.app.values, q.q, values...)
 	return events, err
 }

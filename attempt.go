@@ -5,6 +5,7 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // InvocationID returns the id of the current invocation: the run of a workflow, or the request to an actor. The id is
@@ -31,7 +32,7 @@ func StepID(ctx context.Context) string {
 	if a := actionOf(ctx); a != nil {
 		return a.Key()
 	}
-	attempt := inMethod(ctx, "StepID")
+	attempt := misuse.InMethod(ctx, "StepID")
 	return attempt.ID().String() + "/" + strconv.FormatUint(uint64(attempt.Step()), 10)
 }
 
@@ -53,7 +54,7 @@ func Attempt(ctx context.Context) int {
 //
 // Tokens contain the wall-clock time. If you open a restored backup while the clock is set back, its tokens may be
 // lower than those issued since the backup, until you restart the application after that time.
-func FenceToken(ctx context.Context) uint64 { return inMethod(ctx, "FenceToken").Token() }
+func FenceToken(ctx context.Context) uint64 { return misuse.InMethod(ctx, "FenceToken").Token() }
 
 // TryToken returns a fencing token for the current attempt of an action ([Act]). Suppose a write times out, the retry
 // succeeds, and the first write lands later and overwrites newer data. To prevent that, let the store reject a token

@@ -8,6 +8,7 @@ import (
 	"iter"
 
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Group runs parallel branches of a [Workflow], each with a result of type T. Create it with [Branches].
@@ -43,7 +44,7 @@ type Group[T any] struct {
 func Branches[T any](ctx context.Context, limit int) *Group[T] {
 	g := &Group[T]{run: runOf(ctx), limit: limit}
 	if g.ctx, g.cancel = context.WithCancelCause(ctx); g.run == nil {
-		g.err = misuse(ErrBadMethod, errors.New("Branches is for the function of a workflow: use goroutines in methods and actions"))
+		g.err = misuse.New(ErrBadMethod, errors.New("Branches is for the function of a workflow: use goroutines in methods and actions"))
 	}
 	return g
 }
@@ -126,7 +127,7 @@ func (g *Group[T]) Results() iter.Seq2[T, error] {
 
 func (g *Group[T]) awaitEnd() error {
 	if g.waiter != nil {
-		return misuse(ErrBadMethod, errors.New("two branches wait for one group: let one of them wait, and share its results"))
+		return misuse.New(ErrBadMethod, errors.New("two branches wait for one group: let one of them wait, and share its results"))
 	}
 	g.waiter = g.run.Rendezvous()
 	err := g.waiter.Wait()

@@ -7,8 +7,11 @@ import (
 	"errors"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/methods"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Call calls a method of an actor and waits for the result. Name the method by its method expression:
@@ -106,7 +109,7 @@ func Tell[A, In, Out any](
 func CallRaw(
 	ctx context.Context, typ, id, method string, in json.RawMessage, opts ...CallOption,
 ) (json.RawMessage, error) {
-	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methodRef{name: method})
+	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methods.Ref{Name: method})
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +129,7 @@ func CallRaw(
 
 // TellRaw is like [Tell], but takes names and an encoded argument, as [CallRaw] does.
 func TellRaw(ctx context.Context, typ, id, method string, in json.RawMessage, opts ...TellOption) error {
-	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methodRef{name: method})
+	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methods.Ref{Name: method})
 	if err != nil {
 		return err
 	}
@@ -141,13 +144,13 @@ func TellRaw(ctx context.Context, typ, id, method string, in json.RawMessage, op
 // or [CallRaw].
 func Raw[A, In, Out any](m func(A, context.Context, In) (Out, error), in In) (method string, argument json.RawMessage, err error) {
 	ref := methodOf(m)
-	if ref.err != nil {
-		return "", nil, ref.err
+	if ref.Err != nil {
+		return "", nil, ref.Err
 	}
-	if argument, err = encode(exactjson.Codec{}, in); err != nil {
-		return "", nil, badPayload("encode", "argument", in, err)
+	if argument, err = valuecodec.Encode(exactjson.Codec{}, in); err != nil {
+		return "", nil, valuecodec.BadPayload("encode", "argument", in, err)
 	}
-	return ref.name, argument, nil
+	return ref.Name, argument, nil
 }
 
 func (r *request) applyCall(ctx context.Context, opts []CallOption) (err error) {
@@ -163,7 +166,7 @@ func (r *request) applyCall(ctx context.Context, opts []CallOption) (err error) 
 		}
 	}
 	if r.attempt != nil && !r.call.Detached && !r.call.NotBefore.IsZero() {
-		return r.about(misuse(ErrBadMethod, errors.New("a nested call cannot be delayed, because its caller waits for it. "+
+		return r.about(misuse.New(ErrBadMethod, errors.New("a nested call cannot be delayed, because its caller waits for it. "+
 			"Send a delayed one-way message with pawl.Tell, or give pawl.Go the context that pawl.Detach returns")))
 	}
 	return r.checkOptions()
@@ -175,12 +178,12 @@ func (r *request) applyTell(opts []TellOption) error {
 	}
 	for _, o := range opts {
 		if own, ok := o.(offerOption); ok {
-			return r.about(misuse(ErrBadMethod, errors.New(own.name+" is an option of Offer and Request only: remove it from this call")))
+			return r.about(misuse.New(ErrBadMethod, errors.New(own.name+" is an option of Offer and Request only: remove it from this call")))
 		}
 		r.call = o.tellOption(r.call)
 	}
 	if r.call.Undo != nil {
-		return r.about(misuse(ErrBadMethod, errors.New("a tell (one-way message) cannot have an undo, because Pawl does not wait for its result. "+
+		return r.about(misuse.New(ErrBadMethod, errors.New("a tell (one-way message) cannot have an undo, because Pawl does not wait for its result. "+
 			"Remove the undo, or wait for the result: in a workflow use pawl.Call or pawl.Delegate, and in a method pawl.Call with the option pawl.Once(name)")))
 	}
 	return r.checkOptions()
@@ -260,7 +263,7 @@ func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
 	case f.p != nil:
 		o, err = f.p.Outcome(ctx)
 	default:
-		err = misuse(ErrNotFound, errors.New("the future is a zero value"))
+		err = misuse.New(ErrNotFound, errors.New("the future is a zero value"))
 	}
 	if runOf(ctx).LeaveIfResting(); err == nil {
 		out, err = stepResultOf[Out](ctx, f.app, o)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Cancel cancels the invocation that currently holds an actor, and those that wait there for events, as [Future.Cancel]
@@ -92,7 +93,7 @@ func (f *Future[Out]) invocation(ctx context.Context) (origin, engine.ID, error)
 	case f.err != nil:
 		return origin{}, engine.ID{}, f.err
 	case f.id().IsZero():
-		return origin{}, engine.ID{}, misuse(ErrNotFound, errors.New("the future has no invocation: it is a zero value, or its method is read-only"))
+		return origin{}, engine.ID{}, misuse.New(ErrNotFound, errors.New("the future has no invocation: it is a zero value, or its method is read-only"))
 	}
 	o, err := originOf(ctx)
 	if err == nil && f.later != nil {
@@ -116,7 +117,7 @@ func (f *Future[Out]) invocation(ctx context.Context) (origin, engine.ID, error)
 // Deferring the same method twice has no further effect. Defer panics outside of methods, in an action, and in a
 // read-only method.
 func Defer[A, Out any](ctx context.Context, m func(A, context.Context, Result[None]) (Out, error)) {
-	r, err := prepare(ctx, Ref[A](inMethod(ctx, "Defer").Self()), m)
+	r, err := prepare(ctx, Ref[A](misuse.InMethod(ctx, "Defer").Self()), m)
 	if err == nil {
 		err = r.inFlow()
 	}

@@ -1,22 +1,18 @@
 package pawl
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
 	"sync"
-	"unicode"
 
 	"github.com/pawl-go/pawl/internal/codec/args"
-	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
@@ -105,17 +101,19 @@ func (g *registry) judge(typ string, uses []*report.Use) (misfits []string) {
 }
 
 func (t *actorType) judgeField(u *report.Use) string {
-	i := slices.IndexFunc(t.fields, func(c scan.Field) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
+	i := slices.IndexFunc(t.state.Fields, func(c scan.Field) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
 	switch {
 	case i < 0:
 		return fit.Gone("durable field", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
-	case t.fields[i].Log && u.Kind == report.UseField:
+	case t.state.Fields[i].Log && u.Kind == report.UseField:
 		return t.judgeValues(u, func(b []byte) error { _, err := live.ParseHead(b); return err })
-	case t.fields[i].InMap != (u.Kind == report.UseMap):
+	case t.state.Fields[i].InMap != (u.Kind == report.UseMap):
 		return fmt.Sprintf("%s.%s has changed between Value and Map, and would not find %s", t.rt.Name, u.Name, u.Where)
 	}
-	held := reflect.New(t.fields[i].Type).Interface().(durable).contents()[0]
-	return t.judgeValues(u, func(b []byte) error { return decodeStrictly(t.codec, presentNames(t.codec, b, held), held) })
+	held := fieldTypeOf(t.state.Fields[i].Type).Contents[0]
+	return t.judgeValues(u, func(b []byte) error {
+		return valuecodec.DecodeStrictly(t.state.Codec, valuecodec.PresentNames(t.state.Codec, b, held), held)
+	})
 }
 
 func (t *actorType) judgeMethod(u *report.Use) string {
@@ -130,38 +128,16 @@ func (t *actorType) judgeMethod(u *report.Use) string {
 	if u.Kind == report.UseAnswers && resultIn(in) == nil {
 		return fmt.Sprintf("%s.%s must take a slice of pawl.Result, since it is %s", t.rt.Name, u.Name, u.Where)
 	}
-	return t.judgeValues(u, func(b []byte) error { return t.app.checkArgument(args.AsValue(b), in) })
-}
-
-// checkArgument is decodeStrictly for the app's codec, whatever that is.
-func (a *App) checkArgument(b []byte, t reflect.Type) error {
-	if err := decodeStrictly(a.cfg.Codec, b, t); err != nil || a.codec == nil {
-		return err
-	}
-	if field := exactjson.LostField(a.fieldsFor(b, t), t); field != "" {
-		return fmt.Errorf("unknown field %q", field)
-	}
-	return nil
+	return t.judgeValues(u, func(b []byte) error { return t.app.values.CheckArgument(args.AsValue(b), in) })
 }
 
 func (t *actorType) judgeValues(u *report.Use, try func([]byte) error) string {
 	for _, s := range u.Samples {
 		if err := try(s.Value); err != nil {
-			return fmt.Sprintf("%s.%s does not fit %s: %s", t.rt.Name, u.Name, s.Where, withoutValues(err))
+			return fmt.Sprintf("%s.%s does not fit %s: %s", t.rt.Name, u.Name, s.Where, valuecodec.WithoutValues(err))
 		}
 	}
 	return ""
-}
-
-// decodeStrictly returns an error unless a value of type t can hold all of b.
-func decodeStrictly(c Codec, b []byte, t reflect.Type) error {
-	v := reflect.New(t).Interface()
-	if _, isJSON := c.(exactjson.Codec); !isJSON || len(b) == 0 || t == reflect.TypeFor[None]() {
-		return decode(c, b, v)
-	}
-	d := json.NewDecoder(bytes.NewReader(exactjson.FromGo126(b, t)))
-	d.DisallowUnknownFields()
-	return d.Decode(v)
 }
 
 // checkInBackground runs warnOfMisfits. The result ends it, and waits for that.
@@ -178,7 +154,7 @@ func (a *App) checkInBackground(ctx context.Context) (stop func()) {
 // warnOfMisfits logs the recorded data that a started app does not understand, as [App.Check]
 // finds them. PAWL_CHECK_IGNORE lists the names that it leaves out, or is * for all.
 func (a *App) warnOfMisfits(ctx context.Context) {
-	ignore := changedOnPurpose()
+	ignore := fit.ChangedOnPurpose()
 	build := fit.Build{Judge: a.reg.judge, Ignore: ignore, Serving: true, Logger: a.cfg.Logger}
 	for name := range a.reg.byName {
 		build.Types = append(build.Types, name)
@@ -193,18 +169,5 @@ func (a *App) warnOfMisfits(ctx context.Context) {
 	}
 	for _, misfit := range misfits {
 		a.cfg.Logger.Warn("this build is not compatible with some stored data", "misfit", misfit)
-	}
-}
-
-// changedOnPurpose returns the names in PAWL_CHECK_IGNORE.
-func changedOnPurpose() []string {
-	return strings.FieldsFunc(os.Getenv("PAWL_CHECK_IGNORE"), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
-}
-
-// conflict logs, once for each key, that a durable field has values under two of its names.
-func (t *actorType) conflict(counts, hidden, id string) {
-	if _, known := t.orphans.LoadOrStore(hidden, true); !known {
-		t.app.cfg.Logger.Warn("a conflict of was: a durable field has values under its old and its new name. The newer name counts, and both are kept; "+
-			"set the right value and delete the other with pawl state", "type", t.rt.Name, "key", counts, "was", hidden, "first_seen_at", id)
 	}
 }

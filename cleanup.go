@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // CleanUp runs f even if the workflow or method was canceled or is past its deadline. You need it because canceled
@@ -53,7 +54,7 @@ func DropUndos(ctx context.Context) error {
 	}
 	run := o.attempt.Run()
 	if run == nil {
-		return misuse(ErrBadMethod, errors.New("only a workflow can drop its undos. A method drops its undos when it returns a value, "+
+		return misuse.New(ErrBadMethod, errors.New("only a workflow can drop its undos. A method drops its undos when it returns a value, "+
 			"so return here, and send the remaining work to another method with pawl.Tell"))
 	}
 	err = run.DropUndos()

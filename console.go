@@ -7,6 +7,7 @@ import (
 	"reflect"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/server/httpapi/access"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
@@ -89,8 +90,8 @@ func (g *registry) checkWrite(typ string, w *engine.Write) error {
 	if t == nil {
 		return nil
 	}
-	for i := range t.fields {
-		c := &t.fields[i]
+	for i := range t.state.Fields {
+		c := &t.state.Fields[i]
 		if c.Name != w.Key.Field {
 			continue
 		}
@@ -100,8 +101,8 @@ func (g *registry) checkWrite(typ string, w *engine.Write) error {
 			}
 			return fmt.Errorf("%s is no map: it has no entries", c.Path)
 		}
-		for _, in := range reflect.New(c.Type).Interface().(durable).contents() {
-			if err := decode(t.codec, w.Value, reflect.New(in).Interface()); err != nil {
+		for _, in := range fieldTypeOf(c.Type).Contents {
+			if err := valuecodec.Decode(t.state.Codec, w.Value, reflect.New(in).Interface()); err != nil {
 				return fmt.Errorf("%s cannot hold this value: %w", c.Path, err)
 			}
 		}

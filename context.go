@@ -3,11 +3,11 @@ package pawl
 import (
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // appContext is a context that carries an App.
@@ -110,12 +110,12 @@ func originFor(ctx context.Context, function string) (origin, error) {
 		}
 	}
 	if app == nil {
-		return origin{}, misuse(ErrNoApp, errors.New("the context comes neither from App.Context nor from a method. "+
+		return origin{}, misuse.New(ErrNoApp, errors.New("the context comes neither from App.Context nor from a method. "+
 			"Pass app.Context(ctx), or inside a workflow or an actor the ctx that Pawl gave you"))
 	}
 	comp := app.comp.Load()
 	if comp == nil {
-		return origin{}, misuse(ErrNoApp, errors.New("the app is not started: call app.Start(ctx) first"))
+		return origin{}, misuse.New(ErrNoApp, errors.New("the app is not started: call app.Start(ctx) first"))
 	}
 	return origin{app: app, comp: comp}, nil
 }
@@ -124,21 +124,7 @@ func methodOrigin(attempt *dispatch.Attempt) (origin, error) {
 	attempt.Run().LeaveIfResting()
 	app, ok := attempt.Worker().Owner().(*App)
 	if !ok {
-		return origin{}, misuse(ErrNoApp, errors.New("the method is not hosted by an App"))
+		return origin{}, misuse.New(ErrNoApp, errors.New("the method is not hosted by an App"))
 	}
 	return origin{attempt: attempt, app: app, comp: attempt.Worker()}, nil
-}
-
-// errNeedsMethod is the cause of an ErrNotInMethod.
-var errNeedsMethod = errors.New("the context is not that of a method or a workflow. " +
-	"Call this inside a workflow or an actor's method, with the ctx that Pawl gave you")
-
-// inMethod returns the attempt to which ctx belongs. Outside of methods it panics with the
-// caller's file and line.
-func inMethod(ctx context.Context, what string) *dispatch.Attempt {
-	attempt := dispatch.From(ctx)
-	if attempt == nil {
-		panic(misuse(ErrNotInMethod, fmt.Errorf("%s: %w", what, errNeedsMethod)))
-	}
-	return attempt
 }

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // DefaultPolicy sets the retry policy for all actions of the app, including database transactions and undo functions.
@@ -18,14 +19,14 @@ import (
 // Without Attempts, Pawl retries an action until it returns a value or a declared error, and treats any other error or
 // a panic like a network error. If the provider takes no idempotency key, mark the action [AtMostOnce].
 func DefaultPolicy(app *App, b Backoff) {
-	g, place := &app.reg, callerPlace()
+	g, place := &app.reg, misuse.CallerPlace()
 	switch {
 	case g.closed:
-		panic(misuse(ErrNoApp, errors.New("declare the default policy: the app has started. Call pawl.DefaultPolicy before app.Start")))
+		panic(misuse.New(ErrNoApp, errors.New("declare the default policy: the app has started. Call pawl.DefaultPolicy before app.Start")))
 	case g.policy != Backoff{} && g.policy != b:
-		g.errs = append(g.errs, at(place, errors.New("the app has another default policy already: call pawl.DefaultPolicy only once")))
+		g.errs = append(g.errs, misuse.At(place, errors.New("the app has another default policy already: call pawl.DefaultPolicy only once")))
 	case min(b.First, b.Max, b.Timeout, b.ProgressTimeout, b.KeyLife) < 0 || b.Attempts < 0 || b.Max > 0 && b.Max < b.First:
-		g.errs = append(g.errs, at(place, errors.New("the default policy has a negative field, or a Max below its First")))
+		g.errs = append(g.errs, misuse.At(place, errors.New("the default policy has a negative field, or a Max below its First")))
 	default:
 		g.policy = b
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Delegate runs a method of an actor as a child of the current [Workflow]. Use it instead of [Call] for work that may
@@ -101,7 +102,7 @@ func prepareJoin[A, T, In, Out any](
 	join := &dispatch.Join{All: what == "OnAll", Parts: make([]*dispatch.Question, len(qs))}
 	for i, q := range qs {
 		if q == nil || q.q == nil && q.err == nil {
-			return request{}, nil, misuse(ErrTailMisuse, errors.New(what+" received a pawl.Question that is nil or a zero value: pass the results of Ask or Delegate"))
+			return request{}, nil, misuse.New(ErrTailMisuse, errors.New(what+" received a pawl.Question that is nil or a zero value: pass the results of Ask or Delegate"))
 		}
 		if join.Parts[i] = q.q; q.err != nil {
 			return request{}, nil, q.err

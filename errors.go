@@ -115,9 +115,3 @@ const (
 	// may have been recorded before that, so proceed as for [ErrOutcomeUnknown].
 	ErrFenced = pawltype.ErrFenced
 )
-
-// misuse returns the error for a programming error, with the file and line of the caller
-// outside of this package.
-func misuse(code Code, cause error) *Error {
-	return &Error{Code: code, Err: at(callerPlace(), cause)}
-}

@@ -10,7 +10,9 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Found is an actor that [Find] has found.
@@ -47,7 +49,7 @@ func Page(next string) FindOption { return FindOption{next} }
 // An error ends the iteration: [ErrNotFound] if the field has no index, or [ErrUnavailable] while a new index is still
 // being built.
 func Find[A any](ctx context.Context, field string, value any, opts ...FindOption) iter.Seq2[Found[A], error] {
-	return Type[A](typeName(reflect.TypeFor[A]())).Find(ctx, field, value, opts...)
+	return Type[A](scan.TypeName(reflect.TypeFor[A]())).Find(ctx, field, value, opts...)
 }
 
 // Count returns how many actors of type A have each value of an indexed field (see [Find]). A key of the map is the
@@ -56,7 +58,7 @@ func Find[A any](ctx context.Context, field string, value any, opts ...FindOptio
 // The cost depends on the number of different values, not of actors. Up to 1,000 values come from one snapshot. The
 // errors are those of [Find].
 func Count[A any](ctx context.Context, field string) (map[string]int, error) {
-	return Type[A](typeName(reflect.TypeFor[A]())).Count(ctx, field)
+	return Type[A](scan.TypeName(reflect.TypeFor[A]())).Count(ctx, field)
 }
 
 // Find is [Find] for the actors of this type.
@@ -102,7 +104,7 @@ func (k Type[A]) Count(ctx context.Context, field string) (map[string]int, error
 func searchOrigin(ctx context.Context) (origin, error) {
 	o, err := originOf(ctx)
 	if err == nil && o.run() != nil {
-		err = misuse(ErrBadMethod, errors.New("a workflow cannot search with Find or Count, because the result could change in a replay: "+
+		err = misuse.New(ErrBadMethod, errors.New("a workflow cannot search with Find or Count, because the result could change in a replay: "+
 			"search in a method of an actor, and call that method"))
 	}
 	return o, err
@@ -113,7 +115,7 @@ func searchFor(value any) (s engine.Search, err error) {
 	encoded := func(v any) []byte {
 		b, cause := exactjson.Marshal(v, exactjson.PlainJSON)
 		if cause != nil {
-			err = badPayload("encode", "value", v, cause)
+			err = valuecodec.BadPayload("encode", "value", v, cause)
 		}
 		return b
 	}
@@ -136,8 +138,8 @@ func (r *registration) addIndex(s *scan.Field, contents reflect.Type) {
 	switch {
 	case s.InMap || !isScalar(contents):
 		r.mistake("field %s: an index needs a pawl.Value of a string, a number, a bool or a time", s.Path)
-	case r.t.codec.ContentType() != exactjson.Codec{}.ContentType():
-		r.mistake("field %s: an index needs state in JSON, not %s", s.Path, r.t.codec.ContentType())
+	case r.t.state.Codec.ContentType() != exactjson.Codec{}.ContentType():
+		r.mistake("field %s: an index needs state in JSON, not %s", s.Path, r.t.state.Codec.ContentType())
 	case len(r.t.rt.Indexes) == engine.IndexLimit:
 		r.mistake("field %s: a type has at most %d indexes", s.Path, engine.IndexLimit)
 	default:

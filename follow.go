@@ -13,8 +13,10 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/live"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // UpdateForm is the kind of an [Update], and tells a client how to apply it.
@@ -149,8 +151,8 @@ func typedUpdate[T any](c Codec, from *live.Update) (Update[T], error) {
 		Action: from.Action, Try: from.Attempt, Text: from.Text, Cut: from.Cut, Reason: string(from.Reason),
 	}
 	if u.Form == UpdateEntry {
-		if err := decode(c, presentNames(c, from.Value, reflect.TypeFor[T]()), &u.Value); err != nil {
-			return u, badPayload("decode", fmt.Sprintf("entry %d as", u.Position), u.Value, err)
+		if err := valuecodec.Decode(c, valuecodec.PresentNames(c, from.Value, reflect.TypeFor[T]()), &u.Value); err != nil {
+			return u, valuecodec.BadPayload("decode", fmt.Sprintf("entry %d as", u.Position), u.Value, err)
 		}
 	}
 	return u, nil
@@ -162,10 +164,10 @@ func (a *App) codecOfLog(typ, log string) (Codec, error) {
 	switch {
 	case t == nil:
 		return a.cfg.Codec, nil
-	case !slices.ContainsFunc(t.fields, func(c scan.Field) bool { return c.Log && c.Name == log }):
-		return nil, misuse(ErrBadMethod, fmt.Errorf("%s has no pawl.Log with the state key %q", typ, log))
+	case !slices.ContainsFunc(t.state.Fields, func(c scan.Field) bool { return c.Log && c.Name == log }):
+		return nil, misuse.New(ErrBadMethod, fmt.Errorf("%s has no pawl.Log with the state key %q", typ, log))
 	}
-	return t.codec, nil
+	return t.state.Codec, nil
 }
 
 // Watch keeps a client's view of an actor up to date. It yields the result of a read-only method now, and again
@@ -211,7 +213,7 @@ func Watch[A, In, Out any](ctx context.Context, of Ref[A], m func(A, context.Con
 func readerOrigin(ctx context.Context, what string) (origin, error) {
 	o, err := originOf(ctx)
 	if err == nil && o.attempt != nil {
-		err = misuse(ErrBadMethod, fmt.Errorf("%s is for clients, and would hold the actor of a method: subscribe to a Topic instead", what))
+		err = misuse.New(ErrBadMethod, fmt.Errorf("%s is for clients, and would hold the actor of a method: subscribe to a Topic instead", what))
 	}
 	return o, err
 }

@@ -102,10 +102,10 @@ func hooked[T any](ctx context.Context, r request, form OpForm, f func(*request,
 }
 
 // run runs a method inside the app's hooks.
-func (m typedMethod[A, In, Out]) run(i *instance, attempt *dispatch.Attempt, in In) (Out, error) {
-	if i.t.app.hooks == nil {
-		return m(i.actor.(A), attempt, in) // adopt has checked the type
+func (m typedMethod[A, In, Out]) run(app *App, actor any, attempt *dispatch.Attempt, in In) (Out, error) {
+	if app.hooks == nil {
+		return m(actor.(A), attempt, in) // adopt has checked the type
 	}
 	arg := in // a large argument moves to the heap here, and not before
-	return around(attempt, i.t.app.hooks, opOf(OpMethod, attempt), func(ctx context.Context) (Out, error) { return m(i.actor.(A), ctx, arg) })
+	return around(attempt, app.hooks, opOf(OpMethod, attempt), func(ctx context.Context) (Out, error) { return m(actor.(A), ctx, arg) })
 }

@@ -1,16 +1,10 @@
 package pawl
 
 import (
-	"cmp"
 	"context"
-	"fmt"
 	"iter"
-	"reflect"
-	"slices"
 
-	"github.com/pawl-go/pawl/internal/codec/scan"
-	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/overlay"
+	"github.com/pawl-go/pawl/internal/worker/instance"
 )
 
 // Map is a durable map in an actor. Each entry is read and written separately, so the map may be larger than memory.
@@ -25,7 +19,7 @@ import (
 // [ErrBadState] for an entry that cannot be decoded. And Get returns a new copy each time, which you may change.
 type Map[K ~string, V any] struct {
 	_ noCopy
-	mapField
+	f instance.Map[K, V]
 	_ [0]func(K) V
 }
 
@@ -35,108 +29,25 @@ type Entry[K ~string, V any] struct {
 	Value V
 }
 
-// mapField is the part of a Map that does not depend on its types.
-type mapField struct {
-	self    *mapField
-	inst    *instance
-	spec    *scan.Field
-	pending *overlay.Map // changes that are not recorded yet; nil if there are none
-}
-
-func (c *mapField) bind(i *instance, s *scan.Field) error {
-	if c.self != nil {
-		return i.usedActor()
-	}
-	c.self, c.inst, c.spec = c, i, s
-	return nil
-}
-
-func (*mapField) isMap() bool { return true }
-
-func (*Map[K, V]) contents() []reflect.Type { return []reflect.Type{reflect.TypeFor[V]()} }
-
-// reader returns the entries for reading. It panics unless ctx belongs to a running method of
-// the actor.
-func (c *mapField) reader(ctx context.Context) *entries {
-	if c.self != c {
-		panic(misuse(ErrNotInMethod, errCopied))
-	}
-	attempt := c.inst.enter(ctx, c.spec)
-	return &entries{
-		inst: c.inst, attempt: attempt,
-		names:   slices.Concat([]string{c.spec.Name}, c.spec.Was),
-		overlay: func() *overlay.Map { return c.pending },
-	}
-}
-
-// writer returns the pending changes for writing. It panics unless ctx belongs to a running
-// method of the actor that may write.
-func (c *mapField) writer(ctx context.Context) *overlay.Map {
-	if c.self != c {
-		panic(misuse(ErrNotInMethod, errCopied))
-	}
-	c.inst.change(ctx, c.spec)
-	return c.changed()
-}
-
 // Get returns the value of k. ok is false if k has none.
 //
 // If the engine is in another process, a read takes up to two round trips. A busy actor learns which keys
 // its map has, and then needs none for a new key, so dropping duplicates by their ids is cheap. That holds for
 // entries of up to 1 KiB on average, and for about ten million keys in one process.
-func (c *Map[K, V]) Get(ctx context.Context, k K) (v V, ok bool, err error) {
-	rec, ok, err := c.reader(ctx).get(ctx, string(k))
-	if err != nil || !ok {
-		return v, false, err
-	}
-	v, err = decodeEntry[V](&c.mapField, string(k), rec)
-	return v, err == nil, err
-}
+func (c *Map[K, V]) Get(ctx context.Context, k K) (v V, ok bool, err error) { return c.f.Get(ctx, k) }
 
 // Set sets the value of k. If v cannot be encoded, or k or v is too large, the method fails
 // when it ends.
-func (c *Map[K, V]) Set(ctx context.Context, k K, v V) {
-	o := c.writer(ctx)
-	b, err := encode(c.inst.t.codec, v)
-	if err != nil {
-		c.inst.refuse(&Error{Code: ErrBadPayload, Err: fmt.Errorf("encode entry %q of %v: %w", k, c.spec, err)})
-		return
-	}
-	if c.inst.t.keepsUnknownFields(c.spec) {
-		b, err = c.withUnknownFields(ctx, k, b)
-	}
-	if err = cmp.Or(err, c.inst.checkEntry(c.spec, string(k), b)); err != nil {
-		c.inst.refuse(err)
-		return
-	}
-	o.Set(string(k), b)
-}
-
-// withUnknownFields returns the next value of an entry, with the fields of its present one that V lacks.
-func (c *Map[K, V]) withUnknownFields(ctx context.Context, k K, next []byte) ([]byte, error) {
-	rec, ok, err := c.reader(ctx).get(ctx, string(k))
-	if err != nil || !ok {
-		return next, err
-	}
-	return withUnknownFields[V](c.inst, c.spec, withPresentNames[V](c.spec, rec), next)
-}
+func (c *Map[K, V]) Set(ctx context.Context, k K, v V) { c.f.Set(ctx, k, v) }
 
 // Delete removes k. It does nothing if k has no value.
-func (c *Map[K, V]) Delete(ctx context.Context, k K) { c.writer(ctx).Delete(string(k)) }
+func (c *Map[K, V]) Delete(ctx context.Context, k K) { c.f.Delete(ctx, k) }
 
 // Clear removes all entries.
-func (c *Map[K, V]) Clear(ctx context.Context) { c.writer(ctx).Clear() }
+func (c *Map[K, V]) Clear(ctx context.Context) { c.f.Clear(ctx) }
 
 // Len returns the number of entries. It reads all of them.
-func (c *Map[K, V]) Len(ctx context.Context) (n int, err error) {
-	for _, err := range c.reader(ctx).all(ctx, "") {
-		if err != nil {
-			return 0, err
-		}
-		n++
-	}
-	return n, nil
-}
+func (c *Map[K, V]) Len(ctx context.Context) (n int, err error) { return c.f.Len(ctx) }
 
 // All iterates over the entries, sorted by key. An error ends the iteration. The map may be
 // changed during the iteration, which then returns the changed entries.
@@ -144,88 +55,8 @@ func (c *Map[K, V]) All(ctx context.Context) iter.Seq2[Entry[K, V], error] { ret
 
 // From is like [Map.All], but begins with the first key that is not less than k.
 func (c *Map[K, V]) From(ctx context.Context, k K) iter.Seq2[Entry[K, V], error] {
-	r := c.reader(ctx)
+	entries := c.f.From(ctx, k)
 	return func(yield func(Entry[K, V], error) bool) {
-		for field, err := range r.all(ctx, string(k)) {
-			e := Entry[K, V]{Key: K(field.Entry)}
-			if err == nil {
-				e.Value, err = decodeEntry[V](&c.mapField, field.Entry, field.Value)
-			}
-			if !yield(e, err) || err != nil {
-				return
-			}
-		}
+		entries(func(e instance.Entry[K, V], err error) bool { return yield(Entry[K, V](e), err) })
 	}
 }
-
-func decodeEntry[V any](c *mapField, key string, rec []byte) (v V, err error) {
-	rec = withPresentNames[V](c.spec, rec)
-	if err := decode(c.inst.t.codec, rec, &v); err != nil {
-		var none V
-		return none, c.inst.badState(c.spec, len(rec), fmt.Errorf("entry %q: %w", key, err))
-	}
-	noteUnknownFields(c.inst, c.spec, rec, &v)
-	return v, nil
-}
-
-// changed returns the overlay to write to. The map is dirty from then on.
-func (c *mapField) changed() *overlay.Map {
-	if c.pending == nil {
-		c.pending = &overlay.Map{}
-		c.inst.dirty = append(c.inst.dirty, c.durable())
-	}
-	return c.pending
-}
-
-// durable returns the map as its instance keeps it.
-func (c *mapField) durable() durable { return pendingMap{c} }
-
-// pendingMap is a changed map in the list of changed durable fields.
-type pendingMap struct{ *mapField }
-
-func (pendingMap) contents() []reflect.Type { return nil }
-
-func (c *mapField) encoded(dst []write) ([]write, []byte, error) { //nolint:unparam // as durable has it
-	return mapWrites(dst, c.pending, c.spec.Name, c.spec.Was), nil, nil
-}
-
-// mapWrites appends the writes for the changes o of a map with the state key durable field and the
-// former keys was.
-func mapWrites(dst []write, o *overlay.Map, field string, was []string) []write {
-	dst = o.AppendWrites(dst, engine.Key{Field: field, InMap: true})
-	for _, old := range was {
-		part := engine.Key{Field: old, InMap: true}
-		if o.Cleared() {
-			dst = append(dst, write{Op: engine.Clear, Key: part})
-			continue
-		}
-		for k := range o.Deleted() {
-			dst = append(dst, write{Op: engine.Delete, Key: overlay.KeyIn(part, k)})
-		}
-		for k := range o.Puts("") {
-			dst = append(dst, write{Op: engine.Delete, Key: overlay.KeyIn(part, k)})
-		}
-	}
-	return dst
-}
-
-func (c *mapField) recorded([]byte) { c.pending = nil }
-func (c *mapField) discard()        { c.pending = nil }
-func (c *mapField) forget()         {}
-func (c *mapField) touched() bool   { return false } // Get returns values that the caller owns
-
-// checkEntry returns ErrTooLarge if the key or value of a map's entry exceeds its limit.
-func (i *instance) checkEntry(field fmt.Stringer, key string, value []byte) error {
-	if err := engine.CheckName("state key", key, engine.KeyLimit); err != nil {
-		return err
-	}
-	return engine.CheckSize(entryName{field, key}, len(value), i.t.app.cfg.Limits.Payload)
-}
-
-// entryName names an entry in error messages.
-type entryName struct {
-	field fmt.Stringer
-	key   string
-}
-
-func (n entryName) String() string { return fmt.Sprintf("entry %q of %v", n.key, n.field) }

@@ -9,9 +9,11 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Offer sends an event (signal) to a run or an actor. Pawl buffers the event until the code waits for it with [Receive]
@@ -52,14 +54,14 @@ func newOffer(o *origin, to engine.Actor, name string, value any, opts []TellOpt
 		if own, ok := opt.(offerOption); ok {
 			err = cmp.Or(err, own.apply(&offer, o.app))
 		} else if call = opt.tellOption(call); optionOfCalls(&call) != "" {
-			return offer, misuse(ErrBadMethod, fmt.Errorf("an event cannot have the option %s: remove it. Offer takes Key, UnlessEnded, OrStart, NextRun and a Declaration", optionOfCalls(&call)))
+			return offer, misuse.New(ErrBadMethod, fmt.Errorf("an event cannot have the option %s: remove it. Offer takes Key, UnlessEnded, OrStart, NextRun and a Declaration", optionOfCalls(&call)))
 		}
 	}
 	if offer.Key, offer.Declared = call.Key, call.Declared; err != nil {
 		return offer, err
 	}
-	if offer.Value, err = encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, value); err != nil {
-		return offer, badPayload("encode", "offer", value, err)
+	if offer.Value, err = valuecodec.EncodeFor(exactjson.PlainJSON, o.app.cfg.Codec, value); err != nil {
+		return offer, valuecodec.BadPayload("encode", "offer", value, err)
 	}
 	noteFormerEncoding(o, offer.Value, value)
 	return offer, nil
@@ -107,10 +109,10 @@ func UnlessEnded() TellOption {
 func (w Workflow[In, Out]) OrStart(in In) TellOption {
 	return offerOption{"OrStart", func(o *dispatch.Offer, app *App) (err error) {
 		if o.Starts = true; o.Actor.Type != string(w) {
-			return misuse(ErrBadMethod, fmt.Errorf("the event goes to %v, so it cannot start the workflow %s: use OrStart of the workflow that receives the event", o.Actor, w))
+			return misuse.New(ErrBadMethod, fmt.Errorf("the event goes to %v, so it cannot start the workflow %s: use OrStart of the workflow that receives the event", o.Actor, w))
 		}
-		if o.Input, err = encode(app.cfg.Codec, in); err != nil {
-			return badPayload("encode", "argument", in, err)
+		if o.Input, err = valuecodec.Encode(app.cfg.Codec, in); err != nil {
+			return valuecodec.BadPayload("encode", "argument", in, err)
 		}
 		return nil
 	}}

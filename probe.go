@@ -4,29 +4,28 @@ import (
 	"context"
 	"reflect"
 
+	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/methods"
 	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 func init() {
 	probe.MethodName = func(m any) (string, error) {
-		f := reflect.ValueOf(m)
-		if f.Kind() != reflect.Func || f.IsNil() || f.Type().NumIn() == 0 {
-			return "", nilMethod.err
+		ref := methods.OfAny(m, workflowType)
+		if ref.Err != nil {
+			return "", ref.Err
 		}
-		ref := learnMethod(f.Pointer(), f.Type().In(0))
-		if ref.err != nil {
-			return "", ref.err
-		}
-		return ref.name, nil
+		return ref.Name, nil
 	}
 	probe.TypeName = func(m any) string {
 		recv := reflect.TypeOf(m).In(0)
 		if recv.Kind() == reflect.Interface {
 			return ""
 		}
-		return typeName(recv)
+		return scan.TypeName(recv)
 	}
 	probe.FailureOf, probe.AppName, probe.Origin = failureOf, appName, dataOrigin
 	probe.Worker = func(app any) *dispatch.Worker {
@@ -69,19 +68,6 @@ func probeOf(eng engine.Engine) probe.Probe {
 	return nil
 }
 
-// observe reports to the probe that a method begins, and returns a function that reports its
-// end.
-func (i *instance) observe(attempt *dispatch.Attempt) (ended func()) {
-	outer := i.running
-	i.running = attempt
-	i.t.app.probe.Begins(attempt, i.actor)
-	return func() {
-		i.reportTouched()
-		i.t.app.probe.Ended(attempt, i.actor)
-		i.running = outer
-	}
-}
-
 // probed reports to the probe that an attempt begins, and returns the code of the attempt.
 func (a *action) probed(code func(context.Context) (any, error)) func(context.Context) (any, error) {
 	a.app.probe.Acts(a.attempt, a.Name())
@@ -94,21 +80,8 @@ func (a *action) probed(code func(context.Context) (any, error)) func(context.Co
 	}
 }
 
-// reportTouched reports to the probe the decoded values that the running method has changed in
-// place. It must be called before they are dropped.
-func (i *instance) reportTouched() {
-	if i.running == nil {
-		return
-	}
-	for n := range i.t.fields {
-		if i.at(n).touched() {
-			i.t.app.probe.Touched(i.running, i.t.fields[n].Path)
-		}
-	}
-}
-
 // Made implements probe.Tail.
 func (t *tailCall) Made() (to engine.Actor, method string, argument func(any) error) {
 	app, _ := t.attempt.Worker().Owner().(*App)
-	return t.call.To, t.call.Method, func(v any) error { return decode(app.cfg.Codec, t.call.Payload, v) }
+	return t.call.To, t.call.Method, func(v any) error { return valuecodec.Decode(app.cfg.Codec, t.call.Payload, v) }
 }

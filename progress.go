@@ -8,8 +8,10 @@ import (
 	"reflect"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // SaveProgress records a checkpoint of a long action. If the action is retried, [SavedProgress] returns the last
@@ -68,10 +70,10 @@ func decodeProgress[T any](a *action, what string, saved []byte) (progress T, er
 		return progress, nil
 	}
 	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil {
-		err = losesField(a.app, saved, reflect.TypeFor[T]())
+		err = a.app.values.LosesField(saved, reflect.TypeFor[T]())
 	}
 	if err != nil {
-		misfit := misuse(ErrBadMethod, fmt.Errorf("%s does not decode as the type that the code expects: %w", what, faultOfDecoding(err)))
+		misfit := misuse.New(ErrBadMethod, fmt.Errorf("%s does not decode as the type that the code expects: %w", what, faultOfDecoding(err)))
 		return progress, &dispatch.ActionFault{Err: a.attempt.Fault(a.Name(), misfit)}
 	}
 	return progress, nil
@@ -82,9 +84,9 @@ func saveProgress(ctx context.Context, what string, progress any, commit bool) e
 	if err != nil {
 		return err
 	}
-	value, err := encode(a.app.cfg.Codec, progress)
+	value, err := valuecodec.Encode(a.app.cfg.Codec, progress)
 	if err != nil {
-		return badPayload("encode", "progress", progress, err)
+		return valuecodec.BadPayload("encode", "progress", progress, err)
 	}
 	turn := attemptOf(ctx).turn
 	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
@@ -98,7 +100,7 @@ func runningAction(ctx context.Context, what string) (*action, error) {
 	if a := actionOf(ctx); a != nil {
 		return a, nil
 	}
-	return nil, misuse(ErrNotInMethod, fmt.Errorf("%s needs the context of an action: call it inside Act", what))
+	return nil, misuse.New(ErrNotInMethod, fmt.Errorf("%s needs the context of an action: call it inside Act", what))
 }
 
 // watchProgress returns f with the ProgressTimeout of the action's policy.

@@ -3,9 +3,10 @@ package pawl
 import (
 	"context"
 	"reflect"
-	"sync"
 
+	"github.com/pawl-go/pawl/internal/codec/scan"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Ref is the address of an actor or a run: its type and id. Get one from [Actor] or [Workflow.Ref]. It is a plain value
@@ -25,13 +26,13 @@ type Ref[A any] struct {
 //
 // The name of the type is the result of its method ActorType() string, or else its name in Go.
 func Actor[A any](id string) Ref[A] {
-	return Ref[A]{Type: typeName(reflect.TypeFor[A]()), ID: id}
+	return Ref[A]{Type: scan.TypeName(reflect.TypeFor[A]()), ID: id}
 }
 
 // Self returns the address of the current actor, as in pawl.Self(ctx, a). Pass the method's receiver, which only
 // determines the type of the [Ref]. Self panics with [ErrNotInMethod] outside of methods.
 func Self[A any](ctx context.Context, _ A) Ref[A] {
-	self := inMethod(ctx, "Self").Self()
+	self := misuse.InMethod(ctx, "Self").Self()
 	return Ref[A]{Type: self.Type, ID: self.ID}
 }
 
@@ -52,30 +53,3 @@ type Type[A any] string
 
 // Actor returns a [Ref] to the actor of this type with the given id.
 func (k Type[A]) Actor(id string) Ref[A] { return Ref[A]{Type: string(k), ID: id} }
-
-// typeNames caches the results of typeName.
-var typeNames sync.Map // reflect.Type -> string
-
-// typeName returns the name of an actor type: the result of ActorType(), or its name in Go.
-func typeName(t reflect.Type) string {
-	if name, ok := typeNames.Load(t); ok {
-		return name.(string)
-	}
-	name := nameType(t)
-	typeNames.Store(t, name)
-	return name
-}
-
-func nameType(t reflect.Type) string {
-	base := t
-	if t.Kind() == reflect.Pointer {
-		base = t.Elem()
-	}
-	if base.Kind() != reflect.Interface {
-		// Call ActorType on a new value: the result must not depend on the receiver.
-		if named, ok := reflect.TypeAssert[interface{ ActorType() string }](reflect.New(base)); ok {
-			return named.ActorType()
-		}
-	}
-	return base.Name()
-}

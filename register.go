@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // TypeOption is an option of [Register] and [RegisterFunc].
@@ -126,7 +127,7 @@ func WithCodec(c Codec) TypeOption {
 			r.mistake("WithCodec: the codec is nil")
 			return
 		}
-		r.t.codec = c
+		r.t.state.Codec = c
 	})
 }
 
@@ -182,17 +183,17 @@ func ReadOnly[A, In, Out any](m func(A, context.Context, In) (Out, error)) TypeO
 func namedMethod[A, In, Out any](r *registration, option string, m func(A, context.Context, In) (Out, error)) (*dispatch.Method, bool) {
 	a := reflect.TypeFor[A]()
 	ref := methodOf(m)
-	if ref.err != nil {
-		r.errs = append(r.errs, at(r.where, fmt.Errorf("%s: %s: %w", r.t.goName(), option, ref.err.Err)))
+	if ref.Err != nil {
+		r.errs = append(r.errs, misuse.At(r.where, fmt.Errorf("%s: %s: %w", r.t.goName(), option, ref.Err.Err)))
 		return nil, false
 	}
 	if a != r.t.goType && (a.Kind() != reflect.Interface || !r.t.goType.Implements(a)) {
-		r.mistake("%s: %v.%s is a method of another type: name a method of the type that you register here", option, a, ref.name)
+		r.mistake("%s: %v.%s is a method of another type: name a method of the type that you register here", option, a, ref.Name)
 		return nil, false
 	}
-	named := r.t.rt.Methods[ref.name]
+	named := r.t.rt.Methods[ref.Name]
 	if named == nil {
-		r.mistake("%s: %s is not callable: see pawl.Register for the signature", option, ref.name)
+		r.mistake("%s: %s is not callable: see pawl.Register for the signature", option, ref.Name)
 	}
 	return named, named != nil
 }

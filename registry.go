@@ -10,6 +10,8 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/instance"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
@@ -43,7 +45,7 @@ func (r *registration) mistakeAt(place, format string, args ...any) {
 	if place == "" {
 		place = r.where
 	}
-	r.errs = append(r.errs, at(place, fmt.Errorf("%s: %w", r.t.goName(), fmt.Errorf(format, args...))))
+	r.errs = append(r.errs, misuse.At(place, fmt.Errorf("%s: %w", r.t.goName(), fmt.Errorf(format, args...))))
 }
 
 // warnOfIgnoredName logs a former name inside the value of a durable field that cannot work.
@@ -54,18 +56,22 @@ func (r *registration) warnOfIgnoredName(field, reason string) {
 // begin returns the registration of a type that has no name and no methods yet.
 func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *registration {
 	if g.closed {
-		panic(misuse(ErrNoApp, fmt.Errorf("register %v: the app has started. Register all workflows and actors before app.Start", p)))
+		panic(misuse.New(ErrNoApp, fmt.Errorf("register %v: the app has started. Register all workflows and actors before app.Start", p)))
 	}
 	if g.byName == nil {
 		g.byName, g.byType = map[string]*actorType{}, map[reflect.Type]*actorType{}
 	}
-	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor, codec: app.cfg.Codec}, where: callerPlace()}
-	r.t.rt.Language = fate.Go
-	if app.codec != nil {
-		r.t.rt.SameValue = app.codec.sameValue
+	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor}, where: misuse.CallerPlace()}
+	r.t.state = instance.Type{
+		Code: r.t, Codec: app.cfg.Codec,
+		PayloadLimit: app.cfg.Limits.Payload, Logger: app.cfg.Logger, Probe: app.probe, Worker: app.comp.Load,
 	}
-	r.t.rt.Deactivates = hasDeactivate(p)
-	r.t.where, r.t.rt.Methods, r.t.rt.New = r.where, map[string]*dispatch.Method{}, r.t.instance
+	r.t.rt.Language = fate.Go
+	if app.values.IsCustom() {
+		r.t.rt.SameValue = app.values.SameValue
+	}
+	r.t.rt.Deactivates = instance.HasDeactivate(p)
+	r.t.where, r.t.rt.Methods, r.t.rt.New = r.where, map[string]*dispatch.Method{}, r.t.state.New
 	return r
 }
 
@@ -76,8 +82,8 @@ func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts
 		g.errs = append(g.errs, r.errs...)
 		return
 	}
-	r.t.rt.Name = typeName(p)
-	r.t.rt.Identity = identity(p)
+	r.t.rt.Name = scan.TypeName(p)
+	r.t.rt.Identity = scan.Identity(p)
 	if other := g.byType[p]; other != nil {
 		r.mistake("already registered at %s: remove one of the two registrations", other.where)
 	} else {
@@ -85,7 +91,7 @@ func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts
 		g.claimName(r)
 	}
 	scan.Methods(p, r.addMethod, func(m reflect.Method, format string, args ...any) {
-		r.mistakeAt(funcPlace(m.Func.Pointer()), format, args...)
+		r.mistakeAt(misuse.FuncPlace(m.Func.Pointer()), format, args...)
 	})
 	if len(r.t.rt.Methods) == 0 && len(r.errs) == 0 {
 		r.mistake("the type has no callable method. Add an exported method of the form func(ctx context.Context, in In) (Out, error)")
@@ -99,10 +105,11 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 		o.typeOption(r)
 	}
 	r.checkPayloads(r.t.app.cfg.Codec)
+	r.t.state.Name, r.t.state.IsWorkflow = r.t.rt.Name, r.t.isWorkflow()
 	if !r.t.isWorkflow() {
-		_, isJSON := r.t.codec.(exactjson.Codec)
+		_, isJSON := r.t.state.Codec.(exactjson.Codec)
 		fields := scan.Fields{TypeOf: fieldTypeOf, IsJSON: isJSON, Index: r.addIndex, Mistake: r.mistake, Ignored: r.warnOfIgnoredName}
-		r.t.fields, r.t.keys = fields.Scan(r.t.goType.Elem(), r.t.goName())
+		r.t.state.Fields, r.t.state.Keys = fields.Scan(r.t.goType.Elem(), r.t.goName())
 	}
 	g.list = append(g.list, r.t)
 	g.errs = append(g.errs, r.errs...)
@@ -139,16 +146,8 @@ func (g *registry) types() ([]*dispatch.Type, error) {
 	return types, nil
 }
 
-// identity returns the name of a Go type with its package path.
-func identity(p reflect.Type) string {
-	if p.Kind() == reflect.Pointer {
-		p = p.Elem()
-	}
-	return p.PkgPath() + "." + p.Name()
-}
-
 func (r *registration) addMethod(m reflect.Method) {
-	f, place := m.Func.Type(), funcPlace(m.Func.Pointer())
+	f, place := m.Func.Type(), misuse.FuncPlace(m.Func.Pointer())
 	host := &method{name: m.Name, recv: f.In(0), in: f.In(2), out: f.Out(0)}
 	knowAnswerOf(host.in)
 	fallback := reflectThunk(m.Func, host.in)

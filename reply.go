@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
@@ -139,9 +140,9 @@ func (q *Question[T]) Reply(ctx context.Context, value any) error {
 	if err = cmp.Or(err, unasked); err != nil {
 		return err
 	}
-	encoded, err := encodeFor(exactjson.PlainJSON, o.app.cfg.Codec, value)
+	encoded, err := valuecodec.EncodeFor(exactjson.PlainJSON, o.app.cfg.Codec, value)
 	if err != nil {
-		return badPayload("encode", "reply", value, err)
+		return valuecodec.BadPayload("encode", "reply", value, err)
 	}
 	noteFormerEncoding(&o, encoded, value)
 	err = asked.Reply(encoded)

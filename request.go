@@ -6,8 +6,11 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/methods"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // request is a call that is about to be made.
@@ -29,15 +32,15 @@ func prepare[A, In, Out any](ctx context.Context, to Ref[A], m func(A, context.C
 	return r, err
 }
 
-func newRequest(ctx context.Context, to engine.Actor, ref *methodRef) (request, *callee, error) {
-	if ref.err != nil {
-		return request{}, nil, ref.err
+func newRequest(ctx context.Context, to engine.Actor, ref *methods.Ref) (request, *methods.Callee, error) {
+	if ref.Err != nil {
+		return request{}, nil, ref.Err
 	}
 	o, err := originOf(ctx)
 	if err != nil {
 		return request{}, nil, err
 	}
-	r := request{origin: o, hooks: o.app.hooks, call: dispatch.Call{To: to, Method: ref.name, Detached: o.detached}}
+	r := request{origin: o, hooks: o.app.hooks, call: dispatch.Call{To: to, Method: ref.Name, Detached: o.detached}}
 	if r.hooks != nil && Replaying(ctx) { // they have seen the request in an earlier attempt
 		r.hooks = nil
 	}
@@ -45,21 +48,21 @@ func newRequest(ctx context.Context, to engine.Actor, ref *methodRef) (request, 
 		if to.Type != "" && runOf(ctx) == nil { // a workflow may catch the bare error, and pass its text to a step
 			err = fmt.Errorf("%w: the id that you passed is an empty string. Pass the id of the actor or the run that you mean", err)
 		}
-		return r, nil, misuse(ErrBadMethod, err)
+		return r, nil, misuse.New(ErrBadMethod, err)
 	}
-	if err := engine.CheckNames(to, ref.name); err != nil {
+	if err := engine.CheckNames(to, ref.Name); err != nil {
 		return r, nil, err
 	}
-	h := o.app.callee(ref, to.Type, o.comp)
-	r.readOnly = h.readOnly
+	h := ref.Callee(to.Type, o.comp)
+	r.readOnly = h.ReadOnly
 	return r, h, nil
 }
 
 // encode sets the argument.
 func (r *request) encode(in any) error {
-	payload, err := encode(r.app.cfg.Codec, in)
+	payload, err := valuecodec.Encode(r.app.cfg.Codec, in)
 	if err != nil {
-		return r.about(badPayload("encode", "argument", in, err))
+		return r.about(valuecodec.BadPayload("encode", "argument", in, err))
 	}
 	r.call.Payload = payload
 	noteFormerEncoding(&r.origin, payload, in)
@@ -70,20 +73,20 @@ func (r *request) encode(in any) error {
 func (r *request) checkOptions() error {
 	switch c := &r.call; {
 	case c.NewRun && !c.Tracked:
-		return r.about(misuse(ErrBadMethod, errors.New("NewRun is an option of Workflow.Start only: remove it from this call")))
+		return r.about(misuse.New(ErrBadMethod, errors.New("NewRun is an option of Workflow.Start only: remove it from this call")))
 	case c.Once != "" && r.attempt == nil:
-		return r.about(misuse(ErrNotInMethod, errors.New("Once is only for calls that methods make. "+
+		return r.about(misuse.New(ErrNotInMethod, errors.New("Once is only for calls that methods make. "+
 			"Outside of a method, give the call an idempotency key with pawl.Key, so that a retry does not run it twice")))
 	case c.Undo != nil && (c.Once == "" && r.run() == nil || c.Detached || r.readOnly):
-		return r.about(misuse(ErrBadMethod, errors.New("this call cannot have an Undo, because it is not recorded, is detached, or goes to a read-only method. "+
+		return r.about(misuse.New(ErrBadMethod, errors.New("this call cannot have an Undo, because it is not recorded, is detached, or goes to a read-only method. "+
 			"Make the call in a workflow, or in a method with the option pawl.Once(name), which records it")))
 	case c.Once != "" && c.Detached:
-		return r.about(misuse(ErrBadMethod, errors.New("a detached call cannot have Once, because its method does not record it. "+
+		return r.about(misuse.New(ErrBadMethod, errors.New("a detached call cannot have Once, because its method does not record it. "+
 			`So that a retry does not repeat the call, write pawl.Key(pawl.StepID(ctx) + "/name")`)))
 	case c.Within > 0 && r.readOnly:
-		return r.about(misuse(ErrBadMethod, errors.New("a read-only method cannot have Within: give its context a deadline")))
+		return r.about(misuse.New(ErrBadMethod, errors.New("a read-only method cannot have Within: give its context a deadline")))
 	case c.Once != "" && c.Key != "":
-		return r.about(misuse(ErrBadMethod, errors.New("a call cannot have both Key and Once: use Once inside a method, and Key elsewhere")))
+		return r.about(misuse.New(ErrBadMethod, errors.New("a call cannot have both Key and Once: use Once inside a method, and Key elsewhere")))
 	default:
 		return r.about(cmp.Or(
 			engine.CheckName("key", c.Key, engine.KeyLimit),
@@ -145,7 +148,7 @@ func (r *request) inFlow() error {
 	if !r.readOnly {
 		return nil
 	}
-	return r.about(misuse(ErrNoMethod, errors.New("the method is read-only, so it is only useful to a caller that gets its result: use pawl.Call or pawl.Go")))
+	return r.about(misuse.New(ErrNoMethod, errors.New("the method is read-only, so it is only useful to a caller that gets its result: use pawl.Call or pawl.Go")))
 }
 
 // about adds the actor and the method of the request to an error, which may be nil. The code of a run that has left
@@ -190,9 +193,9 @@ func resultOf[Out any](app *App, o *engine.Outcome) (out Out, err error) {
 	if o.Failure != nil {
 		return out, errorOf(o.Failure)
 	}
-	if out, err = decodeAs[Out](app.cfg.Codec, o.Value); err != nil {
+	if out, err = valuecodec.DecodeAs[Out](app.cfg.Codec, o.Value); err != nil {
 		var none Out
-		return none, badPayload("decode", "result", out, err)
+		return none, valuecodec.BadPayload("decode", "result", out, err)
 	}
 	return out, nil
 }

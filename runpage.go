@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/view"
 )
@@ -95,7 +96,7 @@ func (r *ListedRun[In, Out]) setValues(c Codec, in *engine.Info) (size int) {
 
 // decodeOrZero is decodeAs without the parts that were decoded before an error.
 func decodeOrZero[T any](c Codec, what string, b []byte) (zero T, _ error) {
-	v, err := decodeAs[T](c, b)
+	v, err := valuecodec.DecodeAs[T](c, b)
 	if err != nil {
 		return zero, fmt.Errorf("decode %s: %w", what, err)
 	}

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // SetLabel sets a searchable label on the current run of a [Workflow], such as customer=ann. [Workflow.Runs] can then
@@ -23,7 +24,7 @@ import (
 func SetLabel(ctx context.Context, key, value string) error {
 	run := runOf(ctx)
 	if run == nil {
-		return misuse(ErrBadMethod, errors.New("only the code of a workflow can set a label, outside of its actions. "+
+		return misuse.New(ErrBadMethod, errors.New("only the code of a workflow can set a label, outside of its actions. "+
 			"To find actors, put an index on a durable field and use pawl.Find"))
 	}
 	return run.SetLabel(key, value)
@@ -105,7 +106,7 @@ func originOfView(ctx context.Context) (origin, error) {
 // originOfUnrecorded is originOf for a request that a replay could not repeat. The code of a workflow gets the advice as an error.
 func originOfUnrecorded(ctx context.Context, advice string) (origin, error) {
 	if runOf(ctx) != nil {
-		return origin{}, misuse(ErrBadMethod, errors.New(advice))
+		return origin{}, misuse.New(ErrBadMethod, errors.New(advice))
 	}
 	return originOf(ctx)
 }

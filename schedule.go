@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/cron"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // When is the time or schedule of a reminder: the result of [After], [At], [Every], [Months] or [Cron].
@@ -172,7 +173,7 @@ func Schedule[A, In, Out any](
 	}
 	ch := engine.ReminderChange{Reminder: engine.Reminder{Actor: r.call.To, Name: name, Method: r.call.Method, Payload: r.call.Payload}}
 	if err := w.schedule(&ch.Reminder); err != nil {
-		return r.about(misuse(ErrBadMethod, fmt.Errorf("set reminder %q: %w", name, err)))
+		return r.about(misuse.New(ErrBadMethod, fmt.Errorf("set reminder %q: %w", name, err)))
 	}
 	_, err = hooked(ctx, r, OpSend, func(r *request, ctx context.Context) (None, error) { return None{}, changeReminder(ctx, r.origin, ch) })
 	return err

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Schedules returns up to limit reminders of all actors of a type, or of any type for "". The next
@@ -110,7 +111,7 @@ func (a *Admin) workerForSchedules(ctx context.Context) (*dispatch.Worker, error
 // refuseSchedulesInRun returns an error in the code of a workflow, since each replay would repeat a call that has no record.
 func refuseSchedulesInRun(ctx context.Context) error {
 	if runOf(ctx) != nil {
-		return misuse(ErrBadMethod, dispatch.ErrScheduleInWorkflow)
+		return misuse.New(ErrBadMethod, dispatch.ErrScheduleInWorkflow)
 	}
 	return nil
 }

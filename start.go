@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // NewRun lets [Workflow.Start] reuse an id whose last run has ended, for example when a former customer subscribes
@@ -73,9 +74,9 @@ func askWhetherBegan(ctx context.Context, app *App, start *dispatch.Start) (bool
 // stays the same in a redo and after a tail call, so in a loop add the iteration to it. UniqueID panics outside of
 // workflows.
 func UniqueID(ctx context.Context) string {
-	attempt := inMethod(ctx, "UniqueID")
+	attempt := misuse.InMethod(ctx, "UniqueID")
 	if attempt.Run() == nil {
-		panic(misuse(ErrBadMethod, errors.New("UniqueID is for workflows: in a method, count the starts in the actor's state")))
+		panic(misuse.New(ErrBadMethod, errors.New("UniqueID is for workflows: in a method, count the starts in the actor's state")))
 	}
 	return attempt.Request().UniqueID()
 }

@@ -10,6 +10,8 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/instance"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // TailCall ends the current method and calls m next, atomically: after a crash either the current method runs again or
@@ -45,7 +47,7 @@ func TailSelf[A, In, Out any](
 ) (out Out, err error) {
 	attempt := dispatch.From(ctx)
 	if attempt == nil {
-		return out, misuse(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call"))
+		return out, misuse.New(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call"))
 	}
 	self := attempt.Self()
 	r, err := prepare(ctx, Ref[A]{Type: self.Type, ID: self.ID}, m)
@@ -75,13 +77,13 @@ func (t *tailCall) Is(target error) bool { return target == error(ErrTailCall) }
 // tail makes the tail call and returns its error value.
 func (r *request) tail(ctx context.Context, in any, opts []TailOption) error {
 	if r.attempt == nil {
-		return r.about(misuse(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call")))
+		return r.about(misuse.New(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call")))
 	}
 	if err := r.attempt.Check(); err != nil {
 		return err
 	}
 	if r.attempt.ReadOnly() {
-		return r.about(misuse(ErrReadOnly, errors.New("a read-only method cannot make a tail call")))
+		return r.about(misuse.New(ErrReadOnly, errors.New("a read-only method cannot make a tail call")))
 	}
 	if err := r.inFlow(); err != nil {
 		return err
@@ -99,27 +101,27 @@ func (r *request) tail(ctx context.Context, in any, opts []TailOption) error {
 	var pcs [1]uintptr
 	runtime.Callers(3, pcs[:]) // skips TailCall and this method
 	t.pc = pcs[0]
-	if i, ok := r.attempt.Instance().(*instance); ok {
-		i.noteTail(t)
+	if _, ok := r.attempt.Instance().(*instance.Instance); ok {
+		r.app.noteTail(t)
 	}
 	return t
 }
 
 // noteTail stores a tail call with its attempt.
-func (i *instance) noteTail(t *tailCall) {
-	i.t.tails.Lock()
-	defer i.t.tails.Unlock()
+func (a *App) noteTail(t *tailCall) {
+	a.tails.Lock()
+	defer a.tails.Unlock()
 	t.also, _ = t.attempt.Local().(*tailCall)
 	t.attempt.SetLocal(t)
 }
 
 // tailOf returns the last tail call of an attempt, or nil.
-func (i *instance) tailOf(attempt *dispatch.Attempt) *tailCall {
+func (a *App) tailOf(attempt *dispatch.Attempt) *tailCall {
 	if attempt.Local() == nil {
 		return nil
 	}
-	i.t.tails.Lock()
-	defer i.t.tails.Unlock()
+	a.tails.Lock()
+	defer a.tails.Unlock()
 	t, _ := attempt.Local().(*tailCall)
 	return t
 }
@@ -128,7 +130,7 @@ func (i *instance) tailOf(attempt *dispatch.Attempt) *tailCall {
 func (t *tailCall) end(err error) dispatch.Result {
 	switch {
 	case t.also != nil:
-		return t.misused(fmt.Sprintf("made twice, first at %s", pcPlace(t.also.pc)))
+		return t.misused(fmt.Sprintf("made twice, first at %s", misuse.PCPlace(t.also.pc)))
 	case err == error(t): //nolint:errorlint // exactly this value
 		return dispatch.Result{Tail: &t.call}
 	case err == nil:
@@ -141,7 +143,7 @@ func (t *tailCall) end(err error) dispatch.Result {
 
 func (t *tailCall) misused(how string) dispatch.Result {
 	f := engine.Fail(ErrTailMisuse, fmt.Sprintf("%s: the tail call to %v.%s was %s",
-		pcPlace(t.pc), t.call.To, t.call.Method, how))
+		misuse.PCPlace(t.pc), t.call.To, t.call.Method, how))
 	f.Invocation, f.Actor, f.Method = t.attempt.ID().String(), t.attempt.Self().String(), t.attempt.Method()
 	return dispatch.Result{Failure: f}
 }
@@ -154,7 +156,7 @@ func foreignTail(err error) *engine.Failure {
 		return nil
 	}
 	return engine.Fail(ErrTailMisuse, fmt.Sprintf("%s: the tail call to %v.%s was made by another attempt or invocation (%v)",
-		pcPlace(t.pc), t.call.To, t.call.Method, t.attempt.ID()))
+		misuse.PCPlace(t.pc), t.call.To, t.call.Method, t.attempt.ID()))
 }
 
 // findTail returns the tail call in err or the errors that it wraps, or nil.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
@@ -108,7 +109,7 @@ func Subscriptions[A any](ctx context.Context, of Ref[A]) ([]Subscription, error
 
 func checkTopic(name string) error {
 	if name == "" {
-		return misuse(ErrBadMethod, fmt.Errorf("the name of the topic is empty"))
+		return misuse.New(ErrBadMethod, fmt.Errorf("the name of the topic is empty"))
 	}
 	return engine.CheckName("topic", name, engine.NameLimit)
 }

@@ -7,13 +7,14 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/methods"
 )
 
 // UndoOption attaches an undo to an action, a call or a child. [Undo], [Finally] and the methods of an [UndoFunc]
 // return one.
 type UndoOption struct {
 	to      engine.Actor
-	method  *methodRef // nil for an undo function
+	method  *methods.Ref // nil for an undo function
 	in      any
 	finally bool
 	// input and result are the types that an undo function takes.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // UndoFunc names a function that undoes (compensates) a step, such as a refund for a charge. In and Out are the input
@@ -57,8 +58,8 @@ func RegisterUndo[In, Out any](app *App, name UndoFunc[In, Out], code func(ctx c
 		return Act(ctx, string(name), withOwnInput(try, undoneStep[In, Out]{in, result}, nil), opts...)
 	}
 	decodes := run.thunk()
-	var invoke thunk = func(i *instance, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
-		return decodes(i, attempt, unlessNone[In](payload))
+	var invoke thunk = func(t *actorType, actor any, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
+		return decodes(t, actor, attempt, unlessNone[In](payload))
 	}
 	host := &method{name: engine.UndoMethod, in: reflect.TypeFor[In](), out: reflect.TypeFor[None]()}
 	host.thunk.Store(&invoke)
@@ -88,12 +89,12 @@ type undoneStep[In, Out any] struct {
 func undoneResult[Out any](ctx context.Context, app *App) (*Out, error) {
 	r := dispatch.From(ctx).Request()
 	if r.Undo == nil {
-		return nil, misuse(ErrBadMethod, fmt.Errorf("the undo function %s runs only as the undo of a step", r.Actor.Type))
+		return nil, misuse.New(ErrBadMethod, fmt.Errorf("the undo function %s runs only as the undo of a step", r.Actor.Type))
 	}
 	if !r.Undo.HasResult {
 		return nil, nil
 	}
-	if err := checkUndoValue(dispatch.From(ctx), app, r.Undo.Result, reflect.TypeFor[Out]()); err != nil {
+	if err := app.values.CheckUndoValue(dispatch.From(ctx), r.Undo.Result, reflect.TypeFor[Out]()); err != nil {
 		return nil, err
 	}
 	out, err := resultOf[Out](app, &engine.Outcome{Value: unlessNone[Out](r.Undo.Result)})
@@ -116,7 +117,7 @@ func (u *UndoOption) fits(input, result reflect.Type) error {
 	if u == nil || u.method != nil || takes(u.input, input) && takes(u.result, result) {
 		return nil
 	}
-	return misuse(ErrBadMethod, fmt.Errorf("the undo function %s is declared for steps with the input %v and the result %v, but this step has %v and %v: "+
+	return misuse.New(ErrBadMethod, fmt.Errorf("the undo function %s is declared for steps with the input %v and the result %v, but this step has %v and %v: "+
 		"declare those types in its pawl.UndoFunc, or pawl.None for a value that the function does not need", u.to.Type, u.input, u.result, input, result))
 }
 

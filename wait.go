@@ -9,6 +9,8 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
+	"github.com/pawl-go/pawl/internal/worker/recorded"
 )
 
 // Sleep pauses a workflow for d, which may be months. Unlike time.Sleep it survives restarts: the time counts from when
@@ -65,7 +67,7 @@ type Awaitable interface {
 
 func (q *Question[T]) question() (*dispatch.Question, error) {
 	if q == nil || q.q == nil && q.err == nil {
-		return nil, misuse(ErrBadMethod, errors.New("this pawl.Question is nil or a zero value: use the result of Ask, Timer or Delegate"))
+		return nil, misuse.New(ErrBadMethod, errors.New("this pawl.Question is nil or a zero value: use the result of Ask, Timer or Delegate"))
 	}
 	return q.q, q.err
 }
@@ -93,7 +95,7 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 			r.Name = answers[i].Name
 			r.Value, r.Err = qs[i].decodeBatch(dispatch.From(ctx).Run(), qs[i], answers[i].Value)
 		} else if r.setAnswer(qs[i].app, answers[i].Name, &answers[i].Outcome); r.Err == nil {
-			noteDecoded[T](dispatch.From(ctx).Run(), qs[i].app, qs[i].q, answers[i].Value)
+			recorded.NoteDecoded[T](dispatch.From(ctx).Run(), qs[i].app.values, qs[i].q, answers[i].Value)
 		} else if answers[i].Failure == nil {
 			qs[i].q.Reject(engine.FailureOf(r.Err).Message)
 		}
@@ -149,7 +151,7 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 	j := &dispatch.Join{All: what != "Any", Parts: make([]*dispatch.Question, len(qs))}
 	for i := 0; i < len(qs) && err == nil; i++ {
 		if qs[i] == nil {
-			return nil, 0, misuse(ErrBadMethod, errors.New(what+" received a nil argument: pass the results of Ask, Timer or Delegate"))
+			return nil, 0, misuse.New(ErrBadMethod, errors.New(what+" received a nil argument: pass the results of Ask, Timer or Delegate"))
 		}
 		j.Parts[i], err = qs[i].question()
 	}
@@ -172,7 +174,7 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 func refuseDeadline(ctx context.Context, attempt *dispatch.Attempt) error {
 	own, _ := attempt.Deadline()
 	if deadline, has := ctx.Deadline(); has && !deadline.Equal(own) {
-		return misuse(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, because each replay would restart the timeout: "+
+		return misuse.New(ErrBadMethod, errors.New("a workflow cannot wait with the deadline of a context, because each replay would restart the timeout: "+
 			"to limit the wait, use Within, or Any with a Timer"))
 	}
 	return nil

@@ -10,6 +10,8 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
+	"github.com/pawl-go/pawl/internal/worker/recorded"
 )
 
 // Workflow names a durable function with the input In and the result Out. The function survives crashes and
@@ -64,7 +66,7 @@ func (w Workflow[In, Out]) Ref(id string) Ref[Workflow[In, Out]] {
 //
 //	err := pawl.Schedule(ctx, Report.Ref("sales"), "nightly", Report.Run, "EUR", pawl.Cron("@daily", ""))
 func (w Workflow[In, Out]) Run(Workflow[In, Out], context.Context, In) (out Out, err error) { //nolint:revive // the form of a method expression
-	return out, misuse(ErrBadMethod, fmt.Errorf("the workflow %s is not called directly: use its Start", w))
+	return out, misuse.New(ErrBadMethod, fmt.Errorf("the workflow %s is not called directly: use its Start", w))
 }
 
 // isWorkflow marks the types whose methods all stand for engine.WorkflowMethod.
@@ -149,7 +151,7 @@ type attachment struct {
 // wait returns the outcome. A run records it.
 func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 	if a.undecided {
-		return nil, misuse(ErrBadMethod, errors.New("a method or a workflow cannot wait for a start with NewRun: use Delegate, with a unique id for the child"))
+		return nil, misuse.New(ErrBadMethod, errors.New("a method or a workflow cannot wait for a start with NewRun: use Delegate, with a unique id for the child"))
 	}
 	if a.isHeld {
 		if err := a.attempt.SendHeldStart(a.id); err != nil {
@@ -199,7 +201,7 @@ type stateless struct{}
 func (g *registry) addWorkflow(app *App, name string, of reflect.Type, host *method, lacksCode bool, opts []TypeOption) {
 	r := g.begin(app, of, func(string) any { return &stateless{} })
 	r.t.rt.Name, r.t.rt.Identity, r.t.rt.Stateless = name, "workflow", true
-	r.t.rt.Codec = app.codec.forReplay()
+	r.t.rt.Codec = app.values.ForReplay()
 	r.t.rt.Methods[host.name] = &dispatch.Method{Name: host.name, Code: host}
 	r.payloads = []payloadType{{"", "argument", host.in}, {"", "result", host.out}}
 	if lacksCode {
@@ -217,8 +219,8 @@ func runApart[In, Out any](ctx context.Context, app *App, f func(context.Context
 	attempt := dispatch.From(ctx)
 	err = errExited
 	attempt.Run().Main(func() {
-		parkIfInputLossy[In](attempt, app)
-		noteDecoded[In](attempt.Run(), app, nil, attempt.Request().Payload)
+		recorded.ParkIfInputLossy[In](attempt, app.values)
+		recorded.NoteDecoded[In](attempt.Run(), app.values, nil, attempt.Request().Payload)
 		out, err = f(ctx, in)
 	})
 	if attempt.Resting() {

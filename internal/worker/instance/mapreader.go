@@ -1,4 +1,4 @@
-package pawl
+package instance
 
 import (
 	"context"
@@ -17,7 +17,7 @@ const pageSize, firstPageSize = 128, 16
 // with the pending changes on top. It gets the pending changes anew at each step, so that an
 // iteration sees changes of later entries.
 type entries struct {
-	inst    *instance
+	inst    *Instance
 	attempt *dispatch.Attempt
 	names   []string // current name and former ones
 	overlay func() *overlay.Map

@@ -1,23 +1,24 @@
-package pawl
+package instance
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"reflect"
 	"sync"
 
 	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/codec/scan"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 type write = engine.Write
 
-// instance is an actor in memory. Only the goroutine that has the actor's turn uses it.
+// Instance is an actor in memory. Only the goroutine that has the actor's turn uses it.
 // There may be a million: it is kept small, in 48 bytes.
-type instance struct {
-	t         *actorType
+type Instance struct {
+	t         *Type
 	id        string
 	actor     any
 	*progress // nil while no method runs, to save memory
@@ -25,9 +26,9 @@ type instance struct {
 
 // progress is the changes and decoded values of running methods.
 type progress struct {
-	dirty            []durable // changed since the last Recorded or Discard
-	recs             [][]byte  // encoded values of dirty, from the last Writes
-	decoded          []durable // durable fields whose decoded values the application may have references to
+	dirty            []Field  // changed since the last Recorded or Discard
+	recs             [][]byte // encoded values of dirty, from the last Writes
+	decoded          []Field  // durable fields whose decoded values the application may have references to
 	loose            *looseState
 	err              error  // why a write could not be encoded, which fails the method
 	depth            int32  // nesting of Invoke
@@ -40,28 +41,28 @@ type progress struct {
 var progresses = sync.Pool{New: func() any { return &progress{} }}
 
 // begin sets progress if it is nil.
-func (i *instance) begin() {
+func (i *Instance) begin() {
 	if i.progress == nil {
 		i.progress = progresses.Get().(*progress)
 	}
 }
 
 var (
-	_ dispatch.Instance     = (*instance)(nil)
-	_ dispatch.WriteTracker = (*instance)(nil)
+	_ dispatch.Instance     = (*Instance)(nil)
+	_ dispatch.WriteTracker = (*Instance)(nil)
 )
 
 // Load creates the actor and sets its durable fields to the recorded state. It decodes all values, so
 // that Get cannot fail.
-func (i *instance) Load(fields []engine.Field) (err error) {
+func (i *Instance) Load(fields []engine.Field) (err error) {
 	i.begin()
 	if i.actor, err = i.make(); err != nil {
 		return err
 	}
-	bound := make([]durable, len(i.t.fields))
+	bound := make([]Field, len(i.t.Fields))
 	for n := range bound {
 		bound[n] = i.at(n)
-		if err := bound[n].bind(i, &i.t.fields[n]); err != nil {
+		if err := bound[n].bind(i, &i.t.Fields[n]); err != nil {
 			return err
 		}
 	}
@@ -69,18 +70,18 @@ func (i *instance) Load(fields []engine.Field) (err error) {
 }
 
 // at returns the n-th durable field of the actor.
-func (i *instance) at(n int) durable {
-	return fieldIn(&i.t.fields[n], reflect.ValueOf(i.actor).UnsafePointer())
+func (i *Instance) at(n int) Field {
+	return i.t.Code.FieldIn(i.actor, &i.t.Fields[n])
 }
 
 // make calls the application's constructor.
-func (i *instance) make() (actor any, err error) {
+func (i *Instance) make() (actor any, err error) {
 	defer func() {
 		if v := recover(); v != nil {
 			err = fmt.Errorf("make actor %v: panic: %v", i.t.actor(i.id), v)
 		}
 	}()
-	actor = i.t.newActor(i.id)
+	actor = i.t.Code.NewActor(i.id)
 	if reflect.ValueOf(actor).IsNil() {
 		return nil, fmt.Errorf("make actor %v: newActor returned nil", i.t.actor(i.id))
 	}
@@ -88,23 +89,23 @@ func (i *instance) make() (actor any, err error) {
 }
 
 // usedActor returns the error for a constructor that returns the same actor twice.
-func (i *instance) usedActor() error {
+func (i *Instance) usedActor() error {
 	return fmt.Errorf("make actor %v: newActor returned an actor that it had returned before", i.t.actor(i.id))
 }
 
 // spread loads the recorded values into their durable fields. If a value was recorded under several
 // names of a field, the newest name wins.
-func (i *instance) spread(fields []engine.Field, bound []durable) error {
+func (i *Instance) spread(fields []engine.Field, bound []Field) error {
 	best := make([]int, len(bound)) // 1 + index into durable fields
 	for n, c := range fields {
-		owner, ok := i.t.keys[c.Field]
+		owner, ok := i.t.Keys[c.Field]
 		if !ok || c.InMap {
 			i.t.orphan(c.Field, i.id)
 			continue
 		}
 		if b := best[owner.Field]; b != 0 {
 			loser := n
-			if i.t.keys[fields[b-1].Field].Rank > owner.Rank {
+			if i.t.Keys[fields[b-1].Field].Rank > owner.Rank {
 				best[owner.Field], loser = n+1, b-1
 			}
 			i.t.conflict(fields[best[owner.Field]-1].Field, fields[loser].Field, i.id)
@@ -129,18 +130,14 @@ func (i *instance) spread(fields []engine.Field, bound []durable) error {
 }
 
 // Activate calls the actor's method Activate, if it has one.
-func (i *instance) Activate(attempt *dispatch.Attempt) error {
+func (i *Instance) Activate(attempt *dispatch.Attempt) error {
 	hook, ok := i.actor.(interface{ Activate(context.Context) error })
 	if !ok {
 		return nil
 	}
 	i.failedToActivate = true // also after a panic
-	err := hook.Activate(attempt)
-	if t := i.tailOf(attempt); t != nil {
-		return &dispatch.FailureError{Failure: t.misused("made by Activate, which has no step to end").Failure}
-	}
-	if err != nil {
-		return &dispatch.ResultError{Result: i.t.result(attempt, err)}
+	if err := i.t.Code.Activated(attempt, hook.Activate(attempt)); err != nil {
+		return err
 	}
 	i.failedToActivate = false
 	return nil
@@ -152,13 +149,13 @@ type (
 	deactivatorWithContext interface{ Deactivate(context.Context) }
 )
 
-// hasDeactivate reports whether the type of an actor has that hook.
-func hasDeactivate(t reflect.Type) bool {
+// HasDeactivate reports whether the type of an actor has the hook Deactivate.
+func HasDeactivate(t reflect.Type) bool {
 	return t.Implements(reflect.TypeFor[deactivator]()) || t.Implements(reflect.TypeFor[deactivatorWithContext]())
 }
 
 // Deactivate calls the actor's method Deactivate, if it has one and its Activate has succeeded.
-func (i *instance) Deactivate() {
+func (i *Instance) Deactivate() {
 	if i.progress != nil && i.failedToActivate {
 		return
 	}
@@ -172,7 +169,7 @@ func (i *instance) Deactivate() {
 
 // Invoke runs a method. If a nested call comes back to the actor, the inner method decodes
 // values of its own, so that it does not change those of the outer method.
-func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) (res dispatch.Result) {
+func (i *Instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) (res dispatch.Result) {
 	i.begin()
 	if i.depth++; i.depth > 1 {
 		i.reportTouched()
@@ -180,19 +177,18 @@ func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload
 	}
 	ended := false
 	defer i.leave(&res, &ended)
-	host := m.Code.(*method) // made by addMethod
-	if i.t.app.probe != nil && !attempt.Rehearsed() {
+	if i.t.Probe != nil && !attempt.Rehearsed() {
 		defer i.observe(attempt)()
 	}
 	attempt.StartTimeout()
-	res = (*host.thunk.Load())(i, attempt, args.AsValue(payload))
+	res = i.t.Code.Run(i.actor, attempt, m, args.AsValue(payload))
 	ended = true
 	return res
 }
 
 // leave ends Invoke. It turns a panic of a durable field into a failure, and passes on other panics. The
 // dispatcher handles the end of the goroutine (runtime.Goexit).
-func (i *instance) leave(res *dispatch.Result, ended *bool) {
+func (i *Instance) leave(res *dispatch.Result, ended *bool) {
 	if i.depth--; i.depth > 0 {
 		i.forget()
 	}
@@ -203,7 +199,7 @@ func (i *instance) leave(res *dispatch.Result, ended *bool) {
 	if v == nil {
 		return
 	}
-	r, ok := recovered(v)
+	r, ok := i.t.Code.Recovered(v)
 	if !ok {
 		panic(v)
 	}
@@ -211,7 +207,7 @@ func (i *instance) leave(res *dispatch.Result, ended *bool) {
 }
 
 // Writes encodes the changes.
-func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
+func (i *Instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	if i.progress == nil || i.err != nil {
 		return dst, i.failed()
 	}
@@ -228,12 +224,12 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 }
 
 // HasWrites reports whether there are changes that are not recorded.
-func (i *instance) HasWrites() bool {
+func (i *Instance) HasWrites() bool {
 	return i.progress != nil && (len(i.dirty) > 0 || i.loose != nil || i.err != nil)
 }
 
 // failed returns why a write could not be encoded, or nil.
-func (i *instance) failed() error {
+func (i *Instance) failed() error {
 	if i.progress == nil {
 		return nil
 	}
@@ -241,7 +237,7 @@ func (i *instance) failed() error {
 }
 
 // Recorded marks the changes of the last Writes as recorded.
-func (i *instance) Recorded() {
+func (i *Instance) Recorded() {
 	if i.progress == nil {
 		return
 	}
@@ -258,7 +254,7 @@ func (i *instance) Recorded() {
 }
 
 // Discard undoes the changes.
-func (i *instance) Discard() {
+func (i *Instance) Discard() {
 	if i.progress == nil {
 		return
 	}
@@ -272,7 +268,7 @@ func (i *instance) Discard() {
 }
 
 // Settle drops decoded values to which the application may still have references.
-func (i *instance) Settle() {
+func (i *Instance) Settle() {
 	if i.progress == nil {
 		return
 	}
@@ -283,7 +279,7 @@ func (i *instance) Settle() {
 	}
 }
 
-func (i *instance) forget() {
+func (i *Instance) forget() {
 	for _, d := range i.decoded {
 		d.forget()
 	}
@@ -292,45 +288,42 @@ func (i *instance) forget() {
 }
 
 // refuse stores the error of a write that cannot be recorded, which fails the method.
-func (i *instance) refuse(err error) {
+func (i *Instance) refuse(err error) {
 	if i.err == nil {
 		i.err = err
 	}
 }
 
-// enter returns the attempt to which ctx belongs. It panics with the caller's file and line
-// unless that is a running method of this actor.
-func (i *instance) enter(ctx context.Context, what fmt.Stringer) *dispatch.Attempt {
-	attempt := dispatch.From(ctx)
-	if attempt == nil {
-		panic(misuse(ErrNotInMethod, fmt.Errorf("use %v: %w", what, errNeedsMethod)))
-	}
-	if own, ok := attempt.Instance().(*instance); !ok || own != i {
-		panic(misuse(ErrNotInMethod, fmt.Errorf("use %v of %v: the context is that of %v. "+
-			"An actor can use only its own durable fields, so use pawl.Call to reach the other actor",
-			what, i.t.actor(i.id), attempt.Self())))
-	}
-	if err := attempt.Check(); err != nil {
-		panic(misuse(ErrEnded, fmt.Errorf("use %v: %w", what, err)))
-	}
-	return attempt
-}
-
-// change is enter for writes.
-func (i *instance) change(ctx context.Context, what fmt.Stringer) {
-	if attempt := i.enter(ctx, what); attempt.ReadOnly() {
-		panic(readOnly(attempt, what))
-	}
-	if a := actionOf(ctx); a != nil {
-		panic(a.refuseChange(what))
+// observe reports to the probe that a method begins, and returns a function that reports its
+// end.
+func (i *Instance) observe(attempt *dispatch.Attempt) (ended func()) {
+	outer := i.running
+	i.running = attempt
+	i.t.Probe.Begins(attempt, i.actor)
+	return func() {
+		i.reportTouched()
+		i.t.Probe.Ended(attempt, i.actor)
+		i.running = outer
 	}
 }
 
-func readOnly(attempt *dispatch.Attempt, what fmt.Stringer) *Error {
-	e := misuse(ErrReadOnly, fmt.Errorf("a read-only method cannot change %v: remove the write, or remove pawl.ReadOnly from the registration", what))
-	e.Actor, e.Method = attempt.Self().String(), attempt.Method()
-	return e
+// reportTouched reports to the probe the decoded values that the running method has changed in
+// place. It must be called before they are dropped.
+func (i *Instance) reportTouched() {
+	if i.running == nil {
+		return
+	}
+	for n := range i.t.Fields {
+		if i.at(n).touched() {
+			i.t.Probe.Touched(i.running, i.t.Fields[n].Path)
+		}
+	}
 }
 
-var errCopied = errors.New("this durable field is a copy, or its actor was not created by Pawl. " +
-	"Call the actor with pawl.Call, and do not copy a pawl.Value, Map or Log. To call a method directly in a test, use pawltest.Context")
+// badState returns the error for recorded state that cannot be decoded.
+func (i *Instance) badState(s *scan.Field, size int, err error) *pawltype.Error {
+	return &pawltype.Error{
+		Code: pawltype.ErrBadState, Actor: i.t.actor(i.id).String(),
+		Err: fmt.Errorf("decode %d bytes of %v: %w", size, s, err),
+	}
+}

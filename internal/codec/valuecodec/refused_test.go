@@ -1,4 +1,4 @@
-package pawl
+package valuecodec
 
 import (
 	"strings"
@@ -16,11 +16,11 @@ func TestADecodersErrorHasNoValues(t *testing.T) {
 	}
 	for text, want := range map[string]string{
 		`{"Lines":{"secret@example.org":[{"cents":true}]}}`: "unmarshal bool into Go struct field line.Lines.Cents of type int",
-		`{"Lines":{"secret":7}}`:                            "unmarshal number into Go struct field cart.Lines of type []pawl.line",
+		`{"Lines":{"secret":7}}`:                            "unmarshal number into Go struct field cart.Lines of type []valuecodec.line",
 		`{"Counts":{"a secret":1}}`:                         "unmarshal number into Go struct field cart.Counts of type int",
 		`{"Quoted":"secret"}`:                               "unmarshal number into Go struct field cart.Quoted of type int",
 	} {
-		if got := withoutValues(exactjson.Codec{}.Unmarshal([]byte(text), new(cart))); !strings.HasSuffix(got, want) {
+		if got := WithoutValues(exactjson.Codec{}.Unmarshal([]byte(text), new(cart))); !strings.HasSuffix(got, want) {
 			t.Errorf("%s: %s, want %s", text, got, want)
 		}
 	}

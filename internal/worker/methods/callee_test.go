@@ -1,4 +1,4 @@
-package pawl
+package methods
 
 import (
 	"testing"
@@ -6,8 +6,8 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// A method stays known as read-only while no field hosts its type, until a field reports otherwise.
-func TestFieldsThatAreAwayAreRemembered(t *testing.T) {
+// A method stays known as read-only while no worker hosts its type, until a worker reports otherwise.
+func TestWorkersThatAreAwayAreRemembered(t *testing.T) {
 	host := func(out bool) *engine.Type {
 		return &engine.Type{Name: "Stock", Methods: []engine.Method{{Name: "Out", ReadOnly: out}, {Name: "Take"}}}
 	}

@@ -1,10 +1,13 @@
-package pawl
+package methods
 
 import (
 	"context"
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
+
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 type (
@@ -19,6 +22,12 @@ type (
 		Put(context.Context, T) (T, error)
 	}
 )
+
+func methodOf[A, In, Out any](m func(A, context.Context, In) (Out, error)) *Ref {
+	return Of(m, workflow)
+}
+
+var workflow = reflect.TypeFor[interface{ isWorkflow() }]()
 
 func double(n int) int { return 2 * n }
 
@@ -37,18 +46,18 @@ func Exported(_ *named, _ context.Context, n int) (int, error) { return n, nil }
 
 func inGeneric[T any]() error { return methodOfErr((*box[T]).Put) }
 
-func byTypeParam[A putter[int]]() *methodRef { return methodOf(A.Put) }
+func byTypeParam[A putter[int]]() *Ref { return methodOf(A.Put) }
 
 func methodOfErr[A, In, Out any](m func(A, context.Context, In) (Out, error)) error {
-	if ref := methodOf(m); ref.err != nil {
-		return ref.err
+	if ref := methodOf(m); ref.Err != nil {
+		return ref.Err
 	}
 	return nil
 }
 
 func TestMethodNames(t *testing.T) {
 	type local struct{ base }
-	for want, ref := range map[string]*methodRef{
+	for want, ref := range map[string]*Ref{
 		"Promoted":   methodOf((*named).Promoted),
 		"Promoted ":  methodOf(byEmb.Promoted),
 		"Promoted  ": methodOf((*local).Promoted),
@@ -62,8 +71,8 @@ func TestMethodNames(t *testing.T) {
 		"Put  ":      methodOf((*box[*named]).Put),
 		"Put   ":     methodOf(putter[int].Put),
 	} {
-		if ref.err != nil || ref.name != strings.TrimSpace(want) {
-			t.Errorf("%s: name %q, %v", want, ref.name, ref.err)
+		if ref.Err != nil || ref.Name != strings.TrimSpace(want) {
+			t.Errorf("%s: name %q, %v", want, ref.Name, ref.Err)
 		}
 	}
 	if again := methodOf((*named).Leaf); again != methodOf((*named).Leaf) {
@@ -80,18 +89,18 @@ func TestBadMethods(t *testing.T) {
 		"In generic":     inGeneric[int](),
 		"nil":            methodOfErr[*named, int, int](nil),
 	} {
-		if !errors.Is(err, ErrBadMethod) {
+		if !errors.Is(err, pawltype.ErrBadMethod) {
 			t.Errorf("%s: %v", name, err)
 			continue
 		}
-		if name != "nil" && (!strings.Contains(err.Error(), "method_test.go:") || !strings.Contains(err.Error(), "interface")) {
+		if name != "nil" && (!strings.Contains(err.Error(), "methods_test.go:") || !strings.Contains(err.Error(), "interface")) {
 			t.Errorf("%s: %v does not name the place and the way out", name, err)
 		}
 	}
 	// Depending on the compiler a type parameter's method has a name or not; it
 	// is never taken for another.
-	if ref := byTypeParam[*box[int]](); ref.err == nil && ref.name != "Put" {
-		t.Errorf("by type parameter: name %q", ref.name)
+	if ref := byTypeParam[*box[int]](); ref.Err == nil && ref.Name != "Put" {
+		t.Errorf("by type parameter: name %q", ref.Name)
 	}
 }
 
@@ -118,29 +127,6 @@ func TestMethodName(t *testing.T) {
 		}
 	}
 }
-
-func TestTypeNames(t *testing.T) {
-	if r := Actor[*named]("x"); r.Type != "named" || r.String() != "named/x" || r.IsZero() {
-		t.Errorf("Actor: %#v", r)
-	}
-	if r := Actor[named]("x"); r.Type != "named" {
-		t.Errorf("of a value type: %#v", r)
-	}
-	if r := Actor[*renamed]("x"); r.Type != "new name" {
-		t.Errorf("ActorType: %#v", r)
-	}
-	if r := Actor[*box[int]]("x"); r.Type != "box[int]" {
-		t.Errorf("generic: %#v", r)
-	}
-	const rooms Type[namer] = "Room"
-	if r := rooms.Actor("x"); r != (Ref[namer]{Type: "Room", ID: "x"}) {
-		t.Errorf("Type: %#v", r)
-	}
-}
-
-type renamed struct{}
-
-func (*renamed) ActorType() string { return "new name" }
 
 func BenchmarkMethodOf(b *testing.B) {
 	for b.Loop() {

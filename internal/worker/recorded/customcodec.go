@@ -1,13 +1,15 @@
-package pawl
+package recorded
 
 import (
 	"bytes"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"reflect"
 	"sync"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -19,7 +21,7 @@ const weakCodec = "the codec weakens the replay of workflows: "
 
 // customCodec shows the values of an application's codec as JSON. It is safe for concurrent use.
 type customCodec struct {
-	Codec
+	valuecodec.Codec
 	warn   func(message string, args ...any)
 	warned sync.Map
 	// decoder returns the way to decode without a type, or nil if the codec has none.
@@ -27,11 +29,11 @@ type customCodec struct {
 }
 
 // newCustomCodec returns nil for the default codec.
-func newCustomCodec(cfg *Config) *customCodec {
-	if _, standard := cfg.Codec.(exactjson.Codec); standard {
+func newCustomCodec(codec valuecodec.Codec, log *slog.Logger) *customCodec {
+	if _, standard := codec.(exactjson.Codec); standard {
 		return nil
 	}
-	c := &customCodec{Codec: cfg.Codec, warn: cfg.Logger.Warn}
+	c := &customCodec{Codec: codec, warn: log.Warn}
 	c.decoder = sync.OnceValue(c.findDecoder)
 	return c
 }
@@ -131,16 +133,17 @@ func (c *customCodec) warnOnce(about any, why string, args ...any) {
 	}
 }
 
-// warnAtStart is called for an app with workflows. The codec may be nil.
-func (c *customCodec) warnAtStart() {
-	if c != nil && c.decoder() == nil {
+// WarnAtStart warns if the codec cannot decode a value without its type. Call it for an app with workflows.
+func (r *Reader) WarnAtStart() {
+	if c := r.custom; c != nil && c.decoder() == nil {
 		c.warnOnce(nil, "it cannot decode a value into a json.RawMessage or an any without a loss. So a renamed field reads as zero, "+
 			"and a run is parked unless each input has the same bytes in each replay")
 	}
 }
 
-// forReplay returns nil if the codec, which may be nil, leaves inputs to be compared by their bytes.
-func (c *customCodec) forReplay() *dispatch.Codec {
+// ForReplay returns the codec for a replay, or nil if it leaves inputs to be compared by their bytes.
+func (r *Reader) ForReplay() *dispatch.Codec {
+	c := r.custom
 	if c == nil || c.decoder() == nil {
 		return nil
 	}
@@ -162,8 +165,9 @@ func (c *customCodec) forReplay() *dispatch.Codec {
 	}
 }
 
-// sameValue reports whether two encodings have the same value. The codec may be nil.
-func (c *customCodec) sameValue(x, y []byte) bool {
+// SameValue reports whether two encodings have the same value.
+func (r *Reader) SameValue(x, y []byte) bool {
+	c := r.custom
 	if bytes.Equal(x, y) || c == nil {
 		return bytes.Equal(x, y)
 	}

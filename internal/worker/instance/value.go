@@ -1,0 +1,208 @@
+package instance
+
+import (
+	"bytes"
+	"context"
+	"fmt"
+
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/pawltype"
+)
+
+// Value is the content of a pawl.Value.
+type Value[T any] struct {
+	field
+	v T
+}
+
+// Get implements the method of pawl.Value.
+func (c *Value[T]) Get(ctx context.Context) T {
+	c.enter(ctx)
+	return c.current()
+}
+
+// Lookup implements the method of pawl.Value.
+func (c *Value[T]) Lookup(ctx context.Context) (v T, ok bool) {
+	c.enter(ctx)
+	v = c.current()
+	return v, c.is(present)
+}
+
+// Set implements the method of pawl.Value.
+func (c *Value[T]) Set(ctx context.Context, v T) {
+	c.change(ctx)
+	c.put(v)
+}
+
+// Update implements the method of pawl.Value.
+func (c *Value[T]) Update(ctx context.Context, f func(T) T) T {
+	c.change(ctx)
+	c.put(f(c.current()))
+	return c.v
+}
+
+// Edit implements the method of pawl.Value.
+func (c *Value[T]) Edit(ctx context.Context, f func(*T)) {
+	c.change(ctx)
+	c.put(c.current()) // before f, so that the change is undone if f panics
+	f(&c.v)
+}
+
+// Delete implements the method of pawl.Value.
+func (c *Value[T]) Delete(ctx context.Context) {
+	c.change(ctx)
+	c.drop()
+}
+
+func (c *Value[T]) drop() {
+	var zero T
+	c.put(zero)
+	c.flags &^= present
+}
+
+// put sets the current value.
+func (c *Value[T]) put(v T) {
+	c.v = v
+	if !c.is(dirty) {
+		c.inst.dirty = append(c.inst.dirty, c)
+	}
+	c.flags |= decoded | present | dirty
+}
+
+// current returns the current value, and decodes the recorded one if necessary.
+func (c *Value[T]) current() T {
+	if !c.is(decoded) {
+		if err := c.decode(); err != nil {
+			panic(err) // it has been decoded before, when the actor was loaded
+		}
+	}
+	return c.v
+}
+
+func (c *Value[T]) decode() error {
+	var v T
+	if c.is(hasRec) {
+		if err := valuecodec.Decode(c.inst.t.Codec, c.rec(), &v); err != nil {
+			return c.inst.badState(c.spec, len(c.rec()), err)
+		}
+		c.flags |= present
+	}
+	c.v = v
+	c.flags |= decoded
+	if c.spec.Refs {
+		c.inst.decoded = append(c.inst.decoded, c)
+	}
+	return nil
+}
+
+// load sets the recorded value, which was found under key.
+func (c *Value[T]) load(rec []byte, key string) error {
+	rec = withPresentNames[T](c.spec, rec)
+	c.setRec(rec)
+	c.flags |= hasRec | present
+	if key != c.spec.Name {
+		c.flags |= fromOld
+	}
+	if err := c.decode(); err != nil {
+		return err
+	}
+	noteUnknownFields(c.inst, c.spec, rec, &c.v)
+	return nil
+}
+
+// bytes returns the encoded current value.
+func (c *Value[T]) bytes() ([]byte, error) {
+	if !c.is(dirty) {
+		return c.rec(), nil
+	}
+	b, err := valuecodec.Encode(c.inst.t.Codec, c.v)
+	if err != nil {
+		return nil, &pawltype.Error{Code: pawltype.ErrBadPayload, Err: fmt.Errorf("encode %v: %w", c.spec, err)}
+	}
+	if c.is(hasRec) && c.inst.t.keepsUnknownFields(c.spec) {
+		if b, err = withUnknownFields[T](c.inst, c.spec, c.rec(), b); err != nil {
+			return nil, err
+		}
+	}
+	return b, engine.CheckSize(c.spec, len(b), c.inst.t.PayloadLimit)
+}
+
+func (c *Value[T]) encoded(dst []write) ([]write, []byte, error) {
+	if !c.is(present) {
+		return c.deleted(dst), nil, nil
+	}
+	b, err := c.bytes()
+	if err != nil {
+		return dst, nil, err
+	}
+	if c.is(hasRec) && !c.is(fromOld) && bytes.Equal(b, c.rec()) {
+		return dst, c.rec(), nil
+	}
+	dst = append(dst, write{Op: engine.Put, Key: engine.Key{Field: c.spec.Name}, Value: b})
+	return c.migrated(dst), b, nil
+}
+
+func (c *Value[T]) recorded(rec []byte) {
+	c.flags &^= dirty | fromOld | hasRec
+	c.setRec(nil)
+	if c.is(present) {
+		c.setRec(rec)
+		c.flags |= hasRec
+	}
+	if c.spec.Refs {
+		c.forget()
+	}
+}
+
+func (c *Value[T]) discard() {
+	c.flags &^= dirty | present
+	c.undecode()
+}
+
+func (c *Value[T]) forget() {
+	if !c.is(dirty) {
+		c.undecode()
+	}
+}
+
+func (c *Value[T]) touched() bool {
+	if !c.is(decoded) || c.is(dirty) {
+		return false
+	}
+	var was T
+	if c.is(hasRec) && valuecodec.Decode(c.inst.t.Codec, c.rec(), &was) != nil {
+		return false
+	}
+	// Another version may have encoded the recorded value differently, so encode it again.
+	before, errBefore := valuecodec.Encode(c.inst.t.Codec, was)
+	after, errAfter := valuecodec.Encode(c.inst.t.Codec, c.v)
+	return errBefore == nil && errAfter == nil && !bytes.Equal(before, after)
+}
+
+// undecode drops the decoded value and keeps the recorded bytes.
+func (c *Value[T]) undecode() {
+	var zero T
+	c.v = zero
+	c.flags &^= decoded | present
+	if c.is(hasRec) {
+		c.flags |= present
+	}
+}
+
+func (c *Value[T]) rawGet() ([]byte, bool, error) {
+	if !c.is(present) {
+		return nil, false, nil
+	}
+	b, err := c.bytes()
+	return b, err == nil, err
+}
+
+func (c *Value[T]) rawSet(b []byte) error {
+	var v T
+	if err := valuecodec.Decode(c.inst.t.Codec, withPresentNames[T](c.spec, b), &v); err != nil {
+		return valuecodec.BadPayload("decode", c.spec.String()+" as", v, err)
+	}
+	c.put(v)
+	return nil
+}
