@@ -6,9 +6,12 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 	"sync/atomic"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/codec/errcodec"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/errmark"
@@ -125,6 +128,47 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 	return perform(ctx, &action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, withOwnInput(f, in, input), opts)
 }
 
+// ActOption is an option of [Act] and [ActOn]: an [Undo], a [Backoff], a [Declaration], [AtMostOnce], or up to four
+// limits ([Limit], [Limit.Cost]).
+type ActOption interface{ actOption(*action) }
+
+// Declaration tells Pawl whether a step without an [Undo] may run again when a [Workflow] rewinds past it. A run
+// rewinds in a redo ([Admin.Redo]), when a parent retries its child, and when it continues after a [CleanUp]. Without a
+// declaration Pawl cannot know whether repeating the step is safe, and asks an operator.
+//
+// Pass it as an option of an action, a call, a tell, [Offer] or [Delegate]:
+//
+//	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
+type Declaration uint8
+
+// The declarations.
+const (
+	// ReadStep marks a step without a side effect, such as a query. A redo repeats it, and a retry keeps its result.
+	ReadStep = Declaration(dispatch.ReadStep)
+	// RepeatStep marks a step that is safe to repeat, such as taking a lock. After a rewind it runs again with a new
+	// key. If such an action is interrupted, Pawl lists nothing in `pawl problems`. So defer its [CleanUp] before the
+	// action, or give it a [Finally].
+	RepeatStep = Declaration(dispatch.RepeatStep)
+	// KeepStep marks a step that must not happen twice, such as an email or a payout. After a rewind it returns its
+	// recorded result.
+	KeepStep = Declaration(dispatch.KeepStep)
+)
+
+// AtMostOnce is an option for an action whose provider takes no idempotency key, such as an email or an SMS. Pawl does
+// not retry such an action if it may have taken effect, because the retry could send it twice:
+//
+//	id, err := pawl.ActOn(ctx, "post", network.Post, text, pawl.AtMostOnce)
+//	if pawl.OutcomeUnknown(err) {
+//		return "unconfirmed", nil
+//	}
+//
+// Pawl commits each attempt before it starts. After a crash, or any error that is neither declared nor marked
+// [NotDone], your code gets an error for which [OutcomeUnknown] is true. If a workflow returns that error, it is parked
+// until an operator settles the action (says whether it took effect).
+//
+// No [Retry], resume, redo or rollback repeats the action, unless it was undone. AtMostOnce implies [KeepStep].
+const AtMostOnce = atMostOnce(true)
+
 func perform[T any](ctx context.Context, a *action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
 	o := a.origin
 	a.resultType = reflect.TypeFor[T]()
@@ -158,10 +202,6 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 	}
 	return out, err
 }
-
-// ActOption is an option of [Act] and [ActOn]: an [Undo], a [Backoff], a [Declaration], [AtMostOnce], or up to four
-// limits ([Limit], [Limit.Cost]).
-type ActOption interface{ actOption(*action) }
 
 // action is a call of Act.
 type action struct {
@@ -338,4 +378,72 @@ func (a *App) logged(err error) error {
 		a.cfg.Logger.Warn("a workflow or a method misuses Pawl", "at", place, "error", err)
 	}
 	return err
+}
+
+func (d Declaration) actOption(a *action) { a.declared = dispatch.Declaration(d) }
+
+func (d Declaration) callOption(c dispatch.Call) dispatch.Call { return d.tellOption(c) }
+
+func (d Declaration) tellOption(c dispatch.Call) dispatch.Call {
+	c.Declared = dispatch.Declaration(d)
+	return c
+}
+
+type atMostOnce bool
+
+func (atMostOnce) actOption(a *action) { a.atMostOnce = true }
+
+// examine returns the outcome with which an operator has settled the action, if its function could have had that outcome.
+func (a *action) examine() (_ *engine.Outcome, err error) {
+	o := *a.Finding()
+	if o.Failure == nil {
+		err = a.checkSettledValue(a.app.cfg.Codec, "the result", o.Value, a.resultType)
+	} else {
+		o.Failure, err = a.settledRefusal(*o.Failure)
+	}
+	if err != nil {
+		return nil, a.Reject(err.Error())
+	}
+	return &o, a.Accept(&o)
+}
+
+func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect.Type) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("the decoder of %v panics: %v", t, v)
+		}
+	}()
+	if err := valuecodec.Decode(c, value, reflect.New(t).Interface()); err != nil {
+		return fmt.Errorf("%s does not decode as %v: %w", what, t, err)
+	}
+	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
+		return nil
+	}
+	value = exactjson.FromGo126(value, t)
+	switch gaps := exactjson.Gaps(value, t); {
+	case len(gaps) == 0:
+	case gaps[0] == "":
+		return fmt.Errorf("%s is null, and the code needs a %v", what, t)
+	default:
+		return fmt.Errorf("%s lacks fields of %v: %s", what, t, strings.Join(gaps, ", "))
+	}
+	if field := exactjson.LostField(value, t); field != "" {
+		return fmt.Errorf("%s has the field %q, which %v lacks", what, field, t)
+	}
+	return nil
+}
+
+// settledRefusal returns a declared error in which errors.Is and errors.As find the registered error.
+func (a *action) settledRefusal(f engine.Failure) (*engine.Failure, error) {
+	switch r := errcodec.RegisteredUnder(f.Code); {
+	case r == nil && f.Code != engine.RefusalWithoutClass:
+		codes := append(errcodec.Codes(), engine.RefusalWithoutClass+" for a declared error that is not registered")
+		return nil, fmt.Errorf("no error is registered as %s: use %s", f.Code, strings.Join(codes, ", "))
+	case r != nil && r.Type != nil:
+		if len(f.Detail) == 0 || string(f.Detail) == "null" {
+			f.Detail = []byte("{}")
+		}
+		return &f, a.checkSettledValue(exactjson.Codec{}, "the detail of the error", f.Detail, r.Type)
+	}
+	return &f, nil
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/topics"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // Admin lets a program do what an operator does with the pawl command: list, cancel, resume and repair invocations. Get
@@ -171,6 +172,71 @@ func (a *Admin) Erase(ctx context.Context, typ, id string) (filesBy time.Time, e
 	return filesBy, err
 }
 
+// UseRelease makes the workers with the given [Config.Version] the current release, for example to roll back. They get
+// all the work that they can do, and other releases get only the work that needs them. UseRelease also lifts an
+// [Admin.Bar] of that version.
+//
+// The choice survives restarts. A release that joins for the first time afterwards shares the work with the chosen
+// release. UseRelease returns [ErrNotFound] if no worker with that version has ever joined.
+func (a *Admin) UseRelease(ctx context.Context, version string) error {
+	op, err := a.operator()
+	if err != nil {
+		return err
+	}
+	return op.UseRelease(ctx, version)
+}
+
+// Bar stops a bad release: workers with the given version get no more runs, undos or actor requests, even if no other
+// release can take that work. Runs and methods that are already executing there usually leave at their next wait;
+// docs/reference/rare-cases.md lists the exceptions.
+//
+// The bar survives restarts. Bar returns [ErrNotFound] if no worker with that version has ever joined.
+func (a *Admin) Bar(ctx context.Context, version string) error { return a.bar(ctx, version, true) }
+
+// Unbar lets the workers with the given version get work again after [Admin.Bar].
+func (a *Admin) Unbar(ctx context.Context, version string) error { return a.bar(ctx, version, false) }
+
+// RedoPlan says what [Admin.Redo] will do with each step of a run, and with its children.
+type RedoPlan = pawltype.RedoPlan
+
+// RedoChoices says, for steps without an undo or a [Declaration], whether a redo keeps or repeats them. See
+// [Admin.PlanRedoWith].
+type RedoChoices = pawltype.RedoChoices
+
+// PlanRedoWith is [Admin.PlanRedo] with your choice of the steps that keep their results, and of those that run again.
+// Pass the plan to [Admin.Redo].
+func (a *Admin) PlanRedoWith(ctx context.Context, id, from string, choices RedoChoices) (*RedoPlan, error) {
+	return a.PlanRedo(engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: choices}), id, from)
+}
+
+// PlanRedo is a dry run of [Admin.Redo]. It returns what Redo would do with each step, or why Redo would fail. It
+// changes nothing.
+func (a *Admin) PlanRedo(ctx context.Context, id, from string) (plan *RedoPlan, err error) {
+	err = a.on(id, "redo", func(op engine.Operator, id engine.ID) error {
+		plan, err = op.PlanRedo(ctx, id, from)
+		return err
+	})
+	return plan, err
+}
+
+// Redo rewinds a run to the step named from, and runs it again from there, for example after a bad release. The run may
+// be waiting, parked or ended, but not canceled.
+//
+// Steps before from keep their results. If the end of the run has undone one of them, the redo starts at that step
+// instead. Pawl first runs the undos of the later steps. A step without an undo follows its [Declaration]. If it has
+// neither, you must choose for it, in a plan from [Admin.PlanRedoWith]. An action that may have taken effect keeps its
+// idempotency key.
+//
+// If from is empty, Pawl replays the run on the current code, and it continues where it is. The plan may be nil. With a
+// plan from [Admin.PlanRedo], Redo returns an error unless it would still do exactly that.
+func (a *Admin) Redo(ctx context.Context, id, from string, plan *RedoPlan) error {
+	digest := ""
+	if plan != nil {
+		digest, ctx = plan.Digest, engine.WithRedoOptions(ctx, engine.RedoOptions{RedoChoices: plan.Choices})
+	}
+	return a.on(id, "redo", func(op engine.Operator, id engine.ID) error { return op.Redo(ctx, id, from, digest) })
+}
+
 func (a *Admin) worker() (*dispatch.Worker, error) {
 	comp := a.app.comp.Load()
 	if comp == nil {
@@ -222,30 +288,6 @@ func parseID(id string) (engine.ID, error) {
 	}
 	return parsed, nil
 }
-
-// UseRelease makes the workers with the given [Config.Version] the current release, for example to roll back. They get
-// all the work that they can do, and other releases get only the work that needs them. UseRelease also lifts an
-// [Admin.Bar] of that version.
-//
-// The choice survives restarts. A release that joins for the first time afterwards shares the work with the chosen
-// release. UseRelease returns [ErrNotFound] if no worker with that version has ever joined.
-func (a *Admin) UseRelease(ctx context.Context, version string) error {
-	op, err := a.operator()
-	if err != nil {
-		return err
-	}
-	return op.UseRelease(ctx, version)
-}
-
-// Bar stops a bad release: workers with the given version get no more runs, undos or actor requests, even if no other
-// release can take that work. Runs and methods that are already executing there usually leave at their next wait;
-// docs/reference/rare-cases.md lists the exceptions.
-//
-// The bar survives restarts. Bar returns [ErrNotFound] if no worker with that version has ever joined.
-func (a *Admin) Bar(ctx context.Context, version string) error { return a.bar(ctx, version, true) }
-
-// Unbar lets the workers with the given version get work again after [Admin.Bar].
-func (a *Admin) Unbar(ctx context.Context, version string) error { return a.bar(ctx, version, false) }
 
 func (a *Admin) bar(ctx context.Context, version string, on bool) error {
 	op, err := a.operator()

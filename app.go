@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	_ "github.com/pawl-go/pawl/internal/engine/local"  // the engine in this process
 	_ "github.com/pawl-go/pawl/internal/engine/remote" // the engine of a pawl serve
@@ -57,50 +58,6 @@ type Config struct {
 	// Limits bounds the sizes and numbers of requests.
 	Limits Limits
 }
-
-// validate sets the defaults and returns an error for invalid fields.
-func (c *Config) validate() error {
-	if c.App == "" {
-		return errors.New("no application name (Config.App)")
-	}
-	if err := engine.CheckName("application name", c.App, engine.NameLimit); err != nil {
-		return err
-	}
-	if c.MissingTimeout < 0 || c.DrainTimeout < 0 {
-		return errors.New("a time-out is negative")
-	}
-	c.Version = cmp.Or(c.Version, os.Getenv(member.VersionVariable), revision())
-	if c.Logger == nil {
-		c.Logger = slog.Default()
-	}
-	if c.Codec == nil {
-		c.Codec = exactjson.Codec{}
-	}
-	if c.MissingTimeout == 0 {
-		c.MissingTimeout = 2 * time.Minute
-	}
-	if c.DrainTimeout == 0 {
-		c.DrainTimeout = 30 * time.Second
-	}
-	return c.Limits.validate()
-}
-
-// revision returns the commit from which the program was built, or "".
-var revision = sync.OnceValue(func() (commit string) {
-	info, ok := debug.ReadBuildInfo()
-	if !ok {
-		return ""
-	}
-	for _, s := range info.Settings {
-		switch {
-		case s.Key == "vcs.revision":
-			commit = fmt.Sprintf("%.12s%s", s.Value, commit)
-		case s.Key == "vcs.modified" && s.Value == "true":
-			commit += "+dirty"
-		}
-	}
-	return commit
-})
 
 // App connects this process to an application. It hosts the workflows and actors that you register, and calls those of
 // other workers. Create it with [Open]. Its methods are safe for concurrent use, but [Register] is not.
@@ -190,13 +147,6 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	return app, nil
 }
 
-func newApp(eng engine.Engine, cfg Config) *App {
-	return &App{
-		cfg: cfg, values: recorded.NewReader(cfg.Codec, cfg.Logger), eng: eng, probe: probeOf(eng),
-		drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()},
-	}
-}
-
 // Start connects the app to its engine and returns. From then on you can make calls, and pending work for the
 // registered workflows and actors runs in the background. Register everything before you call Start.
 //
@@ -209,6 +159,165 @@ func (a *App) Start(ctx context.Context) error {
 		return fmt.Errorf("start app %s: it has started already; call Start only once", a.cfg.App)
 	}
 	return a.start(ctx)
+}
+
+// Run is the main loop of a worker. It starts the app, unless you called [App.Start], and blocks until ctx ends or an
+// operator runs `pawl drain`. It then waits for running methods, closes the app and returns nil. To stop on a signal:
+//
+//	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
+//	defer stop()
+//	err := app.Run(ctx)
+//
+// The wait lasts up to [Config.DrainTimeout], or the time that the operator set. If the engine declares this worker
+// failed, Run closes the app and returns [ErrFenced]. While it runs, it logs stored data that this build is not
+// compatible with, as [App.Check] finds it. You can call Run only once.
+func (a *App) Run(ctx context.Context) error {
+	if a.running.Swap(true) {
+		return fmt.Errorf("run app %s: it was run before", a.cfg.App)
+	}
+	if err := a.startOnce(ctx); err != nil {
+		return errors.Join(err, a.Close())
+	}
+	stopCheck := a.checkInBackground(ctx)
+	grace := a.cfg.DrainTimeout
+	select {
+	case <-ctx.Done():
+	case asked := <-a.drain:
+		if asked > 0 {
+			grace = asked
+		}
+	case <-a.Fenced():
+		stopCheck()
+		return errors.Join(fmt.Errorf("run app %s: %w", a.cfg.App, ErrFenced), a.Close())
+	}
+	stopCheck()
+	return a.drainAndClose(context.WithoutCancel(ctx), grace)
+}
+
+// Drain prepares a graceful shutdown: it starts no further methods, and waits until the running ones have ended. Each
+// actor and run moves to another worker as soon as it has no action running here. If ctx ends first, Drain returns the
+// cause. [App.Run] calls Drain for you.
+func (a *App) Drain(ctx context.Context) error {
+	comp := a.comp.Load()
+	if comp == nil {
+		return nil
+	}
+	if err := comp.Drain(ctx); err != nil {
+		return fmt.Errorf("drain app %s: %w", a.cfg.App, err)
+	}
+	return nil
+}
+
+// Close disconnects the app and closes the engine. It cancels the contexts of running methods and discards their
+// results; they run again on another worker or after a restart. Call [App.Drain] first to let them finish. Further
+// calls of Close do nothing.
+func (a *App) Close() error {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	if a.mu.closed {
+		return nil
+	}
+	a.mu.closed = true
+	a.api.To(nil)
+	var errs []error
+	if a.mu.member != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
+		defer cancel()
+		errs = append(errs, a.mu.member.Close(ctx))
+	}
+	errs = append(errs, a.eng.Close())
+	if err := errors.Join(errs...); err != nil {
+		return fmt.Errorf("close app %s: %w", a.cfg.App, err)
+	}
+	return nil
+}
+
+// Ready reports whether this worker is connected and takes work. Use it for a readiness probe. It is false before
+// [App.Start], while the worker rejoins, and once a drain has started. It does not contact the engine, so it stays true
+// during a database outage that the worker survives.
+func (a *App) Ready() bool {
+	return a.joined.Load() && a.comp.Load().TakesWork()
+}
+
+// Fenced returns a channel that is closed when this worker can no longer record anything, because the engine declared
+// it failed or because it was closed. It returns nil before [App.Start].
+func (a *App) Fenced() <-chan struct{} {
+	if comp := a.comp.Load(); comp != nil {
+		return comp.Fenced()
+	}
+	return nil
+}
+
+// None is the argument or result type of a method or workflow that needs no argument or returns no result. Pass
+// pawl.None{} as its value. Its encoding is empty.
+type None struct{}
+
+// Codec encodes and decodes arguments, results and state. Implement it to replace JSON or to encrypt your data, and set
+// it as [Config.Codec]. All processes of an application must use the same codec for arguments and results. The methods
+// must be safe for concurrent use, must not keep or modify b, and Marshal must return a new slice.
+//
+// Marshal may return different bytes for the same value, as encryption does, because a replay compares decoded values.
+// For that, Unmarshal must be able to decode any value into a [encoding/json.RawMessage] or an any, with the JSON names
+// of its fields. If it cannot, as with gob or protobuf, [App.Start] warns. Inputs must then have the same bytes in each
+// replay, and a renamed field reads as zero.
+type Codec interface {
+	// ContentType returns the name of the format, such as "application/json".
+	ContentType() string
+	// Marshal encodes v, which is never a None.
+	Marshal(v any) ([]byte, error)
+	// Unmarshal decodes b, which is never empty, into the value to which v points.
+	Unmarshal(b []byte, v any) error
+}
+
+// validate sets the defaults and returns an error for invalid fields.
+func (c *Config) validate() error {
+	if c.App == "" {
+		return errors.New("no application name (Config.App)")
+	}
+	if err := engine.CheckName("application name", c.App, engine.NameLimit); err != nil {
+		return err
+	}
+	if c.MissingTimeout < 0 || c.DrainTimeout < 0 {
+		return errors.New("a time-out is negative")
+	}
+	c.Version = cmp.Or(c.Version, os.Getenv(member.VersionVariable), revision())
+	if c.Logger == nil {
+		c.Logger = slog.Default()
+	}
+	if c.Codec == nil {
+		c.Codec = exactjson.Codec{}
+	}
+	if c.MissingTimeout == 0 {
+		c.MissingTimeout = 2 * time.Minute
+	}
+	if c.DrainTimeout == 0 {
+		c.DrainTimeout = 30 * time.Second
+	}
+	return c.Limits.validate()
+}
+
+// revision returns the commit from which the program was built, or "".
+var revision = sync.OnceValue(func() (commit string) {
+	info, ok := debug.ReadBuildInfo()
+	if !ok {
+		return ""
+	}
+	for _, s := range info.Settings {
+		switch {
+		case s.Key == "vcs.revision":
+			commit = fmt.Sprintf("%.12s%s", s.Value, commit)
+		case s.Key == "vcs.modified" && s.Value == "true":
+			commit += "+dirty"
+		}
+	}
+	return commit
+})
+
+func newApp(eng engine.Engine, cfg Config) *App {
+	return &App{
+		cfg: cfg, values: recorded.NewReader(cfg.Codec, cfg.Logger), eng: eng, probe: probeOf(eng),
+		drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()},
+	}
 }
 
 // start does the work of Start for an app that has not started. mu is held.
@@ -271,39 +380,6 @@ func (a *App) start(ctx context.Context) error {
 	return nil
 }
 
-// Run is the main loop of a worker. It starts the app, unless you called [App.Start], and blocks until ctx ends or an
-// operator runs `pawl drain`. It then waits for running methods, closes the app and returns nil. To stop on a signal:
-//
-//	ctx, stop := signal.NotifyContext(ctx, os.Interrupt, syscall.SIGTERM)
-//	defer stop()
-//	err := app.Run(ctx)
-//
-// The wait lasts up to [Config.DrainTimeout], or the time that the operator set. If the engine declares this worker
-// failed, Run closes the app and returns [ErrFenced]. While it runs, it logs stored data that this build is not
-// compatible with, as [App.Check] finds it. You can call Run only once.
-func (a *App) Run(ctx context.Context) error {
-	if a.running.Swap(true) {
-		return fmt.Errorf("run app %s: it was run before", a.cfg.App)
-	}
-	if err := a.startOnce(ctx); err != nil {
-		return errors.Join(err, a.Close())
-	}
-	stopCheck := a.checkInBackground(ctx)
-	grace := a.cfg.DrainTimeout
-	select {
-	case <-ctx.Done():
-	case asked := <-a.drain:
-		if asked > 0 {
-			grace = asked
-		}
-	case <-a.Fenced():
-		stopCheck()
-		return errors.Join(fmt.Errorf("run app %s: %w", a.cfg.App, ErrFenced), a.Close())
-	}
-	stopCheck()
-	return a.drainAndClose(context.WithoutCancel(ctx), grace)
-}
-
 // startOnce starts the app, unless it has started.
 func (a *App) startOnce(ctx context.Context) error {
 	a.mu.Lock()
@@ -343,59 +419,7 @@ func (a *App) askDrain(grace time.Duration) {
 	}()
 }
 
-// Drain prepares a graceful shutdown: it starts no further methods, and waits until the running ones have ended. Each
-// actor and run moves to another worker as soon as it has no action running here. If ctx ends first, Drain returns the
-// cause. [App.Run] calls Drain for you.
-func (a *App) Drain(ctx context.Context) error {
-	comp := a.comp.Load()
-	if comp == nil {
-		return nil
-	}
-	if err := comp.Drain(ctx); err != nil {
-		return fmt.Errorf("drain app %s: %w", a.cfg.App, err)
-	}
-	return nil
-}
-
 // closeTimeout is how long Close waits for methods that ignore the end of their context.
 const closeTimeout = 10 * time.Second
 
-// Close disconnects the app and closes the engine. It cancels the contexts of running methods and discards their
-// results; they run again on another worker or after a restart. Call [App.Drain] first to let them finish. Further
-// calls of Close do nothing.
-func (a *App) Close() error {
-	a.mu.Lock()
-	defer a.mu.Unlock()
-	if a.mu.closed {
-		return nil
-	}
-	a.mu.closed = true
-	a.api.To(nil)
-	var errs []error
-	if a.mu.member != nil {
-		ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
-		defer cancel()
-		errs = append(errs, a.mu.member.Close(ctx))
-	}
-	errs = append(errs, a.eng.Close())
-	if err := errors.Join(errs...); err != nil {
-		return fmt.Errorf("close app %s: %w", a.cfg.App, err)
-	}
-	return nil
-}
-
-// Ready reports whether this worker is connected and takes work. Use it for a readiness probe. It is false before
-// [App.Start], while the worker rejoins, and once a drain has started. It does not contact the engine, so it stays true
-// during a database outage that the worker survives.
-func (a *App) Ready() bool {
-	return a.joined.Load() && a.comp.Load().TakesWork()
-}
-
-// Fenced returns a channel that is closed when this worker can no longer record anything, because the engine declared
-// it failed or because it was closed. It returns nil before [App.Start].
-func (a *App) Fenced() <-chan struct{} {
-	if comp := a.comp.Load(); comp != nil {
-		return comp.Fenced()
-	}
-	return nil
-}
+func init() { valuecodec.SetNone[None]() }

@@ -1,11 +1,32 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
+	"database/sql/driver"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"reflect"
+	"runtime/debug"
+	"slices"
 	"strconv"
+	"sync/atomic"
+	"syscall"
+	"time"
 
+	"github.com/pawl-go/pawl/internal/codec/errcodec"
+	"github.com/pawl-go/pawl/internal/codec/structcopy"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/fate"
+	"github.com/pawl-go/pawl/internal/rules/sqlstate"
+	"github.com/pawl-go/pawl/internal/sys/mutant"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/instance"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
+	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
 // InvocationID returns the id of the current invocation: the run of a workflow, or the request to an actor. The id is
@@ -81,4 +102,321 @@ func CallerGone(ctx context.Context) <-chan struct{} {
 		return attempt.CallerGone()
 	}
 	return nil
+}
+
+// SaveProgress records a checkpoint of a long action. If the action is retried, [SavedProgress] returns the last
+// checkpoint, so that the retry need not start over:
+//
+//	next, err := pawl.SavedProgress[int](ctx)
+//	for ; err == nil && next < pages; next++ {
+//		if err = importPage(ctx, next); err == nil {
+//			err = pawl.SaveProgress(ctx, next+1)
+//		}
+//	}
+//
+// Call it inside the action, with the action's context. It does not wait for a commit, so a crash can lose the newest
+// values; [CommitProgress] does wait. Each call writes one record of at most 64 KiB. The timeline of a run shows the
+// newest value.
+//
+// An action that has saved progress has had an effect. So even a declared error leaves it in doubt, and it keeps its
+// undo, its key and its progress.
+//
+// If the attempt was canceled or has timed out, SaveProgress records the value and returns an error, so that your loop
+// ends.
+func SaveProgress(ctx context.Context, progress any) error {
+	return saveProgress(ctx, "SaveProgress", progress, false)
+}
+
+// CommitProgress is like [SaveProgress], but waits until the value is committed, so that no crash can lose it.
+func CommitProgress(ctx context.Context, progress any) error {
+	return saveProgress(ctx, "CommitProgress", progress, true)
+}
+
+// SavedProgress returns the last value that an earlier attempt of this action saved with [SaveProgress], or the zero
+// value. If the value does not decode as T, or would lose a field, Pawl parks the invocation.
+func SavedProgress[T any](ctx context.Context) (progress T, _ error) {
+	a, err := runningAction(ctx, "SavedProgress")
+	if err != nil {
+		return progress, err
+	}
+	return decodeProgress[T](a, "its saved progress", a.Saved())
+}
+
+// UndoneProgress lets an undo read the last value that the undone action saved with [SaveProgress], such as the id of a
+// job to stop. It returns the zero value if that action saved nothing, or returned a result.
+//
+// Call it in an undo function, or in an action of the method that an [Undo] names. [SavedProgress] there returns the
+// undo's own progress. If the value does not decode as T, or would lose a field, Pawl parks the undo.
+func UndoneProgress[T any](ctx context.Context) (progress T, _ error) {
+	a, err := runningAction(ctx, "UndoneProgress")
+	if err != nil || a.attempt.Request().Undo == nil {
+		return progress, err
+	}
+	return decodeProgress[T](a, "the progress of the undone action", a.attempt.Request().Undo.Progress)
+}
+
+func decodeProgress[T any](a *action, what string, saved []byte) (progress T, err error) {
+	if saved == nil {
+		return progress, nil
+	}
+	if progress, err = resultOf[T](a.app, &engine.Outcome{Value: saved}); err == nil {
+		err = a.app.values.LosesField(saved, reflect.TypeFor[T]())
+	}
+	if err != nil {
+		misfit := misuse.New(ErrBadMethod, fmt.Errorf("%s does not decode as the type that the code expects: %w", what, faultOfDecoding(err)))
+		return progress, &dispatch.ActionFault{Err: a.attempt.Fault(a.Name(), misfit)}
+	}
+	return progress, nil
+}
+
+func saveProgress(ctx context.Context, what string, progress any, commit bool) error {
+	a, err := runningAction(ctx, what)
+	if err != nil {
+		return err
+	}
+	value, err := valuecodec.Encode(a.app.cfg.Codec, progress)
+	if err != nil {
+		return valuecodec.BadPayload("encode", "progress", progress, err)
+	}
+	turn := attemptOf(ctx).turn
+	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
+		stall.Reset(a.backoff.ProgressTimeout)
+	}
+	return cmp.Or(a.Save(context.WithoutCancel(ctx), turn, value, commit), context.Cause(ctx))
+}
+
+// runningAction is actionOf for a function that only the code of an action may call.
+func runningAction(ctx context.Context, what string) (*action, error) {
+	if a := actionOf(ctx); a != nil {
+		return a, nil
+	}
+	return nil, misuse.New(ErrNotInMethod, fmt.Errorf("%s needs the context of an action: call it inside Act", what))
+}
+
+// watchProgress returns f with the ProgressTimeout of the action's policy.
+func (a *action) watchProgress(f func(context.Context) (any, error)) func(context.Context) (any, error) {
+	return func(ctx context.Context) (any, error) {
+		stalled := fmt.Errorf("the attempt saved no progress for %v: %w", a.backoff.ProgressTimeout, context.DeadlineExceeded)
+		ctx, cancel := context.WithCancelCause(ctx)
+		defer cancel(nil)
+		a.stall.Store(time.AfterFunc(a.backoff.ProgressTimeout, func() { cancel(stalled) }))
+		defer func() { a.stall.Swap(nil).Stop() }()
+		v, err := f(ctx)
+		if errors.Is(context.Cause(ctx), stalled) && a.noticed.Load() {
+			return nil, stalled
+		}
+		return v, err
+	}
+}
+
+// attemptContext is the context of one attempt of an action. Code that outlives its attempt still finds that attempt here, and not the present one.
+type attemptContext struct {
+	context.Context
+	action *action
+	turn   int // see dispatch.Action.Turn
+	token  dispatch.AttemptToken
+}
+
+func (c *attemptContext) Value(key any) any {
+	if key == (instance.ActionKey{}) {
+		return c
+	}
+	return c.Context.Value(key)
+}
+
+// Instance implements instance.Action.
+func (c *attemptContext) Instance() dispatch.Instance { return c.action.attempt.Instance() }
+
+// Preview implements instance.Action.
+func (c *attemptContext) Preview(log, text string) { c.action.Preview(c.turn, log, text) }
+
+// RefuseChange implements instance.Action.
+func (c *attemptContext) RefuseChange(state fmt.Stringer) error {
+	return c.action.refuse("tried to change "+state.String(), "An action cannot change durable fields. Return the value, and move the write")
+}
+
+// attemptOf returns the attempt to which ctx belongs, or nil outside of actions.
+func attemptOf(ctx context.Context) *attemptContext {
+	c, _ := ctx.Value(instance.ActionKey{}).(*attemptContext)
+	return c
+}
+
+// actionOf returns the action to which ctx belongs, or nil.
+func actionOf(ctx context.Context) *action {
+	if c := attemptOf(ctx); c != nil {
+		return c.action
+	}
+	return nil
+}
+
+// once makes one attempt.
+func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
+	if a.noticed.Store(false); a.backoff.Timeout+a.backoff.ProgressTimeout > 0 {
+		f = a.watched(f)
+	}
+	f = a.withoutPanics(f)
+	if a.ClosesKey() {
+		ctx = dispatch.WithClosing(ctx, isDeclared)
+	}
+	if mortal, ok := a.app.probe.(probe.Mortal); ok {
+		var release context.CancelFunc
+		ctx, release = mortal.UntilDeath(ctx, a.attempt)
+		defer release()
+	}
+	if a.app.probe != nil {
+		f = a.probed(f)
+	}
+	if a.backoff.ProgressTimeout > 0 {
+		f = a.watchProgress(f)
+	}
+	var op Op
+	if len(a.app.hooks) > 0 {
+		op = opOf(OpAction, a.attempt)
+		op.Name, op.Attempt = a.Name(), a.Try()
+	}
+	if a.backoff.Timeout <= 0 {
+		return around(ctx, a.app.hooks, op, f)
+	}
+	late := fmt.Errorf("the attempt timed out after %v: %w", a.backoff.Timeout, context.DeadlineExceeded)
+	ctx, cancel := context.WithTimeoutCause(ctx, a.backoff.Timeout, late)
+	defer cancel()
+	v, err := around(ctx, a.app.hooks, op, f)
+	if errors.Is(context.Cause(ctx), late) && (a.noticed.Load() || mutant.Is(mutant.LateValueDropped)) {
+		return nil, late
+	}
+	return v, err
+}
+
+// watchedContext notes whether the code of an attempt may know of its time-out.
+type watchedContext struct {
+	context.Context
+	noticed *atomic.Bool
+}
+
+func (c watchedContext) Done() <-chan struct{} {
+	c.noticed.Store(true)
+	return c.Context.Done()
+}
+
+func (c watchedContext) Deadline() (time.Time, bool) {
+	c.noticed.Store(true)
+	return c.Context.Deadline()
+}
+
+func (c watchedContext) Err() error {
+	err := c.Context.Err()
+	if err != nil {
+		c.noticed.Store(true)
+	}
+	return err
+}
+
+func (a *action) watched(f func(context.Context) (any, error)) func(context.Context) (any, error) {
+	return func(ctx context.Context) (any, error) { return f(watchedContext{ctx, &a.noticed}) }
+}
+
+// withOwnInput returns the code of an action whose attempts each get a copy of the input. The copies share unexported
+// fields, so a later attempt warns if the input differs from its first encoding, which may be nil.
+func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, encoded []byte) func(context.Context) (T, error) {
+	return func(ctx context.Context) (T, error) {
+		a := actionOf(ctx)
+		if a == nil { // a hook has replaced the context
+			return f(ctx, in)
+		}
+		if a.Try() > 1 && encoded != nil {
+			if now, err := valuecodec.Encode(a.app.cfg.Codec, in); err == nil && !a.app.values.SameValue(now, encoded) {
+				encoded = nil
+				a.app.cfg.Logger.Warn("an action has changed its input, so its next attempt sends different data with the same idempotency key. Change only a copy of the input",
+					"action", a.Name(), "invocation", a.attempt.ID())
+			}
+		}
+		return f(ctx, structcopy.Of(in))
+	}
+}
+
+// describe returns the ending of an attempt whose code has failed, and the error of that code. Package fate decides what follows.
+func (a *action) describe(err error) (e fate.Ending, _ error) {
+	if t, ok := errors.AsType[*dispatch.TransactionError](err); ok {
+		if e = (fate.Ending{Place: fate.Transaction, RolledBack: t.RolledBack, ForKey: t.ForKey, KeyClosed: t.KeyClosed}); err == error(t) { //nolint:errorlint // a hook's wrapper stays
+			err = t.Err
+		}
+	}
+	v, after := judge(err, errcodec.MaxCauses)
+	if e.Selected = v == undecided && selects(&a.Backoff, err); v == undecided || e.Place == fate.Transaction {
+		e.SQLState = sqlstate.Of(err)
+	}
+	switch metParked := a.MetParkedRun(); {
+	case v == asked && isNotDone(err):
+		e.Kind, e.RetryAfter = fate.NotDone, &after
+	case v == again || v == asked:
+		if e.Kind, e.TimedOut = fate.Retry, isOfNetwork(err); after >= 0 {
+			e.Wait = &after
+		}
+	case isFinal(err):
+		e.Kind, e.ForKey = fate.Refusal, e.ForKey || e.Place == "" && holdsForKey(err)
+	case metParked && errors.Is(err, ErrParked):
+		e.Kind = fate.Retry
+	case v == undecided && isOfNetwork(err):
+		e.Kind = fate.Network
+	case isRegistered(err):
+		e.Kind = fate.Refusal
+	default:
+		e.Kind = fate.Unknown
+	}
+	return e, err
+}
+
+func isFinal(err error) bool { return errors.As(err, new(*finalError)) }
+
+func holdsForKey(err error) bool {
+	final, ok := errors.AsType[*finalError](err)
+	return ok && (final.forKey || holdsForKey(final.err))
+}
+
+func isDeclared(err error) bool { return isFinal(err) || isRegistered(err) }
+
+// withoutPanics wraps f so that a panic becomes an undeclared error, like an exception in the other languages.
+func (a *action) withoutPanics(f func(context.Context) (any, error)) func(context.Context) (any, error) {
+	return func(ctx context.Context) (v any, err error) {
+		defer func() {
+			switch cause := recover().(type) {
+			case nil:
+			case *Error:
+				err = cause
+			default:
+				if err = fmt.Errorf("panic: %v", cause); a.Try()&(a.Try()-1) == 0 { // attempts 1, 2, 4, 8 and so on are enough in a log
+					a.app.cfg.Logger.Error("an action has panicked", "actor", a.attempt.Request().Actor.String(), "action", a.Name(),
+						"invocation", a.attempt.ID(), "panic", cause, "stack", string(debug.Stack()))
+				}
+			}
+		}()
+		return f(ctx)
+	}
+}
+
+func isRegistered(err error) bool {
+	f := failureOf(err)
+	return f.Kind == engine.FailureApp && f.Code != ""
+}
+
+// interruptions are errors of a connection that has ended before the answer.
+var interruptions = []error{io.EOF, io.ErrUnexpectedEOF, context.Canceled, driver.ErrBadConn, syscall.ECONNRESET, syscall.ECONNREFUSED, syscall.EPIPE}
+
+func isOfNetwork(err error) bool {
+	if e, ok := errors.AsType[net.Error](err); ok {
+		if _, bare := e.(syscall.Errno); !bare { // the error of any file is a net.Error by this cause
+			return true
+		}
+	}
+	return slices.ContainsFunc(interruptions, func(target error) bool { return errors.Is(err, target) })
+}
+
+// failureOf encodes the error of the action's code.
+func (a *action) failureOf(err error) *engine.Failure {
+	f := failureOf(err)
+	if a.run() == nil || f.Kind != engine.FailureApp {
+		return f
+	}
+	f.Causes = append(f.Causes, errcodec.ListReturned(err))
+	return f
 }

@@ -6,7 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"reflect"
+	"slices"
 
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
@@ -67,23 +70,6 @@ func (g *Group[T]) Go(f func(context.Context) (T, error)) {
 	g.startNext()
 }
 
-func (g *Group[T]) startNext() {
-	if len(g.queued) > 0 && (g.limit <= 0 || g.running < g.limit) {
-		g.running++
-		g.run.Branch(g.queued[0])
-		g.queued = g.queued[1:]
-	}
-}
-
-func (g *Group[T]) end(i int) {
-	g.running--
-	if g.ended = append(g.ended, i); g.waiter != nil { // the waiter goes first, and may cancel the next branch
-		g.waiter.Wake()
-		g.waiter = nil
-	}
-	g.startNext()
-}
-
 // Wait waits for all branches, and returns their values in the order of the calls of Go. If a branch fails, the context
 // of the others is canceled: their waits end, and they start no further step outside of [CleanUp]. Wait returns the
 // first error once all branches have ended.
@@ -125,6 +111,95 @@ func (g *Group[T]) Results() iter.Seq2[T, error] {
 	}
 }
 
+// Delegate runs a method of an actor as a child of the current [Workflow]. Use it instead of [Call] for work that may
+// take long, because the parent waits on disk. For a child workflow, use [Workflow.Delegate].
+//
+//	total, err := pawl.Delegate(ctx, "bill", customer, (*Customer).Bill, month).Wait(ctx)
+//
+// The child starts when the parent next waits for anything, and runs once. The parent must wait for each child before
+// it succeeds, with [Question.Wait], [All] or [Any]. If the child fails, the wait returns its error, and the child is
+// not parked. Canceling the parent cancels its children. Retrying or resuming the parent also resumes a failed child,
+// which repeats only the steps that were undone or ended with a declared error.
+//
+// The options are [Within], [After], [At], [Undo] and a [Declaration]. To pace many children, put a [Limit] on m. The
+// name is returned as Result.Name. If Delegate itself fails, the wait and [Question.Err] return the error. That is
+// [ErrDeadlock] if a caller holds the actor.
+//
+// A method can have up to 10,000 children too, and must then end with [OnAll], [OnAny] or [OnAnswer] for all of them.
+// They all start when the method succeeds. If Pawl stops retrying such a child, its result is [ErrParked].
+func Delegate[A, In, Out any](
+	ctx context.Context, name string, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TellOption,
+) *Question[Out] {
+	if _, err := stepOrigin(ctx, "Delegate"); err != nil {
+		return &Question[Out]{err: err}
+	}
+	var undo *UndoOption
+	opts = slices.DeleteFunc(slices.Clone(opts), func(o TellOption) bool {
+		u, is := o.(*UndoOption)
+		undo = cmp.Or(u, undo)
+		return is
+	})
+	r, err := prepare(ctx, to, m)
+	if err == nil {
+		err = cmp.Or(r.inFlow(), r.encode(in), r.applyTell(opts), undo.fits(reflect.TypeFor[In](), reflect.TypeFor[Out]()))
+	}
+	if err == nil {
+		r.call.Undo, err = undo.call(ctx)
+	}
+	if err != nil {
+		return &Question[Out]{err: err}
+	}
+	q, err := r.delegate(ctx, name)
+	r.run().LeaveIfResting()
+	return &Question[Out]{app: r.app, q: q, err: r.app.placed(err)}
+}
+
+// OnAll is [OnAnswer] for several waits or children: it ends the method, and Pawl calls m when all of them have a
+// result. m gets the results in the order of qs, each with its value or its error. In between, the invocation is on
+// disk, and [Future.Status] shows the progress.
+//
+// After a cancellation, m runs once the children have ended, and those that had not finished have [ErrCanceled].
+//
+// The results may have 4 MiB in total. Long errors are shortened. A value that is still too large becomes
+// [ErrTooLarge], for which [OutcomeUnknown] is true. A method can have at most 32 open waits for events.
+func OnAll[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, []Result[T]) (Out, error)) (out Out, err error) {
+	r, wait, err := prepareJoin(ctx, "OnAll", qs, m)
+	if err == nil {
+		err = r.tail(ctx, None{}, wait)
+	}
+	return out, err
+}
+
+// OnAny is [OnAnswer] for the first of several waits or children: it ends the method, and Pawl calls m with the first
+// result, which may be an error. Result.Name says which one it is.
+//
+// The other waits are withdrawn, and the other children are canceled. If such a child succeeds anyway, Pawl runs its
+// [Undo], or lists it in `pawl problems` if it has none.
+func OnAny[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
+	r, wait, err := prepareJoin(ctx, "OnAny", qs, m)
+	if err == nil {
+		err = r.tail(ctx, None{}, wait)
+	}
+	return out, err
+}
+
+func (g *Group[T]) startNext() {
+	if len(g.queued) > 0 && (g.limit <= 0 || g.running < g.limit) {
+		g.running++
+		g.run.Branch(g.queued[0])
+		g.queued = g.queued[1:]
+	}
+}
+
+func (g *Group[T]) end(i int) {
+	g.running--
+	if g.ended = append(g.ended, i); g.waiter != nil { // the waiter goes first, and may cancel the next branch
+		g.waiter.Wake()
+		g.waiter = nil
+	}
+	g.startNext()
+}
+
 func (g *Group[T]) awaitEnd() error {
 	if g.waiter != nil {
 		return misuse.New(ErrBadMethod, errors.New("two branches wait for one group: let one of them wait, and share its results"))
@@ -143,4 +218,59 @@ func canceledBranch(ctx context.Context, run *dispatch.Run) error {
 		return errBranchCanceled
 	}
 	return nil
+}
+
+func (r *request) delegate(ctx context.Context, name string) (*dispatch.Question, error) {
+	if r.hooks != nil {
+		return hooked(ctx, *r, OpSend, func(r *request, ctx context.Context) (*dispatch.Question, error) { return r.delegate(ctx, name) })
+	}
+	return r.attempt.Delegate(ctx, name, r.call)
+}
+
+// prepareJoin returns the request of the next step, and the option by which it waits.
+func prepareJoin[A, T, In, Out any](
+	ctx context.Context, what string, qs []*Question[T], m func(A, context.Context, In) (Out, error),
+) (request, []TailOption, error) {
+	o, err := stepOrigin(ctx, what)
+	if err != nil {
+		return request{}, nil, err
+	}
+	join := &dispatch.Join{All: what == "OnAll", Parts: make([]*dispatch.Question, len(qs))}
+	for i, q := range qs {
+		if q == nil || q.q == nil && q.err == nil {
+			return request{}, nil, misuse.New(ErrTailMisuse, errors.New(what+" received a pawl.Question that is nil or a zero value: pass the results of Ask or Delegate"))
+		}
+		if join.Parts[i] = q.q; q.err != nil {
+			return request{}, nil, q.err
+		}
+	}
+	r, err := prepare(ctx, Ref[A](o.attempt.Self()), m)
+	return r, []TailOption{tailFunc(func(t dispatch.Tail) dispatch.Tail { t.Join, t.Payload = join, nil; return t })}, err
+}
+
+// resultIn returns a new Result of the type in a slice, or nil if t is no slice of results.
+func resultIn(t reflect.Type) answered {
+	if t.Kind() != reflect.Slice {
+		return nil
+	}
+	r, _ := reflect.TypeAssert[answered](reflect.New(t.Elem()))
+	return r
+}
+
+// setAnswers decodes the argument of a step after OnAll into the value to which in points.
+func setAnswers(app *App, req *engine.Request, in any) error {
+	results := reflect.ValueOf(in).Elem()
+	if resultIn(results.Type()) == nil {
+		return errors.New("the method continues after OnAll, so it must take a slice of pawl.Result")
+	}
+	if f := req.After.Failure; f != nil {
+		return errorOf(f)
+	}
+	all, err := engine.DecodeAnswers(req.Payload)
+	results.Set(reflect.MakeSlice(results.Type(), len(all), len(all)))
+	for i := range all {
+		r, _ := reflect.TypeAssert[answered](results.Index(i).Addr())
+		r.setAnswer(app, all[i].Name, &all[i].Outcome)
+	}
+	return err
 }

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
@@ -153,6 +154,186 @@ func Raw[A, In, Out any](m func(A, context.Context, In) (Out, error), in In) (me
 	return ref.Name, argument, nil
 }
 
+// Future is a handle for the result of a call or a run. [Go], [Attach], [Workflow.Start] and [Workflow.Attach] return
+// one. In a client, any number of goroutines may wait for it, repeatedly. In a method, only one goroutine may wait at a
+// time.
+type Future[Out any] struct {
+	app   *App
+	p     *dispatch.Wait
+	read  *reading    // used instead of p for a read-only method
+	later *attachment // used instead of p for a run, and by a workflow's Attach
+	err   error       // why the request was not sent
+}
+
+// Attach returns a [Future] for an invocation that already exists, so that you can wait for it in any process. The id
+// comes from [Future.ID]. [Future.Wait] returns [ErrNotFound] if the id is unknown, or if Pawl no longer keeps the
+// result.
+func Attach[Out any](ctx context.Context, id string) *Future[Out] {
+	o, err := originOf(ctx)
+	if err != nil {
+		return &Future[Out]{err: err}
+	}
+	parsed, err := engine.ParseID(id)
+	if err != nil {
+		return &Future[Out]{app: o.app, err: &Error{Code: ErrNotFound, Invocation: id, Err: err}}
+	}
+	if o.run() != nil {
+		return &Future[Out]{app: o.app, later: &attachment{origin: o, id: parsed}}
+	}
+	return &Future[Out]{app: o.app, p: o.comp.Attach(parsed)}
+}
+
+// Err returns the error that prevented the request from being sent, or nil. It does not wait for the result. Check it
+// if you do not call [Future.Wait].
+func (f *Future[Out]) Err() error { return f.err }
+
+// ID returns the id of the invocation, for use with [Attach]. It is "" if the request was not
+// sent, or if the method is read-only.
+func (f *Future[Out]) ID() string {
+	if id := f.id(); !id.IsZero() {
+		return id.String()
+	}
+	return ""
+}
+
+// Wait waits for the result, and returns the same errors as [Call]. If ctx ends, only the wait ends: the call or run
+// continues.
+func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
+	var o *engine.Outcome
+	switch {
+	case f.err != nil:
+		err = f.err
+	case f.read != nil:
+		o, err = f.read.wait(ctx)
+	case f.later != nil:
+		o, err = f.later.wait(ctx)
+	case f.p != nil:
+		o, err = f.p.Outcome(ctx)
+	default:
+		err = misuse.New(ErrNotFound, errors.New("the future is a zero value"))
+	}
+	if runOf(ctx).LeaveIfResting(); err == nil {
+		out, err = stepResultOf[Out](ctx, f.app, o)
+	}
+	if err != nil {
+		err = withoutRunMethod(runOf(ctx), err)
+	}
+	return out, err
+}
+
+// TailCall ends the current method and calls m next, atomically: after a crash either the current method runs again or
+// m does, and Pawl never returns from m to the current method. Use it to split work into steps that are saved one by
+// one. Return its results unchanged:
+//
+//	return pawl.TailCall(ctx, to, (*Account).Deposit, Deposit{Amount: n})
+//
+// The writes and tells of the current method are recorded together with the call. The invocation keeps its id, and the
+// original caller gets the result of the last method in the chain.
+//
+// If you ignore, wrap or join the error of TailCall, or make two tail calls, the invocation fails with [ErrTailMisuse],
+// and nothing is recorded.
+//
+// A tail call to the same actor keeps the actor locked, unless you pass [ReleaseLock]. TailCall returns
+// [ErrNotInMethod] in a client, and [ErrReadOnly] in a read-only method.
+func TailCall[A, In, Out any](
+	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TailOption,
+) (out Out, err error) {
+	r, err := prepare(ctx, to, m)
+	if err == nil {
+		err = r.tail(ctx, in, opts)
+	}
+	return out, err
+}
+
+// TailSelf is [TailCall] to the current actor. In a [Workflow], it restarts the function with a new input and an empty
+// list of steps (continue-as-new), which an endless loop needs:
+//
+//	return pawl.TailSelf(ctx, Trial.Run, next)
+func TailSelf[A, In, Out any](
+	ctx context.Context, m func(A, context.Context, In) (Out, error), in In, opts ...TailOption,
+) (out Out, err error) {
+	attempt := dispatch.From(ctx)
+	if attempt == nil {
+		return out, misuse.New(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call"))
+	}
+	self := attempt.Self()
+	r, err := prepare(ctx, Ref[A]{Type: self.Type, ID: self.ID}, m)
+	if err == nil {
+		err = r.tail(ctx, in, opts)
+	}
+	return out, err
+}
+
+// CallOption is an option of [Call], [Go] and [CallRaw].
+type CallOption interface {
+	callOption(dispatch.Call) dispatch.Call
+}
+
+// TellOption is an option of [Tell], [Publish], [Offer], [Delegate] and [Workflow.Start]. Each of them says which
+// options it takes.
+type TellOption interface {
+	tellOption(dispatch.Call) dispatch.Call
+}
+
+// TailOption is an option of [TailCall] and [TailSelf].
+type TailOption interface {
+	tailOption(dispatch.Tail) dispatch.Tail
+}
+
+// SendOption is both a [CallOption] and a [TellOption].
+type SendOption interface {
+	CallOption
+	TellOption
+}
+
+// Key gives a request an idempotency key of at most 1 KiB, so that you can safely repeat it after a timeout. Requests
+// to one actor with the same key run once, and all get the same result, for as long as the engine retains the key:
+//
+//	balance, err := pawl.Call(ctx, account, (*Account).Deposit, 500, pawl.Key(paymentID))
+//
+// If the method or the argument differs from the first request, the error is [ErrKeyReused]. An empty key has no
+// effect.
+//
+// Keys are per actor. So if the request creates an actor, derive the actor's id from the key, and do not pick a new id
+// for each attempt.
+func Key(k string) SendOption {
+	return callFunc(func(c dispatch.Call) dispatch.Call { c.Key = k; return c })
+}
+
+// Once names a call that a method makes, so that a retry of the method does not repeat the call. The retry gets the
+// result of the earlier call with the same name. Use it for every call that changes another actor:
+//
+//	left, err := pawl.Call(ctx, stock, (*Stock).Reserve, item, pawl.Once("reserve"))
+//
+// A call that failed is made again if the method returns [Retry], or if an operator resumes it.
+//
+// The name has at most 1 KiB, and must be unique within the method's step. Workflows do not need Once. In a client the
+// error is [ErrNotInMethod]; use [Key] there, and for a call with the context of [Detach].
+func Once(name string) SendOption {
+	return callFunc(func(c dispatch.Call) dispatch.Call { c.Once = name; return c })
+}
+
+// ReleaseLock makes a tail call to the same actor release the actor's lock, so that other
+// requests may run before the next step. Tail calls to other actors always release it.
+func ReleaseLock() TailOption {
+	return tailFunc(func(t dispatch.Tail) dispatch.Tail { t.Release = true; return t })
+}
+
+// Delay is the time at which a request starts or a reminder fires. Create it with [After] or [At], and pass it as an
+// option of a call or a tell, or to [Schedule] or [Timer]. A nested call, which a method or a workflow makes with
+// its own context, cannot be delayed, even if you start it with [Go]. Use [Tell] there.
+type Delay struct {
+	after time.Duration
+	at    time.Time // used if it is not zero
+}
+
+// After returns a [Delay] until d from now. A d of zero or less means now. If the wall clock is
+// set back meanwhile, the request begins d after that at the latest.
+func After(d time.Duration) Delay { return Delay{after: d} }
+
+// At returns a [Delay] until t by the wall clock. A t in the past means now.
+func At(t time.Time) Delay { return Delay{at: t} }
+
 func (r *request) applyCall(ctx context.Context, opts []CallOption) (err error) {
 	if len(opts) == 0 {
 		return nil
@@ -189,54 +370,12 @@ func (r *request) applyTell(opts []TellOption) error {
 	return r.checkOptions()
 }
 
-// Future is a handle for the result of a call or a run. [Go], [Attach], [Workflow.Start] and [Workflow.Attach] return
-// one. In a client, any number of goroutines may wait for it, repeatedly. In a method, only one goroutine may wait at a
-// time.
-type Future[Out any] struct {
-	app   *App
-	p     *dispatch.Wait
-	read  *reading    // used instead of p for a read-only method
-	later *attachment // used instead of p for a run, and by a workflow's Attach
-	err   error       // why the request was not sent
-}
-
 func begin[Out any](ctx context.Context, r *request, err error) *Future[Out] {
 	f := &Future[Out]{app: r.app, err: err}
 	if err == nil {
 		f.p, f.err = r.send(ctx)
 	}
 	return f
-}
-
-// Attach returns a [Future] for an invocation that already exists, so that you can wait for it in any process. The id
-// comes from [Future.ID]. [Future.Wait] returns [ErrNotFound] if the id is unknown, or if Pawl no longer keeps the
-// result.
-func Attach[Out any](ctx context.Context, id string) *Future[Out] {
-	o, err := originOf(ctx)
-	if err != nil {
-		return &Future[Out]{err: err}
-	}
-	parsed, err := engine.ParseID(id)
-	if err != nil {
-		return &Future[Out]{app: o.app, err: &Error{Code: ErrNotFound, Invocation: id, Err: err}}
-	}
-	if o.run() != nil {
-		return &Future[Out]{app: o.app, later: &attachment{origin: o, id: parsed}}
-	}
-	return &Future[Out]{app: o.app, p: o.comp.Attach(parsed)}
-}
-
-// Err returns the error that prevented the request from being sent, or nil. It does not wait for the result. Check it
-// if you do not call [Future.Wait].
-func (f *Future[Out]) Err() error { return f.err }
-
-// ID returns the id of the invocation, for use with [Attach]. It is "" if the request was not
-// sent, or if the method is read-only.
-func (f *Future[Out]) ID() string {
-	if id := f.id(); !id.IsZero() {
-		return id.String()
-	}
-	return ""
 }
 
 func (f *Future[Out]) id() engine.ID {
@@ -249,27 +388,30 @@ func (f *Future[Out]) id() engine.ID {
 	return engine.ID{}
 }
 
-// Wait waits for the result, and returns the same errors as [Call]. If ctx ends, only the wait ends: the call or run
-// continues.
-func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
-	var o *engine.Outcome
-	switch {
-	case f.err != nil:
-		err = f.err
-	case f.read != nil:
-		o, err = f.read.wait(ctx)
-	case f.later != nil:
-		o, err = f.later.wait(ctx)
-	case f.p != nil:
-		o, err = f.p.Outcome(ctx)
-	default:
-		err = misuse.New(ErrNotFound, errors.New("the future is a zero value"))
+// callFunc implements SendOption.
+type callFunc func(dispatch.Call) dispatch.Call
+
+func (f callFunc) callOption(c dispatch.Call) dispatch.Call { return f(c) }
+func (f callFunc) tellOption(c dispatch.Call) dispatch.Call { return f(c) }
+
+type tailFunc func(dispatch.Tail) dispatch.Tail
+
+func (f tailFunc) tailOption(t dispatch.Tail) dispatch.Tail { return f(t) }
+
+func (d Delay) callOption(c dispatch.Call) dispatch.Call { return d.tellOption(c) }
+
+func (d Delay) tellOption(c dispatch.Call) dispatch.Call {
+	if d.at.IsZero() && d.after <= 0 {
+		c.NotBefore = time.Time{}
+		return c
 	}
-	if runOf(ctx).LeaveIfResting(); err == nil {
-		out, err = stepResultOf[Out](ctx, f.app, o)
+	c.NotBefore = d.moment()
+	return c
+}
+
+func (d Delay) moment() time.Time {
+	if d.at.IsZero() {
+		return time.Now().Add(d.after)
 	}
-	if err != nil {
-		err = withoutRunMethod(runOf(ctx), err)
-	}
-	return out, err
+	return d.at
 }

@@ -18,12 +18,6 @@ import (
 // ConsoleOption is an option of [App.Console].
 type ConsoleOption func(*consoleConfig)
 
-type consoleConfig struct {
-	login    bool
-	people   string
-	identify func(*http.Request) (name, role string)
-}
-
 // WithPeople makes the console require a login, and admits only the people listed in a file, from any address. Each
 // line has a name, a role (operator, viewer or monitor) and a token; see docs/operate/console.md. While the file cannot
 // be read, the console rejects every login, and logs the reason.
@@ -69,6 +63,12 @@ func (a *App) Console(opts ...ConsoleOption) http.Handler {
 		a.cfg.Logger.Warn("others could use the console", "error", err)
 	}
 	return web.Gate(v1.Guard(&a.api, door), web.Config{AnyHost: true})
+}
+
+type consoleConfig struct {
+	login    bool
+	people   string
+	identify func(*http.Request) (name, role string)
 }
 
 func onlyLocal(h http.Handler) http.Handler {

@@ -10,25 +10,6 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
-// appContext is a context that carries an App.
-type appContext struct {
-	context.Context
-	app *App
-}
-
-type (
-	appKey      struct{}
-	detachedKey struct{}
-)
-
-// Value implements context.Context.
-func (c *appContext) Value(key any) any {
-	if key == (appKey{}) {
-		return c.app
-	}
-	return c.Context.Value(key)
-}
-
 // Context returns a context that carries the app. A client, such as main or an HTTP handler, needs it to start runs and
 // call actors. With a plain context those calls fail with [ErrNoApp].
 //
@@ -53,6 +34,25 @@ func (a *App) Middleware(h http.Handler) http.Handler {
 // deadlocks. Outside of methods, Detach has no effect.
 func Detach(ctx context.Context) context.Context {
 	return context.WithValue(ctx, detachedKey{}, true)
+}
+
+// appContext is a context that carries an App.
+type appContext struct {
+	context.Context
+	app *App
+}
+
+type (
+	appKey      struct{}
+	detachedKey struct{}
+)
+
+// Value implements context.Context.
+func (c *appContext) Value(key any) any {
+	if key == (appKey{}) {
+		return c.app
+	}
+	return c.Context.Value(key)
 }
 
 // origin describes the caller: a method, or a client outside of methods.

@@ -9,16 +9,10 @@ import (
 	"runtime"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/recorded"
 )
-
-// runOf returns the run whose function has ctx. It is nil in an action, and outside of workflows.
-func runOf(ctx context.Context) *dispatch.Run {
-	if attempt := dispatch.From(ctx); attempt != nil && attempt.Run() != nil && actionOf(ctx) == nil {
-		return attempt.Run()
-	}
-	return nil
-}
 
 // Now replaces time.Now in a [Workflow], because it returns the same time in each replay. That is the time at which the
 // run started, or at which its last action, call or wait ended. It is in UTC, with whole milliseconds. In an action and
@@ -46,14 +40,6 @@ func UUID(ctx context.Context, name string) string {
 	return fmt.Sprintf("%x-%x-%x-%x-%x", b[:4], b[4:6], b[6:8], b[8:10], b[10:16])
 }
 
-func draw(ctx context.Context, name string) (b [32]byte) {
-	if run := runOf(ctx); run != nil {
-		return run.Draw(name)
-	}
-	_, _ = rand.Read(b[:]) // it never fails
-	return b
-}
-
 // Patched lets you change a [Workflow] while it has open runs. It returns false if the run already passed this point
 // with the old code, and true otherwise. Each replay gets the same answer.
 //
@@ -70,16 +56,6 @@ func draw(ctx context.Context, name string) (b [32]byte) {
 func Patched(ctx context.Context, name string) bool {
 	run := runOf(ctx)
 	return run == nil || run.Patched(name, callStack())
-}
-
-// callStack returns a text that is the same for all calls from one place in this process.
-func callStack() string {
-	var pcs [64]uintptr
-	var text []byte
-	for _, pc := range pcs[:runtime.Callers(2, pcs[:])] {
-		text = binary.AppendUvarint(text, uint64(pc))
-	}
-	return string(text)
 }
 
 // FormerStep declares that you renamed a step of a workflow. Without it, Pawl parks the open runs that recorded the
@@ -114,6 +90,32 @@ func Replaying(ctx context.Context) (replaying bool) {
 // with the log methods that take a context, such as [slog.Logger.InfoContext].
 func SilentInReplay(h slog.Handler) slog.Handler { return silentInReplay{h} }
 
+// runOf returns the run whose function has ctx. It is nil in an action, and outside of workflows.
+func runOf(ctx context.Context) *dispatch.Run {
+	if attempt := dispatch.From(ctx); attempt != nil && attempt.Run() != nil && actionOf(ctx) == nil {
+		return attempt.Run()
+	}
+	return nil
+}
+
+func draw(ctx context.Context, name string) (b [32]byte) {
+	if run := runOf(ctx); run != nil {
+		return run.Draw(name)
+	}
+	_, _ = rand.Read(b[:]) // it never fails
+	return b
+}
+
+// callStack returns a text that is the same for all calls from one place in this process.
+func callStack() string {
+	var pcs [64]uintptr
+	var text []byte
+	for _, pc := range pcs[:runtime.Callers(2, pcs[:])] {
+		text = binary.AppendUvarint(text, uint64(pc))
+	}
+	return string(text)
+}
+
 type silentInReplay struct{ slog.Handler }
 
 func (h silentInReplay) Enabled(ctx context.Context, level slog.Level) bool {
@@ -126,4 +128,27 @@ func (h silentInReplay) WithAttrs(attrs []slog.Attr) slog.Handler {
 
 func (h silentInReplay) WithGroup(name string) slog.Handler {
 	return silentInReplay{h.Handler.WithGroup(name)}
+}
+
+// stepResultOf is resultOf for a call or a child. Its type may be narrower than that of the callee, so only a
+// renamed field counts as a loss.
+func stepResultOf[T any](ctx context.Context, app *App, o *engine.Outcome) (out T, err error) {
+	if out, is := recorded.PlaceholderFor[T](ctx, runOf(ctx), o); is {
+		return out, nil
+	}
+	if run := runOf(ctx); run != nil && Replaying(ctx) {
+		if err := recorded.ParkIfLossy[T](run, app.values, "a call or a child workflow", o.Value, true); err != nil {
+			return out, err
+		}
+	}
+	return resultOf[T](app, o)
+}
+
+// noteFormerEncoding lets a replay recognize the input or the subject of a step that was recorded with Go 1.26.
+func noteFormerEncoding[T any](o *origin, value []byte, v T) {
+	if run := o.run(); run != nil {
+		if former := o.app.values.FormerEncoding(value, v); former != nil {
+			run.NoteFormerEncoding(value, former)
+		}
+	}
 }

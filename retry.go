@@ -1,31 +1,15 @@
 package pawl
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/errcodec"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
-
-// retryError is an error that asks for another attempt.
-type retryError struct {
-	err     error
-	after   time.Duration // negative: the backoff of the type
-	notDone bool          // see NotDone
-}
-
-func (e *retryError) Error() string { return e.err.Error() }
-func (e *retryError) Unwrap() error { return e.err }
-
-// finalError is an error that rules out another attempt.
-type finalError struct {
-	err    error
-	forKey bool // see HoldsForKey
-}
-
-func (e *finalError) Error() string { return e.err.Error() }
-func (e *finalError) Unwrap() error { return e.err }
 
 // Retry marks an error so that Pawl runs the method, workflow or action that returns it again. Retry(nil) returns nil.
 //
@@ -44,13 +28,6 @@ func Retry(err error) error { return retryIn(err, -1) }
 // RetryAfter is like [Retry], but waits for d before the next attempt. A negative d means no
 // wait. RetryAfter(nil, d) returns nil.
 func RetryAfter(err error, d time.Duration) error { return retryIn(err, max(d, 0)) }
-
-func retryIn(err error, d time.Duration) error {
-	if err == nil {
-		return nil
-	}
-	return &retryError{err: err, after: d}
-}
 
 // NotDone marks an error of an action as "this attempt certainly had no effect, so retry it". Use it, for example, for
 // a rate limit:
@@ -74,15 +51,6 @@ func NotDone(err error) error {
 		marked.after = named.after
 	}
 	return marked
-}
-
-// isNotDone reports whether NotDone speaks for all of err. Of joined errors, another one may have had an effect.
-func isNotDone(err error) bool {
-	if e, ok := err.(*retryError); ok && e.notDone { //nolint:errorlint // one level at a time is the point
-		return true
-	}
-	below := errcodec.Unwrap(err)
-	return len(below) > 0 && !slices.ContainsFunc(below, func(e error) bool { return e == nil || !isNotDone(e) })
 }
 
 // Final declares an error without registering it, so that Pawl neither retries it nor treats it as a bug.
@@ -136,6 +104,122 @@ func OutcomeUnknown(err error) bool {
 	return errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, ErrFenced)
 }
 
+// Backoff is a retry policy: how many attempts to make, how long each may take, and how long to wait in between.
+//
+//	var policy = pawl.Backoff{Attempts: 8, First: time.Second, Timeout: 10 * time.Second}.On(isBusy)
+//
+// Pass it to [Act] or [ActOn] for one action, or to [DefaultPolicy] for all actions. To retry a whole method, pass it
+// to [Retried], or to [Register] for all other methods of the type. Pawl records the count and the time of the next
+// attempt, so they survive a restart.
+type Backoff struct {
+	First time.Duration // wait after the first attempt; default 100 ms
+	// Max is the maximum of the wait, which doubles with each attempt. The default is 1 minute, or First if that is
+	// longer. For an action, that default grows to a tenth of the time for which it has been failing, up to 15 minutes.
+	Max time.Duration
+	// Attempts is the maximum number of failed attempts, after which your code or its caller gets the error. 0 means no
+	// limit. If the last error of an action is neither declared nor known to be temporary, Pawl parks the invocation
+	// instead (see [Act]). For a method, temporary errors of Pawl itself, such as [ErrUnavailable], do not count.
+	Attempts int
+	// Timeout limits one attempt, by ending its context. 0 means no limit. The attempt then counts as failed whatever
+	// its code returns, and the next attempt waits until that code has returned. As an exception, the late result of an
+	// action counts if its code never looked at the context. A method whose last attempt times out ends with
+	// [ErrExpired].
+	Timeout time.Duration
+	// ProgressTimeout is a heartbeat timeout: it ends an attempt of an action that has not called [SaveProgress] or
+	// [CommitProgress] for this long. 0 means no limit. It is only for actions.
+	ProgressTimeout time.Duration
+
+	// KeyLife is how long the provider remembers an idempotency key. A later retry could charge twice. So if an action
+	// may have taken effect and its key is older, Pawl stops retrying, and parks the invocation until an operator
+	// settles the action (says whether it took effect).
+	//
+	// The default is 23 hours. A [ReadStep], a [RepeatStep] and a database transaction have no limit. Neither has an
+	// action with saved progress, unless it sets KeyLife.
+	KeyLife time.Duration
+
+	on *func(error) bool // a pointer, so that a Backoff is comparable
+}
+
+// On returns a policy that also treats the errors for which retry returns true as temporary, unless they are marked
+// [Final]. For an action, such an error means that the action may have taken effect, and it never parks the invocation.
+func (b Backoff) On(retry func(error) bool) Backoff {
+	others := b.on
+	b.on = new(func(err error) bool { return others != nil && (*others)(err) || retry(err) })
+	return b
+}
+
+// Retried is an option of [Register] that gives one method its own retry policy, in place of its type's. The method
+// runs again after a [Temporary] error, after an error that [Backoff.On] selects, and after a timeout.
+func Retried[A, In, Out any](m func(A, context.Context, In) (Out, error), b Backoff) TypeOption {
+	return typeFunc(func(r *registration) {
+		if named, ok := namedMethod(r, "Retried", m); ok {
+			if err := named.SetBackoff(b.policy()); err != nil {
+				r.mistake("Retried: %w", err)
+			}
+		}
+	})
+}
+
+// DefaultPolicy sets the retry policy for all actions of the app, including database transactions and undo functions.
+// Use it at least for a Timeout, or a hanging request blocks its run forever. Call it in the function that registers
+// your workflows and actors, so that tests, [App.Check] and production have the same policy:
+//
+//	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
+//
+// The nonzero fields of an action's own [Backoff] override the default, so give a long action a larger Timeout. An
+// action with its own ProgressTimeout does not get the default Timeout.
+//
+// Without Attempts, Pawl retries an action until it returns a value or a declared error, and treats any other error or
+// a panic like a network error. If the provider takes no idempotency key, mark the action [AtMostOnce].
+func DefaultPolicy(app *App, b Backoff) {
+	g, place := &app.reg, misuse.CallerPlace()
+	switch {
+	case g.closed:
+		panic(misuse.New(ErrNoApp, errors.New("declare the default policy: the app has started. Call pawl.DefaultPolicy before app.Start")))
+	case g.policy != Backoff{} && g.policy != b:
+		g.errs = append(g.errs, misuse.At(place, errors.New("the app has another default policy already: call pawl.DefaultPolicy only once")))
+	case min(b.First, b.Max, b.Timeout, b.ProgressTimeout, b.KeyLife) < 0 || b.Attempts < 0 || b.Max > 0 && b.Max < b.First:
+		g.errs = append(g.errs, misuse.At(place, errors.New("the default policy has a negative field, or a Max below its First")))
+	default:
+		g.policy = b
+	}
+}
+
+// retryError is an error that asks for another attempt.
+type retryError struct {
+	err     error
+	after   time.Duration // negative: the backoff of the type
+	notDone bool          // see NotDone
+}
+
+func (e *retryError) Error() string { return e.err.Error() }
+func (e *retryError) Unwrap() error { return e.err }
+
+// finalError is an error that rules out another attempt.
+type finalError struct {
+	err    error
+	forKey bool // see HoldsForKey
+}
+
+func (e *finalError) Error() string { return e.err.Error() }
+func (e *finalError) Unwrap() error { return e.err }
+
+func retryIn(err error, d time.Duration) error {
+	if err == nil {
+		return nil
+	}
+	return &retryError{err: err, after: d}
+}
+
+// isNotDone reports whether NotDone speaks for all of err. Of joined errors, another one may have had an effect.
+func isNotDone(err error) bool {
+	if e, ok := err.(*retryError); ok && e.notDone { //nolint:errorlint // one level at a time is the point
+		return true
+	}
+	below := errcodec.Unwrap(err)
+	return len(below) > 0 && !slices.ContainsFunc(below, func(e error) bool { return e == nil || !isNotDone(e) })
+}
+
 // verdict is what an error says about another attempt.
 type verdict int
 
@@ -181,4 +265,33 @@ func judgeCode(c Code) verdict {
 		return again
 	}
 	return never
+}
+
+func (b Backoff) policy() dispatch.Backoff {
+	p := dispatch.Backoff{First: b.First, Max: b.Max, Attempts: b.Attempts, Timeout: b.Timeout, ProgressTimeout: b.ProgressTimeout, KeyLife: b.KeyLife}
+	if b.on != nil {
+		p.On = *b.on
+	}
+	return p
+}
+
+func (b Backoff) actOption(a *action) {
+	a.backoff = b.policy().Under(a.app.reg.actionPolicy())
+}
+
+func (b Backoff) typeOption(r *registration) {
+	r.t.rt.Backoff = new(b.policy())
+	if err := dispatch.CheckBackoff(r.t.rt.Backoff); err != nil {
+		r.mistake("Backoff: %w", err)
+	}
+}
+
+// selects reports whether a policy, which may be nil, adds err to the errors that are tried again.
+func selects(b *dispatch.Backoff, err error) bool { return b != nil && b.On != nil && b.On(err) }
+
+// actionPolicy returns the policy of an action that has none of its own.
+func (g *registry) actionPolicy() dispatch.Backoff {
+	p := g.policy.policy()
+	p.Patient = true
+	return p
 }

@@ -1,16 +1,22 @@
 package pawl
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
+	"fmt"
 	"iter"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // SetLabel sets a searchable label on the current run of a [Workflow], such as customer=ann. [Workflow.Runs] can then
@@ -43,12 +49,6 @@ func (w Workflow[In, Out]) Runs(ctx context.Context, q Query) iter.Seq2[Invocati
 		return func(yield func(Invocation, error) bool) { yield(Invocation{}, err) }
 	}
 	return o.app.Admin().Invocations(ctx, w.narrow(q))
-}
-
-// narrow restricts a query to the runs of the workflow.
-func (w Workflow[In, Out]) narrow(q Query) Query {
-	q.Type, q.Method, q.onlyRuns = string(w), engine.WorkflowMethod, true
-	return q
 }
 
 // Step is a step of a workflow's run, as [Workflow.Steps] returns it.
@@ -94,6 +94,202 @@ func (w Workflow[In, Out]) Steps(ctx context.Context, id string) ([]Step, error)
 	return steps, err
 }
 
+// RunPage is one page of a list of runs, as [Workflow.Page] returns it.
+type RunPage[In, Out any] struct {
+	Runs []ListedRun[In, Out]
+	Next string // [Query.Cursor] for the next page; empty if no run follows. It needs no escapes in a URL
+}
+
+// ListedRun is a run on a [RunPage]. [Invocation] explains the fields from Status to Ended.
+type ListedRun[In, Out any] struct {
+	ID      string // as it was passed to [Workflow.Start]
+	Status  Status
+	Why     string
+	Labels  map[string]string
+	At      []string
+	Release string
+	Created time.Time
+	Ended   time.Time
+
+	// The remaining fields are zero without [Query.Values].
+	Input  In    // of the start, or of the last tail call
+	Result Out   // of a run that is done
+	Err    error // with which the run has ended or was parked
+	// Unreadable says why Input or Result is zero: the value does not decode as its type, or the history has dropped the input of an ended run.
+	Unreadable string
+}
+
+// Page returns one page of the runs that match q, for example for a list on a web page. To get the next page, pass
+// [RunPage.Next] as the cursor:
+//
+//	page, err := Order.Page(ctx, pawl.Query{Label: "customer=ann", Limit: 20, Cursor: r.FormValue("cursor")})
+//
+// A page has up to [Query.Limit] runs, which is 100 by default and at most 10,000, and ends early after 4 MiB. A run
+// that changes between two pages moves to the first page, so you may miss it; docs/guides/runs.md shows how to get
+// every run. Page returns [ErrBadPayload] for a malformed cursor.
+func (w Workflow[In, Out]) Page(ctx context.Context, q Query) (RunPage[In, Out], error) {
+	o, err := originOfView(ctx)
+	if err != nil {
+		return RunPage[In, Out]{}, err
+	}
+	q.Limit = cmp.Or(q.Limit, view.UsualRuns)
+	eq, err := w.narrow(q).forEngine(o.comp.Session())
+	if err = cmp.Or(err, view.CheckRunLimit(q.Limit)); err != nil {
+		return RunPage[In, Out]{}, err
+	}
+	eq.WithoutValues = !q.Values
+	runs := []ListedRun[In, Out]{}
+	next, err := view.ReadPage(ctx, o.comp.Invocations, eq, view.RunPageBytes, func(in *engine.Info) (size int, err error) {
+		run := ListedRun[In, Out]{
+			ID: in.Request.Actor.ID, Status: in.Status, Why: in.Why, Labels: view.LabelsOf(in),
+			At: in.At, Release: in.Release, Created: in.Request.Created, Ended: in.Ended,
+		}
+		if q.Values {
+			err = view.AddInput(ctx, o.comp.Session().Operator(), in)
+			size = run.setValues(o.app.cfg.Codec, in)
+		}
+		runs = append(runs, run)
+		return size + len(run.ID) + len(in.Why) + len(in.Labels) + len(in.Request.Labels), err
+	})
+	if err != nil {
+		return RunPage[In, Out]{}, fmt.Errorf("list runs: %w", err)
+	}
+	return RunPage[In, Out]{Runs: runs, Next: next}, nil
+}
+
+// Query filters a list of invocations or runs. An empty field matches everything. A query with ID, Since or Until also
+// searches the history, which keeps ended invocations for 7 days by default.
+type Query struct {
+	Type, ID, Method string // type and id of the actor, and its method
+	Status           Status
+	Root             string    // id of the outermost caller
+	Key              string    // idempotency key
+	Since            time.Time // created, ended or parked at this time or later
+	Until            time.Time // created before this time
+	By               TimeOf    // the one time that Since and Until compare, so that adjacent ranges do not overlap
+	Limit            int       // maximum number of results; 0 for no limit, or for 100 in a page
+	Cursor           string    // [RunPage.Next] of the page before
+	Values           bool      // lets [Workflow.Page] read inputs, results and errors
+
+	// The next three fields select only runs of workflows.
+	Label   string // "customer=ann": see [SetLabel]. Several labels have commas between them; write a comma or a % in a value as in a URL
+	At      string // one of [Invocation.At]; "remind" also selects "remind#2"
+	Release string // [Invocation.Release], or "none"
+
+	onlyRuns bool
+}
+
+// TimeOf names a time of an invocation, for [Query.By].
+type TimeOf = pawltype.TimeOf
+
+// The values of TimeOf.
+const (
+	ByCreated = pawltype.TimeOfCreation
+	ByEnded   = pawltype.TimeOfEnd // it selects no invocation that is open or parked
+)
+
+// Status is the state of an invocation.
+type Status = pawltype.Status
+
+// The values of Status.
+const (
+	StatusScheduled = pawltype.StatusScheduled // a delayed request that is not due yet
+	StatusQueued    = pawltype.StatusQueued    // it waits for its turn
+	StatusRunning   = pawltype.StatusRunning   // its method runs
+	StatusWaiting   = pawltype.StatusWaiting   // it waits for a call or an event, or is a workflow that waits on disk
+	StatusRetrying  = pawltype.StatusRetrying  // an attempt has failed; the next one is due, or runs
+	StatusParked    = pawltype.StatusParked    // paused until a fix or an operator's command; Why has the cause
+	StatusFailed    = pawltype.StatusFailed    // ended with an error, which its caller has received
+	StatusDone      = pawltype.StatusDone      // ended with a value
+	StatusCanceled  = pawltype.StatusCanceled  // canceled by code, by an operator, or because its caller failed
+)
+
+// Invocation describes a run of a workflow or a request to an actor, with its current or last step. The HTTP API and
+// the command line show the same fields.
+type Invocation struct {
+	ID     string
+	Type   string // type of the actor
+	Actor  string // id of the actor
+	Method string
+	Status Status
+	// Why is a sentence for people. It says what the invocation is waiting for, or with which error it ended.
+	Why string
+
+	Attempts    int       // attempts of the step, including the current one
+	Lost        int       // attempts during which the process has died
+	LastError   string    // error of the last failed attempt
+	NextAttempt time.Time // time of the next attempt, after a failed one
+	// Action is the action that failed and is being retried, and Tries is the number of its failed attempts. LastError
+	// and NextAttempt then refer to that action.
+	Action string
+	Tries  int
+
+	Created     time.Time     // time of the request
+	Due         time.Time     // time for which a delayed request or a firing is scheduled
+	Deadline    time.Time     // time at which it is canceled, by [Within]
+	SleepsUntil time.Time     // end of the first sleep for which the run of a workflow waits on disk
+	Began       time.Time     // beginning of the last attempt
+	Ran         time.Duration // duration of that attempt so far
+	Ended       time.Time
+
+	// HeldBy is the root cause of a wait: the invocation that blocks this one, directly or through others, and that
+	// itself waits for no other.
+	HeldBy struct {
+		ID     string
+		Type   string
+		Actor  string
+		Method string
+		Status Status
+	}
+	Before   int      // earlier requests for the same actor, counted up to 100
+	WaitsFor []string // ids of the invocations that hold the actor
+	Callees  []string // ids of its calls that have not ended
+	Paused   bool     // whether an operator has paused the actor
+	Missing  string   // type or method that no worker has: "Order.GiveUp"
+
+	// Progress describes a wait for several events or for children. Otherwise Total is 0.
+	Progress struct {
+		All      bool // whether it waits for all answers, or for the first
+		Total    int
+		Answered int // with a value or an error
+		Failed   int // those of them with an error
+		// Open and Failures name the open and the failed waits, with up to 20 children each. In a list of invocations,
+		// Open has no children.
+		Open, Failures []Part
+	}
+	DelegateOf   string // id of the invocation that waits for this child, if it is one
+	DelegateName string
+
+	// The next four fields belong to the run of a [Workflow].
+	Labels  map[string]string // those of [SetLabel], and those of its start ([WithLabel]) without the trace context
+	Release string            // [Config.Version] of the worker that started it
+	At      []string          // names of up to 20 steps at which it works or waits; of a parked or failed run, where it has stopped
+	Steps   int               // number of the steps that it has started, while it is open or after it has failed
+
+	Form      string // "call", "nested" (a call made by a method) or "tell"
+	Step      int    // number of the step, from 1; each tail call begins a new one
+	Caller    string // id of the invocation that waits for this one, if any
+	Root      string // id of the outermost caller, if any
+	Undoes    string // of an undo: its [UndoneID]
+	Component string // name of the worker on which the actor is placed
+
+	OpenUndos []string // of a run that has ended: ids of its undos that have not ended; see [Workflow.WaitUndos]
+
+	Input json.RawMessage // argument; {"base64": "..."} if it is not JSON
+	Value json.RawMessage // result, in the same form
+	Err   error           // error with which it has ended or was parked
+}
+
+// Part is an event or a child that an invocation waits for. It has the Name, and for a child the id of its invocation
+// in the field Delegate.
+type Part = pawltype.Part
+
+// narrow restricts a query to the runs of the workflow.
+func (w Workflow[In, Out]) narrow(q Query) Query {
+	q.Type, q.Method, q.onlyRuns = string(w), engine.WorkflowMethod, true
+	return q
+}
+
 // originOfView is originOfUnrecorded for a read that neither waits nor has an effect, which an action may make too.
 func originOfView(ctx context.Context) (origin, error) {
 	app, _ := ctx.Value(appKey{}).(*App)
@@ -109,4 +305,53 @@ func originOfUnrecorded(ctx context.Context, advice string) (origin, error) {
 		return origin{}, misuse.New(ErrBadMethod, errors.New(advice))
 	}
 	return originOf(ctx)
+}
+
+// setValues decodes the input and the outcome, and returns their recorded size.
+func (r *ListedRun[In, Out]) setValues(c Codec, in *engine.Info) (size int) {
+	input, o := args.AsValue(in.Request.Payload), cmp.Or(in.Outcome, &engine.Outcome{})
+	var badInput, badResult error
+	r.Input, badInput = decodeOrZero[In](c, "input", input)
+	r.Result, badResult = decodeOrZero[Out](c, "result", o.Value)
+	if _, none := any(r.Input).(None); !none && len(input) == 0 && in.Status.Over() {
+		badInput = errors.New("the history has no input of this run")
+	}
+	if err := errors.Join(badInput, badResult); err != nil {
+		r.Unreadable = err.Error()
+	}
+	if f := o.Failure; f != nil {
+		r.Err, size = errorOf(f), len(f.Message)+len(f.Detail)
+	}
+	return size + len(input) + len(o.Value)
+}
+
+// decodeOrZero is valuecodec.DecodeAs without the parts that were decoded before an error.
+func decodeOrZero[T any](c Codec, what string, b []byte) (zero T, _ error) {
+	v, err := valuecodec.DecodeAs[T](c, b)
+	if err != nil {
+		return zero, fmt.Errorf("decode %s: %w", what, err)
+	}
+	return v, nil
+}
+
+func (q Query) forEngine(s engine.Session) (engine.Query, error) {
+	eq := engine.Query{
+		Type: q.Type, ID: q.ID, Method: q.Method, Status: q.Status,
+		Key: q.Key, Since: q.Since, Until: q.Until, By: q.By, Limit: q.Limit, At: q.At, Release: q.Release, OnlyRuns: q.onlyRuns,
+	}
+	var badLabel, badRoot, badCursor error
+	eq.Labels, badLabel = engine.ParseLabelFilter(q.Label)
+	eq.Behind, badCursor = view.ParseCursor(q.Cursor, s)
+	if q.Root != "" {
+		eq.Root, badRoot = parseID(q.Root)
+	}
+	return eq, cmp.Or(badLabel, badRoot, badCursor, view.CheckBy(q.By))
+}
+
+func invocationOf(info *engine.Info) Invocation {
+	inv := Invocation(view.Of(info))
+	if o := info.Outcome; o != nil && o.Failure != nil {
+		inv.Err = errorOf(o.Failure)
+	}
+	return inv
 }

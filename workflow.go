@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -69,11 +70,6 @@ func (w Workflow[In, Out]) Run(Workflow[In, Out], context.Context, In) (out Out,
 	return out, misuse.New(ErrBadMethod, fmt.Errorf("the workflow %s is not called directly: use its Start", w))
 }
 
-// isWorkflow marks the types whose methods all stand for engine.WorkflowMethod.
-func (Workflow[In, Out]) isWorkflow() {}
-
-var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
-
 // Start starts a run with the given id and input, and returns without waiting for it to finish. If a run with that id
 // exists, nothing starts and you get that run, so it is safe to repeat Start. [Future.Began] tells you which happened.
 //
@@ -136,6 +132,198 @@ func (w Workflow[In, Out]) Attach(ctx context.Context, id string) *Future[Out] {
 	return &Future[Out]{app: o.app, later: &attachment{origin: o, id: o.comp.Session().Origin().RunID(w.Ref(id).actor())}}
 }
 
+// RegisterWorkflow makes this app host the workflow w, with f as its code. Call it between [Open] and [App.Start],
+// which returns any mistakes:
+//
+//	pawl.RegisterWorkflow(app, Order, order)
+//
+// f must be deterministic; see [Workflow]. The options include [Keep], [FormerStep], [LimitRuns], a [Backoff],
+// [RetryErrors], and [Limited] for [Workflow.Run].
+func RegisterWorkflow[In, Out any](app *App, w Workflow[In, Out], f func(context.Context, In) (Out, error), opts ...TypeOption) {
+	code := typedMethod[any, In, Out](func(_ any, ctx context.Context, in In) (Out, error) { return runApart(ctx, app, f, in) }).thunk()
+	host := &method{name: engine.WorkflowMethod, in: reflect.TypeFor[In](), out: reflect.TypeFor[Out]()}
+	host.thunk.Store(&code)
+	host.typed.Store(true)
+	app.reg.addWorkflow(app, string(w), reflect.TypeOf(w), host, f == nil, opts)
+}
+
+// Keep sets how long Pawl keeps an ended run. During that time you can read its result, and starting its id again
+// starts nothing. The default is 7 days.
+func Keep(d time.Duration) TypeOption {
+	return typeFunc(func(r *registration) {
+		if d <= 0 || !r.t.isWorkflow() {
+			r.mistake("Keep(%v): it is for workflows, and must be positive, because it sets how long an ended run is kept. Remove it from an actor", d)
+		}
+		r.t.rt.Keep = d
+	})
+}
+
+// NewRun lets [Workflow.Start] reuse an id whose last run has ended, for example when a former customer subscribes
+// again. If a run with the id is still open, nothing starts, and you get that run.
+//
+//	began, err := Subscription.Start(ctx, "ann", "pro", pawl.NewRun(checkout.ID)).Began()
+//
+// The key is the idempotency key of this start, and must not be empty. Repeating the start with that key starts no
+// further run and returns the first answer, or [ErrKeyReused] if the input is different. Pawl remembers the key for 7
+// days (the engine's parameter offers), and for as long as the new run has the id.
+//
+// The new run replaces the last run and its result. If that run failed, Pawl lists a replaced_run in `pawl problems`.
+//
+// The new run starts only after a canceled run has ended, and after the last run's undos have ended. In a client, Start
+// waits for that. If ctx ends first, the error is [ErrOutcomeUnknown], and a recorded start stays pending. A later
+// cancellation withdraws the start, with [ErrCanceled]. In a method or a workflow, Start does not wait, and
+// [Future.Wait] returns [ErrBadMethod].
+func NewRun(key string) TellOption {
+	return callFunc(func(c dispatch.Call) dispatch.Call { c.NewRun, c.Key = true, key; return c })
+}
+
+// Began reports whether your call of [Workflow.Start] created the run. It returns false if a run with that id already
+// existed, in which case your input was ignored. Starts with the same [Key] or [NewRun] count as one start. A run that
+// waits for its turn counts as created.
+//
+// In a workflow, Began is a recorded step. If a workflow does not call it, and its start finds an ended run or a run
+// with a different input, Pawl lists a dropped_start in `pawl problems`, because that is often a mistake. The same
+// holds for a method, which cannot call Began.
+//
+// The error is that of [Future.Err]. It is [ErrBadMethod] in a method, and for a future that does not come from Start.
+func (f *Future[Out]) Began() (bool, error) {
+	switch {
+	case f.err != nil:
+		return false, f.err
+	case f.later != nil && f.later.ask != nil:
+		return f.later.ask()
+	case f.later == nil || f.later.started.Answer == engine.StartUnanswered:
+		return false, dispatch.ErrNoAnswer
+	}
+	return f.later.started.Answer == engine.StartBegan, nil
+}
+
+// UniqueID returns an id that is unique to the current run, even among earlier and later runs with the same run id. Use
+// it to name the runs and children that this run starts, so that they do not collide with those of an earlier run:
+//
+//	err := Delivery.Start(ctx, pawl.UniqueID(ctx), address).Err()
+//
+// It is the id of the run, such as "o-17", followed by a number if that id may have been used before: "o-17@2". It
+// stays the same in a redo and after a tail call, so in a loop add the iteration to it. UniqueID panics outside of
+// workflows.
+func UniqueID(ctx context.Context) string {
+	attempt := misuse.InMethod(ctx, "UniqueID")
+	if attempt.Run() == nil {
+		panic(misuse.New(ErrBadMethod, errors.New("UniqueID is for workflows: in a method, count the starts in the actor's state")))
+	}
+	return attempt.Request().UniqueID()
+}
+
+// Cancel cancels the invocation that currently holds an actor, and those that wait there for events, as [Future.Cancel]
+// does. Requests that are still queued for the actor are not canceled.
+//
+// It returns nil if there is nothing to cancel; for a run, use [Workflow.Cancel], which tells you. A method cannot
+// cancel itself or its callers in this way.
+func Cancel[A any](ctx context.Context, of Ref[A], reason string) error {
+	o, err := originOf(ctx)
+	if err != nil {
+		return err
+	}
+	_, err = dispatch.CancelActor(ctx, o.caller(), of.actor(), reason, false)
+	return err
+}
+
+// Cancel cancels the run with the given id. The run's waits and actions end with [ErrCanceled], and if the workflow
+// returns that error, Pawl runs its undos. [Future.Cancel] has the details.
+//
+//	found, err := Order.Cancel(ctx, "17", "the customer changed their mind")
+//
+// found reports whether there was an open run, or buffered events that were about to start the [NextRun]. If the
+// cancellation may arrive before the run starts, pass [OrWait].
+func (w Workflow[In, Out]) Cancel(ctx context.Context, id, reason string, opts ...CancelOption) (found bool, err error) {
+	o, err := originOf(ctx)
+	if err != nil {
+		return false, err
+	}
+	ids, err := dispatch.CancelActor(ctx, o.caller(), w.Ref(id).actor(), reason, slices.Contains(opts, OrWait()))
+	return len(ids) > 0 && err == nil, err
+}
+
+// CancelOption is an option of [Workflow.Cancel].
+type CancelOption struct{ waits bool }
+
+// OrWait makes [Workflow.Cancel] buffer the cancellation if the run has not started yet. When the run starts, it ends
+// with [ErrCanceled] before its code runs. If the run has already ended, or does not start within 7 days, Pawl lists an
+// unused_event in `pawl problems`.
+func OrWait() CancelOption { return CancelOption{waits: true} }
+
+// Cancel cancels the run or call, and returns when the cancellation is committed. It does not wait for the invocation
+// to end, and does nothing if it has already ended or been canceled. The reason has at most 1 KiB, and becomes the
+// message of [ErrCanceled].
+//
+// A cancellation interrupts only waits and actions, not other code. It also applies to all later steps and to nested
+// calls, but not to tells, undos and deferred methods:
+//
+//   - An invocation that has not started ends at once. So does a method that is parked, or that waits for a retry that
+//     it asked for. A [Workflow] in that state is replayed first, so that its [CleanUp] runs.
+//   - The context of a running action ends. If the action still returns a value, Pawl records it. An action that has a
+//     Timeout, and has an undo or is [AtMostOnce], usually finishes its attempt instead; see [Act].
+//   - Otherwise [Act] returns ErrCanceled, unless the action has a recorded result.
+//   - [Question.Wait], or the method that follows [OnAnswer], gets ErrCanceled.
+//
+// If your code returns that error or [Retry], the invocation ends as canceled, and Pawl runs its undos. If your code
+// handles the error, it can still write, call, tell and return a value. Pawl then still undoes an action that the
+// cancellation left in doubt.
+//
+// If a method calls Cancel, the cancellation is sent when the method succeeds, like a tell. Only the method's own
+// nested calls are canceled at once.
+//
+// Only an operator can stop an undo, or a loop of tail calls that has no action or wait.
+func (f *Future[Out]) Cancel(ctx context.Context, reason string) error {
+	o, id, err := f.invocation(ctx)
+	if err != nil {
+		return err
+	}
+	return o.caller().Stop(ctx, []engine.ID{id}, reason)
+}
+
+// Status returns the current state of the run or call, without waiting for it to end. It returns [ErrNotFound] if Pawl
+// no longer keeps the invocation.
+func (f *Future[Out]) Status(ctx context.Context) (Invocation, error) {
+	o, _, err := f.invocation(ctx)
+	if err != nil {
+		return Invocation{}, err
+	}
+	return o.app.Admin().Invocation(ctx, f.ID())
+}
+
+// Defer makes Pawl call m on the same actor once, when the current invocation ends. That holds across tail calls, and
+// however the invocation ends, so use it to reset state such as a "busy" flag. Result.Err is the error of the
+// invocation, or nil:
+//
+//	pawl.Defer(ctx, (*Chat).Ended)
+//	c.busy.Set(ctx, true)
+//	return pawl.TailSelf(ctx, (*Chat).Think, prompt)
+//
+// Pawl records the deferred method at once, and sends it after the undos. If the last step is on the same actor, m runs
+// before that actor's next request. A cancellation does not reach m, so m can have actions. While the invocation is
+// parked, m does not run. A tell that fails is not parked if it has a deferred method.
+//
+// Deferring the same method twice has no further effect. Defer panics outside of methods, in an action, and in a
+// read-only method.
+func Defer[A, Out any](ctx context.Context, m func(A, context.Context, Result[None]) (Out, error)) {
+	r, err := prepare(ctx, Ref[A](misuse.InMethod(ctx, "Defer").Self()), m)
+	if err == nil {
+		err = r.inFlow()
+	}
+	if err == nil {
+		err = dispatch.From(ctx).Defer(ctx, r.call.Method)
+	}
+	if err != nil && !slices.Contains(noLongerCounts, engine.CodeOf(err)) {
+		panic(err)
+	}
+}
+
+// isWorkflow marks the types whose methods all stand for engine.WorkflowMethod.
+func (Workflow[In, Out]) isWorkflow() {}
+
+var workflowType = reflect.TypeFor[interface{ isWorkflow() }]()
+
 // attachment is an invocation to which a Future attaches only while somebody waits.
 type attachment struct {
 	origin
@@ -167,32 +355,6 @@ func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 	}
 	step.ForgetParked()
 	return step.Await(func(ctx context.Context) (*engine.Outcome, error) { return a.run().OutcomeOf(ctx, a.id, a.start) }).Outcome(ctx)
-}
-
-// RegisterWorkflow makes this app host the workflow w, with f as its code. Call it between [Open] and [App.Start],
-// which returns any mistakes:
-//
-//	pawl.RegisterWorkflow(app, Order, order)
-//
-// f must be deterministic; see [Workflow]. The options include [Keep], [FormerStep], [LimitRuns], a [Backoff],
-// [RetryErrors], and [Limited] for [Workflow.Run].
-func RegisterWorkflow[In, Out any](app *App, w Workflow[In, Out], f func(context.Context, In) (Out, error), opts ...TypeOption) {
-	code := typedMethod[any, In, Out](func(_ any, ctx context.Context, in In) (Out, error) { return runApart(ctx, app, f, in) }).thunk()
-	host := &method{name: engine.WorkflowMethod, in: reflect.TypeFor[In](), out: reflect.TypeFor[Out]()}
-	host.thunk.Store(&code)
-	host.typed.Store(true)
-	app.reg.addWorkflow(app, string(w), reflect.TypeOf(w), host, f == nil, opts)
-}
-
-// Keep sets how long Pawl keeps an ended run. During that time you can read its result, and starting its id again
-// starts nothing. The default is 7 days.
-func Keep(d time.Duration) TypeOption {
-	return typeFunc(func(r *registration) {
-		if d <= 0 || !r.t.isWorkflow() {
-			r.mistake("Keep(%v): it is for workflows, and must be positive, because it sets how long an ended run is kept. Remove it from an actor", d)
-		}
-		r.t.rt.Keep = d
-	})
 }
 
 // stateless is the actor of a workflow.
@@ -228,3 +390,48 @@ func runApart[In, Out any](ctx context.Context, app *App, f func(context.Context
 	}
 	return out, err
 }
+
+// askWhetherBegan is Began in a workflow.
+func askWhetherBegan(ctx context.Context, app *App, start *dispatch.Start) (bool, error) {
+	var o *engine.Outcome
+	step, err := start.Began()
+	if err == nil {
+		o, err = step.Outcome(ctx)
+	}
+	if runOf(ctx).LeaveIfResting(); err != nil {
+		return false, err
+	}
+	if o.Failure != nil {
+		return resultOf[bool](app, o)
+	}
+	return string(o.Value) == "true", nil // the app may have another codec than JSON
+}
+
+// start is tell for the start of a run.
+func (r *request) start(ctx context.Context) (dispatch.Started, error) {
+	switch {
+	case r.attempt != nil:
+		return dispatch.Started{}, r.tell(ctx)
+	case r.hooks != nil:
+		return hooked(ctx, *r, OpSend, (*request).start)
+	}
+	started, err := r.comp.Start(ctx, r.call)
+	return started, r.about(err)
+}
+
+func (f *Future[Out]) invocation(ctx context.Context) (origin, engine.ID, error) {
+	switch {
+	case f.err != nil:
+		return origin{}, engine.ID{}, f.err
+	case f.id().IsZero():
+		return origin{}, engine.ID{}, misuse.New(ErrNotFound, errors.New("the future has no invocation: it is a zero value, or its method is read-only"))
+	}
+	o, err := originOf(ctx)
+	if err == nil && f.later != nil {
+		err = o.comp.CheckHandle(ctx, f.id(), f.later.started.Token)
+	}
+	return o, f.id(), err
+}
+
+// noLongerCounts are the errors of an attempt whose outcome will not be recorded.
+var noLongerCounts = []Code{ErrEnded, ErrFenced, ErrCanceled, ErrUnavailable}
