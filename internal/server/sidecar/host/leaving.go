@@ -11,7 +11,7 @@ import (
 
 // The application keeps an actor in memory until it is told to let it go. The runtime is
 // done with an instance before that: it may make the next one meanwhile, and the
-// application must not be asked for that one and then told to drop it. So [instance.Leave]
+// application must not be asked for that one and then told to drop it. So Leave
 // notes the leaving instance under its actor. The sweeper or the next activation, whichever
 // is first, tells the application; the other waits.
 
