@@ -6,13 +6,19 @@ import (
 	"errors"
 	"fmt"
 	"reflect"
+	"strings"
 	"sync/atomic"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/codec/errcodec"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
+	"github.com/pawl-go/pawl/internal/worker/recorded"
 )
 
 // Act runs f as an action: code with a side effect, such as an HTTP request. Pawl records the result under the name. If
@@ -114,13 +120,54 @@ func ActOn[In, T any](ctx context.Context, name string, f func(context.Context, 
 	if err != nil {
 		return out, err
 	}
-	input, err := encode(o.app.cfg.Codec, in)
+	input, err := valuecodec.Encode(o.app.cfg.Codec, in)
 	if err != nil {
-		return out, badPayload("encode", "input", in, err)
+		return out, valuecodec.BadPayload("encode", "input", in, err)
 	}
 	noteFormerEncoding(&o, input, in)
 	return perform(ctx, &action{origin: o, input: input, inputType: reflect.TypeFor[In]()}, name, withOwnInput(f, in, input), opts)
 }
+
+// ActOption is an option of [Act] and [ActOn]: an [Undo], a [Backoff], a [Declaration], [AtMostOnce], or up to four
+// limits ([Limit], [Limit.Cost]).
+type ActOption interface{ actOption(*action) }
+
+// Declaration tells Pawl whether a step without an [Undo] may run again when a [Workflow] rewinds past it. A run
+// rewinds in a redo ([Admin.Redo]), when a parent retries its child, and when it continues after a [CleanUp]. Without a
+// declaration Pawl cannot know whether repeating the step is safe, and asks an operator.
+//
+// Pass it as an option of an action, a call, a tell, [Offer] or [Delegate]:
+//
+//	_, err := pawl.ActOn(ctx, "lock", locks.Take, door, pawl.RepeatStep)
+type Declaration uint8
+
+// The declarations.
+const (
+	// ReadStep marks a step without a side effect, such as a query. A redo repeats it, and a retry keeps its result.
+	ReadStep = Declaration(dispatch.ReadStep)
+	// RepeatStep marks a step that is safe to repeat, such as taking a lock. After a rewind it runs again with a new
+	// key. If such an action is interrupted, Pawl lists nothing in `pawl problems`. So defer its [CleanUp] before the
+	// action, or give it a [Finally].
+	RepeatStep = Declaration(dispatch.RepeatStep)
+	// KeepStep marks a step that must not happen twice, such as an email or a payout. After a rewind it returns its
+	// recorded result.
+	KeepStep = Declaration(dispatch.KeepStep)
+)
+
+// AtMostOnce is an option for an action whose provider takes no idempotency key, such as an email or an SMS. Pawl does
+// not retry such an action if it may have taken effect, because the retry could send it twice:
+//
+//	id, err := pawl.ActOn(ctx, "post", network.Post, text, pawl.AtMostOnce)
+//	if pawl.OutcomeUnknown(err) {
+//		return "unconfirmed", nil
+//	}
+//
+// Pawl commits each attempt before it starts. After a crash, or any error that is neither declared nor marked
+// [NotDone], your code gets an error for which [OutcomeUnknown] is true. If a workflow returns that error, it is parked
+// until an operator settles the action (says whether it took effect).
+//
+// No [Retry], resume, redo or rollback repeats the action, unless it was undone. AtMostOnce implies [KeepStep].
+const AtMostOnce = atMostOnce(true)
 
 func perform[T any](ctx context.Context, a *action, name string, f func(context.Context) (T, error), opts []ActOption) (out T, err error) {
 	o := a.origin
@@ -139,26 +186,22 @@ func perform[T any](ctx context.Context, a *action, name string, f func(context.
 	if res.Failure != nil && ctx.Err() != nil { // a group discards the errors of its canceled branches
 		a.LeaveValue(dispatch.Unawaited)
 	}
-	if out, is := placeholderFor[T](ctx, o.run(), res); is {
+	if out, is := recorded.PlaceholderFor[T](ctx, o.run(), res); is {
 		return out, nil
 	}
 	if run := o.run(); run != nil && a.Kept != nil {
-		if err := parkIfLossy[T](run, o.app, fmt.Sprintf("the action %q", a.Name()), res.Value, false); err != nil {
+		if err := recorded.ParkIfLossy[T](run, o.app.values, fmt.Sprintf("the action %q", a.Name()), res.Value, false); err != nil {
 			return out, err
 		}
 	}
 	if out, err = resultOf[T](o.app, res); err != nil && res.Failure == nil {
-		err = o.attempt.Fault(name, misuse(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, faultOfDecoding(err))))
+		err = o.attempt.Fault(name, misuse.New(ErrBadState, fmt.Errorf("the recorded result of the action %q: %w", name, faultOfDecoding(err))))
 	}
 	if a.GivenUp() {
 		err = Final(err)
 	}
 	return out, err
 }
-
-// ActOption is an option of [Act] and [ActOn]: an [Undo], a [Backoff], a [Declaration], [AtMostOnce], or up to four
-// limits ([Limit], [Limit.Cost]).
-type ActOption interface{ actOption(*action) }
 
 // action is a call of Act.
 type action struct {
@@ -275,9 +318,9 @@ func (a *action) giveUp(ctx context.Context, err error) (*engine.Outcome, error)
 
 // end records the value of the action's code.
 func (a *action) end(ctx context.Context, v any) (*engine.Outcome, error) {
-	value, err := encode(a.app.cfg.Codec, v)
+	value, err := valuecodec.Encode(a.app.cfg.Codec, v)
 	if err != nil {
-		return nil, a.LoseResult(badPayload("encode", "result", v, err))
+		return nil, a.LoseResult(valuecodec.BadPayload("encode", "result", v, err))
 	}
 	o := &engine.Outcome{Value: value}
 	return o, cmp.Or(a.End(o), a.Withhold(ctx), a.attempt.Check(), a.attempt.Returned())
@@ -294,7 +337,7 @@ func (a *action) refuse(did, fix string) error {
 	if a.run() != nil {
 		caller = "workflow"
 	}
-	return a.app.logged(misuse(ErrReadOnly, fmt.Errorf("action %q %s into the %s, after %[1]q returns", a.Name(), did+". "+fix, caller)))
+	return a.app.logged(misuse.New(ErrReadOnly, fmt.Errorf("action %q %s into the %s, after %[1]q returns", a.Name(), did+". "+fix, caller)))
 }
 
 // refuseCall is refuse for a function of Pawl. Its name is "" if it is not known.
@@ -308,16 +351,11 @@ func (a *action) refuseCall(function string) error {
 	return a.refuse("called "+function, "An action cannot wait for Pawl or take steps. Move that call")
 }
 
-// refuseChange is refuse for a write to the state of the actor.
-func (a *action) refuseChange(state fmt.Stringer) error {
-	return a.refuse("tried to change "+state.String(), "An action cannot change durable fields. Return the value, and move the write")
-}
-
 // stepOrigin is originOf for a function that only methods may call.
 func stepOrigin(ctx context.Context, what string) (origin, error) {
 	o, err := originFor(ctx, what)
 	if dispatch.From(ctx) == nil || err == nil && o.attempt == nil {
-		err = misuse(ErrNotInMethod, fmt.Errorf("%s: %w", what, errNeedsMethod))
+		err = misuse.New(ErrNotInMethod, fmt.Errorf("%s: %w", what, misuse.ErrNeedsMethod))
 	}
 	return o, err
 }
@@ -325,7 +363,7 @@ func stepOrigin(ctx context.Context, what string) (origin, error) {
 // placed adds the caller's file and line to an error about a name, and logs that.
 func (a *App) placed(err error) error {
 	if e, ok := errors.AsType[*Error](err); ok && (e.Code == ErrKeyReused || e.Code == ErrBadMethod) {
-		e.Err = at(callerPlace(), e.Err)
+		e.Err = misuse.At(misuse.CallerPlace(), e.Err)
 		return a.logged(err)
 	}
 	return err
@@ -334,9 +372,77 @@ func (a *App) placed(err error) error {
 // logged logs a misuse, once for each line of the application, and returns it. The error alone would go
 // unnoticed on a goroutine that nobody waits for, or in a library that swallows the errors of its callbacks.
 func (a *App) logged(err error) error {
-	place := callerPlace()
+	place := misuse.CallerPlace()
 	if _, known := a.misuses.LoadOrStore(place, true); !known {
 		a.cfg.Logger.Warn("a workflow or a method misuses Pawl", "at", place, "error", err)
 	}
 	return err
+}
+
+func (d Declaration) actOption(a *action) { a.declared = dispatch.Declaration(d) }
+
+func (d Declaration) callOption(c dispatch.Call) dispatch.Call { return d.tellOption(c) }
+
+func (d Declaration) tellOption(c dispatch.Call) dispatch.Call {
+	c.Declared = dispatch.Declaration(d)
+	return c
+}
+
+type atMostOnce bool
+
+func (atMostOnce) actOption(a *action) { a.atMostOnce = true }
+
+// examine returns the outcome with which an operator has settled the action, if its function could have had that outcome.
+func (a *action) examine() (_ *engine.Outcome, err error) {
+	o := *a.Finding()
+	if o.Failure == nil {
+		err = a.checkSettledValue(a.app.cfg.Codec, "the result", o.Value, a.resultType)
+	} else {
+		o.Failure, err = a.settledRefusal(*o.Failure)
+	}
+	if err != nil {
+		return nil, a.Reject(err.Error())
+	}
+	return &o, a.Accept(&o)
+}
+
+func (a *action) checkSettledValue(c Codec, what string, value []byte, t reflect.Type) (err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("the decoder of %v panics: %v", t, v)
+		}
+	}()
+	if err := valuecodec.Decode(c, value, reflect.New(t).Interface()); err != nil {
+		return fmt.Errorf("%s does not decode as %v: %w", what, t, err)
+	}
+	if _, isJSON := c.(exactjson.Codec); !isJSON || t == reflect.TypeFor[None]() {
+		return nil
+	}
+	value = exactjson.FromGo126(value, t)
+	switch gaps := exactjson.Gaps(value, t); {
+	case len(gaps) == 0:
+	case gaps[0] == "":
+		return fmt.Errorf("%s is null, and the code needs a %v", what, t)
+	default:
+		return fmt.Errorf("%s lacks fields of %v: %s", what, t, strings.Join(gaps, ", "))
+	}
+	if field := exactjson.LostField(value, t); field != "" {
+		return fmt.Errorf("%s has the field %q, which %v lacks", what, field, t)
+	}
+	return nil
+}
+
+// settledRefusal returns a declared error in which errors.Is and errors.As find the registered error.
+func (a *action) settledRefusal(f engine.Failure) (*engine.Failure, error) {
+	switch r := errcodec.RegisteredUnder(f.Code); {
+	case r == nil && f.Code != engine.RefusalWithoutClass:
+		codes := append(errcodec.Codes(), engine.RefusalWithoutClass+" for a declared error that is not registered")
+		return nil, fmt.Errorf("no error is registered as %s: use %s", f.Code, strings.Join(codes, ", "))
+	case r != nil && r.Type != nil:
+		if len(f.Detail) == 0 || string(f.Detail) == "null" {
+			f.Detail = []byte("{}")
+		}
+		return &f, a.checkSettledValue(exactjson.Codec{}, "the detail of the error", f.Detail, r.Type)
+	}
+	return &f, nil
 }

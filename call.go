@@ -5,10 +5,14 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/methods"
+	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
 // Call calls a method of an actor and waits for the result. Name the method by its method expression:
@@ -106,7 +110,7 @@ func Tell[A, In, Out any](
 func CallRaw(
 	ctx context.Context, typ, id, method string, in json.RawMessage, opts ...CallOption,
 ) (json.RawMessage, error) {
-	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methodRef{name: method})
+	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methods.Ref{Name: method})
 	if err != nil {
 		return nil, err
 	}
@@ -126,7 +130,7 @@ func CallRaw(
 
 // TellRaw is like [Tell], but takes names and an encoded argument, as [CallRaw] does.
 func TellRaw(ctx context.Context, typ, id, method string, in json.RawMessage, opts ...TellOption) error {
-	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methodRef{name: method})
+	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methods.Ref{Name: method})
 	if err != nil {
 		return err
 	}
@@ -141,49 +145,13 @@ func TellRaw(ctx context.Context, typ, id, method string, in json.RawMessage, op
 // or [CallRaw].
 func Raw[A, In, Out any](m func(A, context.Context, In) (Out, error), in In) (method string, argument json.RawMessage, err error) {
 	ref := methodOf(m)
-	if ref.err != nil {
-		return "", nil, ref.err
+	if ref.Err != nil {
+		return "", nil, ref.Err
 	}
-	if argument, err = encode(exactjson.Codec{}, in); err != nil {
-		return "", nil, badPayload("encode", "argument", in, err)
+	if argument, err = valuecodec.Encode(exactjson.Codec{}, in); err != nil {
+		return "", nil, valuecodec.BadPayload("encode", "argument", in, err)
 	}
-	return ref.name, argument, nil
-}
-
-func (r *request) applyCall(ctx context.Context, opts []CallOption) (err error) {
-	if len(opts) == 0 {
-		return nil
-	}
-	for _, o := range opts {
-		r.call = o.callOption(r.call)
-		if u, ok := o.(*UndoOption); ok {
-			if r.call.Undo, err = u.call(ctx); err != nil {
-				return err
-			}
-		}
-	}
-	if r.attempt != nil && !r.call.Detached && !r.call.NotBefore.IsZero() {
-		return r.about(misuse(ErrBadMethod, errors.New("a nested call cannot be delayed, because its caller waits for it. "+
-			"Send a delayed one-way message with pawl.Tell, or give pawl.Go the context that pawl.Detach returns")))
-	}
-	return r.checkOptions()
-}
-
-func (r *request) applyTell(opts []TellOption) error {
-	if len(opts) == 0 {
-		return nil
-	}
-	for _, o := range opts {
-		if own, ok := o.(offerOption); ok {
-			return r.about(misuse(ErrBadMethod, errors.New(own.name+" is an option of Offer and Request only: remove it from this call")))
-		}
-		r.call = o.tellOption(r.call)
-	}
-	if r.call.Undo != nil {
-		return r.about(misuse(ErrBadMethod, errors.New("a tell (one-way message) cannot have an undo, because Pawl does not wait for its result. "+
-			"Remove the undo, or wait for the result: in a workflow use pawl.Call or pawl.Delegate, and in a method pawl.Call with the option pawl.Once(name)")))
-	}
-	return r.checkOptions()
+	return ref.Name, argument, nil
 }
 
 // Future is a handle for the result of a call or a run. [Go], [Attach], [Workflow.Start] and [Workflow.Attach] return
@@ -195,14 +163,6 @@ type Future[Out any] struct {
 	read  *reading    // used instead of p for a read-only method
 	later *attachment // used instead of p for a run, and by a workflow's Attach
 	err   error       // why the request was not sent
-}
-
-func begin[Out any](ctx context.Context, r *request, err error) *Future[Out] {
-	f := &Future[Out]{app: r.app, err: err}
-	if err == nil {
-		f.p, f.err = r.send(ctx)
-	}
-	return f
 }
 
 // Attach returns a [Future] for an invocation that already exists, so that you can wait for it in any process. The id
@@ -236,16 +196,6 @@ func (f *Future[Out]) ID() string {
 	return ""
 }
 
-func (f *Future[Out]) id() engine.ID {
-	switch {
-	case f.p != nil:
-		return f.p.ID()
-	case f.later != nil:
-		return f.later.id
-	}
-	return engine.ID{}
-}
-
 // Wait waits for the result, and returns the same errors as [Call]. If ctx ends, only the wait ends: the call or run
 // continues.
 func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
@@ -260,7 +210,7 @@ func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
 	case f.p != nil:
 		o, err = f.p.Outcome(ctx)
 	default:
-		err = misuse(ErrNotFound, errors.New("the future is a zero value"))
+		err = misuse.New(ErrNotFound, errors.New("the future is a zero value"))
 	}
 	if runOf(ctx).LeaveIfResting(); err == nil {
 		out, err = stepResultOf[Out](ctx, f.app, o)
@@ -269,4 +219,199 @@ func (f *Future[Out]) Wait(ctx context.Context) (out Out, err error) {
 		err = withoutRunMethod(runOf(ctx), err)
 	}
 	return out, err
+}
+
+// TailCall ends the current method and calls m next, atomically: after a crash either the current method runs again or
+// m does, and Pawl never returns from m to the current method. Use it to split work into steps that are saved one by
+// one. Return its results unchanged:
+//
+//	return pawl.TailCall(ctx, to, (*Account).Deposit, Deposit{Amount: n})
+//
+// The writes and tells of the current method are recorded together with the call. The invocation keeps its id, and the
+// original caller gets the result of the last method in the chain.
+//
+// If you ignore, wrap or join the error of TailCall, or make two tail calls, the invocation fails with [ErrTailMisuse],
+// and nothing is recorded.
+//
+// A tail call to the same actor keeps the actor locked, unless you pass [ReleaseLock]. TailCall returns
+// [ErrNotInMethod] in a client, and [ErrReadOnly] in a read-only method.
+func TailCall[A, In, Out any](
+	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TailOption,
+) (out Out, err error) {
+	r, err := prepare(ctx, to, m)
+	if err == nil {
+		err = r.tail(ctx, in, opts)
+	}
+	return out, err
+}
+
+// TailSelf is [TailCall] to the current actor. In a [Workflow], it restarts the function with a new input and an empty
+// list of steps (continue-as-new), which an endless loop needs:
+//
+//	return pawl.TailSelf(ctx, Trial.Run, next)
+func TailSelf[A, In, Out any](
+	ctx context.Context, m func(A, context.Context, In) (Out, error), in In, opts ...TailOption,
+) (out Out, err error) {
+	attempt := dispatch.From(ctx)
+	if attempt == nil {
+		return out, misuse.New(ErrNotInMethod, errors.New("a tail call is for methods and workflows: elsewhere, use Call"))
+	}
+	self := attempt.Self()
+	r, err := prepare(ctx, Ref[A]{Type: self.Type, ID: self.ID}, m)
+	if err == nil {
+		err = r.tail(ctx, in, opts)
+	}
+	return out, err
+}
+
+// CallOption is an option of [Call], [Go] and [CallRaw].
+type CallOption interface {
+	callOption(dispatch.Call) dispatch.Call
+}
+
+// TellOption is an option of [Tell], [Publish], [Offer], [Delegate] and [Workflow.Start]. Each of them says which
+// options it takes.
+type TellOption interface {
+	tellOption(dispatch.Call) dispatch.Call
+}
+
+// TailOption is an option of [TailCall] and [TailSelf].
+type TailOption interface {
+	tailOption(dispatch.Tail) dispatch.Tail
+}
+
+// SendOption is both a [CallOption] and a [TellOption].
+type SendOption interface {
+	CallOption
+	TellOption
+}
+
+// Key gives a request an idempotency key of at most 1 KiB, so that you can safely repeat it after a timeout. Requests
+// to one actor with the same key run once, and all get the same result, for as long as the engine retains the key:
+//
+//	balance, err := pawl.Call(ctx, account, (*Account).Deposit, 500, pawl.Key(paymentID))
+//
+// If the method or the argument differs from the first request, the error is [ErrKeyReused]. An empty key has no
+// effect.
+//
+// Keys are per actor. So if the request creates an actor, derive the actor's id from the key, and do not pick a new id
+// for each attempt.
+func Key(k string) SendOption {
+	return callFunc(func(c dispatch.Call) dispatch.Call { c.Key = k; return c })
+}
+
+// Once names a call that a method makes, so that a retry of the method does not repeat the call. The retry gets the
+// result of the earlier call with the same name. Use it for every call that changes another actor:
+//
+//	left, err := pawl.Call(ctx, stock, (*Stock).Reserve, item, pawl.Once("reserve"))
+//
+// A call that failed is made again if the method returns [Retry], or if an operator resumes it.
+//
+// The name has at most 1 KiB, and must be unique within the method's step. Workflows do not need Once. In a client the
+// error is [ErrNotInMethod]; use [Key] there, and for a call with the context of [Detach].
+func Once(name string) SendOption {
+	return callFunc(func(c dispatch.Call) dispatch.Call { c.Once = name; return c })
+}
+
+// ReleaseLock makes a tail call to the same actor release the actor's lock, so that other
+// requests may run before the next step. Tail calls to other actors always release it.
+func ReleaseLock() TailOption {
+	return tailFunc(func(t dispatch.Tail) dispatch.Tail { t.Release = true; return t })
+}
+
+// Delay is the time at which a request starts or a reminder fires. Create it with [After] or [At], and pass it as an
+// option of a call or a tell, or to [Schedule] or [Timer]. A nested call, which a method or a workflow makes with
+// its own context, cannot be delayed, even if you start it with [Go]. Use [Tell] there.
+type Delay struct {
+	after time.Duration
+	at    time.Time // used if it is not zero
+}
+
+// After returns a [Delay] until d from now. A d of zero or less means now. If the wall clock is
+// set back meanwhile, the request begins d after that at the latest.
+func After(d time.Duration) Delay { return Delay{after: d} }
+
+// At returns a [Delay] until t by the wall clock. A t in the past means now.
+func At(t time.Time) Delay { return Delay{at: t} }
+
+func (r *request) applyCall(ctx context.Context, opts []CallOption) (err error) {
+	if len(opts) == 0 {
+		return nil
+	}
+	for _, o := range opts {
+		r.call = o.callOption(r.call)
+		if u, ok := o.(*UndoOption); ok {
+			if r.call.Undo, err = u.call(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	if r.attempt != nil && !r.call.Detached && !r.call.NotBefore.IsZero() {
+		return r.about(misuse.New(ErrBadMethod, errors.New("a nested call cannot be delayed, because its caller waits for it. "+
+			"Send a delayed one-way message with pawl.Tell, or give pawl.Go the context that pawl.Detach returns")))
+	}
+	return r.checkOptions()
+}
+
+func (r *request) applyTell(opts []TellOption) error {
+	if len(opts) == 0 {
+		return nil
+	}
+	for _, o := range opts {
+		if own, ok := o.(offerOption); ok {
+			return r.about(misuse.New(ErrBadMethod, errors.New(own.name+" is an option of Offer and Request only: remove it from this call")))
+		}
+		r.call = o.tellOption(r.call)
+	}
+	if r.call.Undo != nil {
+		return r.about(misuse.New(ErrBadMethod, errors.New("a tell (one-way message) cannot have an undo, because Pawl does not wait for its result. "+
+			"Remove the undo, or wait for the result: in a workflow use pawl.Call or pawl.Delegate, and in a method pawl.Call with the option pawl.Once(name)")))
+	}
+	return r.checkOptions()
+}
+
+func begin[Out any](ctx context.Context, r *request, err error) *Future[Out] {
+	f := &Future[Out]{app: r.app, err: err}
+	if err == nil {
+		f.p, f.err = r.send(ctx)
+	}
+	return f
+}
+
+func (f *Future[Out]) id() engine.ID {
+	switch {
+	case f.p != nil:
+		return f.p.ID()
+	case f.later != nil:
+		return f.later.id
+	}
+	return engine.ID{}
+}
+
+// callFunc implements SendOption.
+type callFunc func(dispatch.Call) dispatch.Call
+
+func (f callFunc) callOption(c dispatch.Call) dispatch.Call { return f(c) }
+func (f callFunc) tellOption(c dispatch.Call) dispatch.Call { return f(c) }
+
+type tailFunc func(dispatch.Tail) dispatch.Tail
+
+func (f tailFunc) tailOption(t dispatch.Tail) dispatch.Tail { return f(t) }
+
+func (d Delay) callOption(c dispatch.Call) dispatch.Call { return d.tellOption(c) }
+
+func (d Delay) tellOption(c dispatch.Call) dispatch.Call {
+	if d.at.IsZero() && d.after <= 0 {
+		c.NotBefore = time.Time{}
+		return c
+	}
+	c.NotBefore = d.moment()
+	return c
+}
+
+func (d Delay) moment() time.Time {
+	if d.at.IsZero() {
+		return time.Now().Add(d.after)
+	}
+	return d.at
 }

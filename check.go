@@ -1,10 +1,8 @@
 package pawl
 
 import (
-	"bytes"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"os"
@@ -12,11 +10,10 @@ import (
 	"slices"
 	"strings"
 	"sync"
-	"unicode"
 
 	"github.com/pawl-go/pawl/internal/codec/args"
-	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
@@ -78,6 +75,59 @@ func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	return nil
 }
 
+// Rehearsal is the result of [App.Rehearse]: it says what the open runs would do if you deployed this build.
+type Rehearsal struct {
+	// Summary has a line for each workflow with runs: `order: 9,950 continue; 12 would park at "charge": the input differs`.
+	Summary string
+	// Misfits has a sentence for each verdict that fails [App.Check]. Parked runs never do.
+	Misfits []string
+	// Verdicts are sorted by their workflows, and then the most frequent is first.
+	Verdicts []Verdict
+	// Omitted counts the runs that were not replayed, such as those outside of the sample.
+	Omitted int
+}
+
+// Verdict describes a group of runs of one workflow that would all behave the same on this build.
+type Verdict struct {
+	Workflow string
+	// Forecast is "goes_on", "new_step", "parks", "fails", "stalls" or "unknown".
+	Forecast string
+	Parked   bool     // the runs are parked, and would do this after a resume
+	Added    []string // the new steps that they would run late, at points in the code that they have passed
+	Step     string   // the step that differs, or else the last step before an error; empty if the runs continue
+	Reason   string
+	Count    int
+	Example  string // the id of one of the runs
+	// Detail has the difference or the error of that run. The stack of a panic follows the first line. Unlike the summary and the
+	// misfits it shows both values of an input that differs, so keep it out of logs.
+	Detail string
+}
+
+// RehearseOptions select the runs for [App.Rehearse]. The zero value selects all that are open or parked.
+type RehearseOptions struct {
+	// Sample bounds the open runs of each workflow, and likewise the parked ones; 0 for all.
+	Sample int
+	// File is the path of a file from pawl invocations save. Only its run is replayed, and the engine is not used.
+	File string
+	// Ignore lists the workflows ("order") and steps ("order.audit") that were changed on purpose.
+	Ignore []string
+}
+
+// Rehearse tells you what the open runs would do if you deployed this build. It replays each run on the registered
+// workflows, as far as the run has advanced, as [App.Check] does. Your workflow functions and their hooks run and get
+// the recorded results, but no action starts, nothing is sent, and no run changes.
+func (a *App) Rehearse(ctx context.Context, o RehearseOptions) (*Rehearsal, error) {
+	found, err := a.rehearse(ctx, o)
+	if err != nil {
+		return nil, fmt.Errorf("rehearse app %s: %w", a.cfg.App, err)
+	}
+	r := &Rehearsal{Summary: found.Summary, Misfits: found.Misfits, Omitted: found.Omitted}
+	for _, v := range found.Verdicts {
+		r.Verdicts = append(r.Verdicts, Verdict(v))
+	}
+	return r, nil
+}
+
 // readEngine calls read with the session of a worker that hosts nothing.
 func (a *App) readEngine(ctx context.Context, read func(engine.Session) error) error {
 	reader, err := dispatch.New(dispatch.Config{Name: "check-" + rand.Text(), Version: a.cfg.Version, Logger: a.cfg.Logger})
@@ -105,17 +155,19 @@ func (g *registry) judge(typ string, uses []*report.Use) (misfits []string) {
 }
 
 func (t *actorType) judgeField(u *report.Use) string {
-	i := slices.IndexFunc(t.fields, func(c scan.Field) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
+	i := slices.IndexFunc(t.state.Fields, func(c scan.Field) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
 	switch {
 	case i < 0:
 		return fit.Gone("durable field", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
-	case t.fields[i].Log && u.Kind == report.UseField:
+	case t.state.Fields[i].Log && u.Kind == report.UseField:
 		return t.judgeValues(u, func(b []byte) error { _, err := live.ParseHead(b); return err })
-	case t.fields[i].InMap != (u.Kind == report.UseMap):
+	case t.state.Fields[i].InMap != (u.Kind == report.UseMap):
 		return fmt.Sprintf("%s.%s has changed between Value and Map, and would not find %s", t.rt.Name, u.Name, u.Where)
 	}
-	held := reflect.New(t.fields[i].Type).Interface().(durable).contents()[0]
-	return t.judgeValues(u, func(b []byte) error { return decodeStrictly(t.codec, presentNames(t.codec, b, held), held) })
+	held := fieldTypeOf(t.state.Fields[i].Type).Contents[0]
+	return t.judgeValues(u, func(b []byte) error {
+		return valuecodec.DecodeStrictly(t.state.Codec, valuecodec.PresentNames(t.state.Codec, b, held), held)
+	})
 }
 
 func (t *actorType) judgeMethod(u *report.Use) string {
@@ -130,38 +182,16 @@ func (t *actorType) judgeMethod(u *report.Use) string {
 	if u.Kind == report.UseAnswers && resultIn(in) == nil {
 		return fmt.Sprintf("%s.%s must take a slice of pawl.Result, since it is %s", t.rt.Name, u.Name, u.Where)
 	}
-	return t.judgeValues(u, func(b []byte) error { return t.app.checkArgument(args.AsValue(b), in) })
-}
-
-// checkArgument is decodeStrictly for the app's codec, whatever that is.
-func (a *App) checkArgument(b []byte, t reflect.Type) error {
-	if err := decodeStrictly(a.cfg.Codec, b, t); err != nil || a.codec == nil {
-		return err
-	}
-	if field := exactjson.LostField(a.fieldsFor(b, t), t); field != "" {
-		return fmt.Errorf("unknown field %q", field)
-	}
-	return nil
+	return t.judgeValues(u, func(b []byte) error { return t.app.values.CheckArgument(args.AsValue(b), in) })
 }
 
 func (t *actorType) judgeValues(u *report.Use, try func([]byte) error) string {
 	for _, s := range u.Samples {
 		if err := try(s.Value); err != nil {
-			return fmt.Sprintf("%s.%s does not fit %s: %s", t.rt.Name, u.Name, s.Where, withoutValues(err))
+			return fmt.Sprintf("%s.%s does not fit %s: %s", t.rt.Name, u.Name, s.Where, valuecodec.WithoutValues(err))
 		}
 	}
 	return ""
-}
-
-// decodeStrictly returns an error unless a value of type t can hold all of b.
-func decodeStrictly(c Codec, b []byte, t reflect.Type) error {
-	v := reflect.New(t).Interface()
-	if _, isJSON := c.(exactjson.Codec); !isJSON || len(b) == 0 || t == reflect.TypeFor[None]() {
-		return decode(c, b, v)
-	}
-	d := json.NewDecoder(bytes.NewReader(exactjson.FromGo126(b, t)))
-	d.DisallowUnknownFields()
-	return d.Decode(v)
 }
 
 // checkInBackground runs warnOfMisfits. The result ends it, and waits for that.
@@ -178,7 +208,7 @@ func (a *App) checkInBackground(ctx context.Context) (stop func()) {
 // warnOfMisfits logs the recorded data that a started app does not understand, as [App.Check]
 // finds them. PAWL_CHECK_IGNORE lists the names that it leaves out, or is * for all.
 func (a *App) warnOfMisfits(ctx context.Context) {
-	ignore := changedOnPurpose()
+	ignore := fit.ChangedOnPurpose()
 	build := fit.Build{Judge: a.reg.judge, Ignore: ignore, Serving: true, Logger: a.cfg.Logger}
 	for name := range a.reg.byName {
 		build.Types = append(build.Types, name)
@@ -196,15 +226,46 @@ func (a *App) warnOfMisfits(ctx context.Context) {
 	}
 }
 
-// changedOnPurpose returns the names in PAWL_CHECK_IGNORE.
-func changedOnPurpose() []string {
-	return strings.FieldsFunc(os.Getenv("PAWL_CHECK_IGNORE"), func(r rune) bool { return r == ',' || unicode.IsSpace(r) })
+func (a *App) rehearse(ctx context.Context, o RehearseOptions) (found *fit.Rehearsal, err error) {
+	types, err := a.reg.types()
+	if err != nil {
+		return nil, err
+	}
+	if o.Sample < 0 {
+		return nil, fmt.Errorf("the sample is %d: use a number of runs, or 0 for all", o.Sample)
+	}
+	release := a.release(types, o.Sample, o.Ignore)
+	if o.File != "" {
+		file, err := os.ReadFile(o.File)
+		if err != nil {
+			return nil, err
+		}
+		return release.RehearseFile(ctx, file)
+	}
+	err = a.readEngine(ctx, func(s engine.Session) (err error) {
+		found, err = release.Rehearse(ctx, s.Operator())
+		return err
+	})
+	return found, err
 }
 
-// conflict logs, once for each key, that a durable field has values under two of its names.
-func (t *actorType) conflict(counts, hidden, id string) {
-	if _, known := t.orphans.LoadOrStore(hidden, true); !known {
-		t.app.cfg.Logger.Warn("a conflict of was: a durable field has values under its old and its new name. The newer name counts, and both are kept; "+
-			"set the right value and delete the other with pawl state", "type", t.rt.Name, "key", counts, "was", hidden, "first_seen_at", id)
+func (a *App) release(types []*dispatch.Type, sample int, ignore []string) *fit.Release {
+	code := dispatch.Config{Version: a.cfg.Version, Types: types, Depth: a.cfg.Limits.Depth, PayloadLimit: a.cfg.Limits.Payload, OutcomeLimit: a.cfg.Limits.Outcome, Owner: a}
+	return &fit.Release{Code: dispatch.NewRehearser(code), Sample: sample, Ignore: ignore}
+}
+
+// checkRuns is the rehearsal of App.Check. It logs the summary, and returns the misfits.
+func (a *App) checkRuns(ctx context.Context, s engine.Session, types []*dispatch.Type, ignore []string) ([]string, error) {
+	sample, err := fit.ParseSample(os.Getenv(fit.SampleVariable))
+	if err != nil {
+		return nil, err
 	}
+	found, err := a.release(types, sample, ignore).Check(ctx, s.Operator())
+	if err != nil {
+		return nil, err
+	}
+	for line := range strings.SplitSeq(found.Summary, "\n") {
+		a.cfg.Logger.Info(line)
+	}
+	return found.Misfits, nil
 }

@@ -13,7 +13,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/bench/rounds"
+	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
@@ -125,7 +125,7 @@ func TestRuby(t *testing.T) {
 
 func TestBenchLanguages(t *testing.T) {
 	var r rounds.Report
-	out := run(t, "", sources(t), rig.Pawl(t), "bench", "languages", "-json", "--alone", "--rounds=1", "--duration=20ms", "--durability=process")
+	out := run(t, "", sources(t), rig.Build(t, "./internal/bench/jobs"), "languages", "--pawl", rig.Pawl(t), "-json", "--alone", "--rounds=1", "--duration=20ms", "--durability=process")
 	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Figures) != 13 || r.Figures[12].Ops < 64 {
 		t.Errorf("%v\n%s", err, out)
 	}
@@ -141,7 +141,7 @@ func TestBenchRehearsal(t *testing.T) {
 func TestBenchOrdersFromPython(t *testing.T) {
 	t.Parallel()
 	var r rounds.Report
-	out := run(t, "", sources(t), rig.Pawl(t), "bench", "languages", "--json", "--alone", "--postgres", "--rounds=1", "--duration=20ms")
+	out := run(t, "", sources(t), rig.Build(t, "./internal/bench/jobs"), "languages", "--pawl", rig.Pawl(t), "--json", "--alone", "--postgres", "--rounds=1", "--duration=20ms")
 	if err := json.Unmarshal([]byte(out), &r); err != nil || len(r.Figures) != 4 || r.Figures[3].Ops < 64 {
 		t.Errorf("%v\n%s", err, out)
 	}

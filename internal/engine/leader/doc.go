@@ -5,7 +5,7 @@
 //
 // Packages kafka and postgres register URL schemes here (scheme.go). Their URLs have these parameters in common:
 //
-//	leader        whether this process may become the leader, which writes the journal: yes (default), prefer
+//	keeper        whether this process may become the leader, which writes the journal: yes (default), prefer
 //	              (rather this process than others), or no
 //	listen        the address on which this process accepts the other processes while it is the leader (default:
 //	              any port of the network interface that reaches PostgreSQL or Kafka)

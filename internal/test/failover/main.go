@@ -1,7 +1,7 @@
 // Command failover runs the examples on an engine for many hosts, and kills its processes with
 // -9 in turn: the leader, a worker, and those of the systems below, such as a broker and Redis.
 //
-//	go run ./internal/test/failover --engine hosts|kafka|postgres [--kills 1000] [--victims leader] [--apps airline]
+//	go run ./internal/test/failover --engine hosts|kafka|postgres [--kills 1000] [--victims keeper] [--apps airline]
 //
 //	this process: callers --+                     +-- pawl serve (leader) --+
 //	worker 1 ------------+-- the engine's URL -+   pawl serve            +-- Kafka, Redis

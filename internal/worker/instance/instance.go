@@ -1,0 +1,329 @@
+package instance
+
+import (
+	"context"
+	"fmt"
+	"reflect"
+	"sync"
+
+	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/codec/scan"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/pawltype"
+)
+
+type write = engine.Write
+
+// Instance is an actor in memory. Only the goroutine that has the actor's turn uses it.
+// There may be a million: it is kept small, in 48 bytes.
+type Instance struct {
+	t         *Type
+	id        string
+	actor     any
+	*progress // nil while no method runs, to save memory
+}
+
+// progress is the changes and decoded values of running methods.
+type progress struct {
+	dirty            []Field  // changed since the last Recorded or Discard
+	recs             [][]byte // encoded values of dirty, from the last Writes
+	decoded          []Field  // durable fields whose decoded values the application may have references to
+	loose            *looseState
+	err              error  // why a write could not be encoded, which fails the method
+	depth            int32  // nesting of Invoke
+	failedToActivate bool   // the instance is about to be dropped, and gets no Deactivate
+	version          uint32 // rises when state is recorded or discarded, for open iterators
+	// running is the innermost method. It is set only with a probe.
+	running *dispatch.Attempt
+}
+
+var progresses = sync.Pool{New: func() any { return &progress{} }}
+
+// begin sets progress if it is nil.
+func (i *Instance) begin() {
+	if i.progress == nil {
+		i.progress = progresses.Get().(*progress)
+	}
+}
+
+var (
+	_ dispatch.Instance     = (*Instance)(nil)
+	_ dispatch.WriteTracker = (*Instance)(nil)
+)
+
+// Load creates the actor and sets its durable fields to the recorded state. It decodes all values, so
+// that Get cannot fail.
+func (i *Instance) Load(fields []engine.Field) (err error) {
+	i.begin()
+	if i.actor, err = i.make(); err != nil {
+		return err
+	}
+	bound := make([]Field, len(i.t.Fields))
+	for n := range bound {
+		bound[n] = i.at(n)
+		if err := bound[n].bind(i, &i.t.Fields[n]); err != nil {
+			return err
+		}
+	}
+	return i.spread(fields, bound)
+}
+
+// at returns the n-th durable field of the actor.
+func (i *Instance) at(n int) Field {
+	return i.t.Code.FieldIn(i.actor, &i.t.Fields[n])
+}
+
+// make calls the application's constructor.
+func (i *Instance) make() (actor any, err error) {
+	defer func() {
+		if v := recover(); v != nil {
+			err = fmt.Errorf("make actor %v: panic: %v", i.t.actor(i.id), v)
+		}
+	}()
+	actor = i.t.Code.NewActor(i.id)
+	if reflect.ValueOf(actor).IsNil() {
+		return nil, fmt.Errorf("make actor %v: newActor returned nil", i.t.actor(i.id))
+	}
+	return actor, nil
+}
+
+// usedActor returns the error for a constructor that returns the same actor twice.
+func (i *Instance) usedActor() error {
+	return fmt.Errorf("make actor %v: newActor returned an actor that it had returned before", i.t.actor(i.id))
+}
+
+// spread loads the recorded values into their durable fields. If a value was recorded under several
+// names of a field, the newest name wins.
+func (i *Instance) spread(fields []engine.Field, bound []Field) error {
+	best := make([]int, len(bound)) // 1 + index into durable fields
+	for n, c := range fields {
+		owner, ok := i.t.Keys[c.Field]
+		if !ok || c.InMap {
+			i.t.orphan(c.Field, i.id)
+			continue
+		}
+		if b := best[owner.Field]; b != 0 {
+			loser := n
+			if i.t.Keys[fields[b-1].Field].Rank > owner.Rank {
+				best[owner.Field], loser = n+1, b-1
+			}
+			i.t.conflict(fields[best[owner.Field]-1].Field, fields[loser].Field, i.id)
+			continue
+		}
+		best[owner.Field] = n + 1
+	}
+	for n, b := range best {
+		if b == 0 {
+			continue
+		}
+		c := fields[b-1]
+		flat, ok := bound[n].(interface{ load([]byte, string) error })
+		if !ok {
+			continue
+		}
+		if err := flat.load(c.Value, c.Field); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// Activate calls the actor's method Activate, if it has one.
+func (i *Instance) Activate(attempt *dispatch.Attempt) error {
+	hook, ok := i.actor.(interface{ Activate(context.Context) error })
+	if !ok {
+		return nil
+	}
+	i.failedToActivate = true // also after a panic
+	if err := i.t.Code.Activated(attempt, hook.Activate(attempt)); err != nil {
+		return err
+	}
+	i.failedToActivate = false
+	return nil
+}
+
+// The two forms of the hook Deactivate.
+type (
+	deactivator            interface{ Deactivate() }
+	deactivatorWithContext interface{ Deactivate(context.Context) }
+)
+
+// HasDeactivate reports whether the type of an actor has the hook Deactivate.
+func HasDeactivate(t reflect.Type) bool {
+	return t.Implements(reflect.TypeFor[deactivator]()) || t.Implements(reflect.TypeFor[deactivatorWithContext]())
+}
+
+// Deactivate calls the actor's method Deactivate, if it has one and its Activate has succeeded.
+func (i *Instance) Deactivate() {
+	if i.progress != nil && i.failedToActivate {
+		return
+	}
+	switch hook := i.actor.(type) {
+	case deactivator:
+		hook.Deactivate()
+	case deactivatorWithContext:
+		hook.Deactivate(context.Background())
+	}
+}
+
+// Invoke runs a method. If a nested call comes back to the actor, the inner method decodes
+// values of its own, so that it does not change those of the outer method.
+func (i *Instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) (res dispatch.Result) {
+	i.begin()
+	if i.depth++; i.depth > 1 {
+		i.reportTouched()
+		i.forget()
+	}
+	ended := false
+	defer i.leave(&res, &ended)
+	if i.t.Probe != nil && !attempt.Rehearsed() {
+		defer i.observe(attempt)()
+	}
+	attempt.StartTimeout()
+	res = i.t.Code.Run(i.actor, attempt, m, args.AsValue(payload))
+	ended = true
+	return res
+}
+
+// leave ends Invoke. It turns a panic of a durable field into a failure, and passes on other panics. The
+// dispatcher handles the end of the goroutine (runtime.Goexit).
+func (i *Instance) leave(res *dispatch.Result, ended *bool) {
+	if i.depth--; i.depth > 0 {
+		i.forget()
+	}
+	if *ended {
+		return
+	}
+	v := recover()
+	if v == nil {
+		return
+	}
+	r, ok := i.t.Code.Recovered(v)
+	if !ok {
+		panic(v)
+	}
+	*res = r
+}
+
+// Writes encodes the changes.
+func (i *Instance) Writes(dst []engine.Write) ([]engine.Write, error) {
+	if i.progress == nil || i.err != nil {
+		return dst, i.failed()
+	}
+	i.recs = i.recs[:0]
+	for _, d := range i.dirty {
+		var rec []byte
+		var err error
+		if dst, rec, err = d.encoded(dst); err != nil {
+			return dst, err
+		}
+		i.recs = append(i.recs, rec)
+	}
+	return i.loose.writes(dst), nil
+}
+
+// HasWrites reports whether there are changes that are not recorded.
+func (i *Instance) HasWrites() bool {
+	return i.progress != nil && (len(i.dirty) > 0 || i.loose != nil || i.err != nil)
+}
+
+// failed returns why a write could not be encoded, or nil.
+func (i *Instance) failed() error {
+	if i.progress == nil {
+		return nil
+	}
+	return i.err
+}
+
+// Recorded marks the changes of the last Writes as recorded.
+func (i *Instance) Recorded() {
+	if i.progress == nil {
+		return
+	}
+	for n, rec := range i.recs {
+		i.dirty[n].recorded(rec)
+	}
+	rest := copy(i.dirty, i.dirty[len(i.recs):])
+	clear(i.dirty[rest:])
+	i.dirty = i.dirty[:rest]
+	clear(i.recs)
+	i.recs = i.recs[:0]
+	i.loose, i.err = nil, nil
+	i.version++
+}
+
+// Discard undoes the changes.
+func (i *Instance) Discard() {
+	if i.progress == nil {
+		return
+	}
+	for _, d := range i.dirty {
+		d.discard()
+	}
+	clear(i.dirty)
+	i.dirty, i.recs = i.dirty[:0], i.recs[:0]
+	i.loose, i.err = nil, nil
+	i.version++
+}
+
+// Settle drops decoded values to which the application may still have references.
+func (i *Instance) Settle() {
+	if i.progress == nil {
+		return
+	}
+	i.forget()
+	if i.depth == 0 && !i.HasWrites() && !i.failedToActivate {
+		progresses.Put(i.progress)
+		i.progress = nil
+	}
+}
+
+func (i *Instance) forget() {
+	for _, d := range i.decoded {
+		d.forget()
+	}
+	clear(i.decoded)
+	i.decoded = i.decoded[:0]
+}
+
+// refuse stores the error of a write that cannot be recorded, which fails the method.
+func (i *Instance) refuse(err error) {
+	if i.err == nil {
+		i.err = err
+	}
+}
+
+// observe reports to the probe that a method begins, and returns a function that reports its
+// end.
+func (i *Instance) observe(attempt *dispatch.Attempt) (ended func()) {
+	outer := i.running
+	i.running = attempt
+	i.t.Probe.Begins(attempt, i.actor)
+	return func() {
+		i.reportTouched()
+		i.t.Probe.Ended(attempt, i.actor)
+		i.running = outer
+	}
+}
+
+// reportTouched reports to the probe the decoded values that the running method has changed in
+// place. It must be called before they are dropped.
+func (i *Instance) reportTouched() {
+	if i.running == nil {
+		return
+	}
+	for n := range i.t.Fields {
+		if i.at(n).touched() {
+			i.t.Probe.Touched(i.running, i.t.Fields[n].Path)
+		}
+	}
+}
+
+// badState returns the error for recorded state that cannot be decoded.
+func (i *Instance) badState(s *scan.Field, size int, err error) *pawltype.Error {
+	return &pawltype.Error{
+		Code: pawltype.ErrBadState, Actor: i.t.actor(i.id).String(),
+		Err: fmt.Errorf("decode %d bytes of %v: %w", size, s, err),
+	}
+}
