@@ -153,7 +153,7 @@ func (s *siblings) origin() (origin engine.Origin) {
 	return origin
 }
 
-// open attempts to open a shard, until that has succeeded or ctx ends.
+// open tries to open a shard, until that has succeeded or ctx ends.
 func (s *siblings) open(ctx context.Context, o engine.Options, locate Locator) {
 	shard, logged := o.Shard.Index, ""
 	for create := false; ; {

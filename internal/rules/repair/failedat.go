@@ -31,7 +31,7 @@ func (x *redo) beginAtSuspect(suspects []Step) {
 	isChosen := func(s Step) bool {
 		return x.repeats(s) && (x.isParked() || slices.Contains(x.Choices.Repeat, s.Numbered()))
 	}
-	areFinal := x.areFinal(suspects)       // otherwise the redo first attempts a refusal that nothing has followed
+	areFinal := x.areFinal(suspects)       // otherwise the redo first tries a refusal that nothing has followed
 	if x.isParked() && len(suspects) > 0 { // the run has asked about the last step with this name
 		suspects = suspects[len(suspects)-1:]
 	}

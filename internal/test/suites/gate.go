@@ -11,8 +11,8 @@ const newestRelease = "eccc8fce"
 // gate has the tests that .ci/run runs for every commit. The part core is make test.
 var gate = []part{
 	// The root folder stands for every package that no part names. Keep this part within five minutes on a fresh machine.
-	{name: "core", tests: []selection{{quick: true, folders: "internal/test/gosdk internal/engine/local pawltest queue internal/test/dispatch ."}}},
-	{name: "quick", tests: []selection{{quick: true, folders: `internal/test/sim cmd internal/engine internal/bench internal/test queue/replica mesh
+	{name: "core", tests: []selection{{quick: true, folders: "internal/engine/local pawltest queue internal/test/dispatch ."}}},
+	{name: "quick", tests: []selection{{quick: true, folders: `internal/test/sim internal/test/gosdk cmd internal/engine internal/bench internal/test queue/replica mesh
 		internal/spec examples internal/server internal/devtools internal/replica service engine database outbox sdk`}}},
 	{name: "seeds", tests: []selection{{folders: "internal/test/sim/program", names: "TestRareSeedsOfMakeSim"}}}, // the other rare seeds are in quick
 	{name: "slips", tests: named("internal/devtools/slips", "TestUsualSlipsAreNamed TestFindings TestExamplesHaveNoSlips")},
