@@ -14,7 +14,7 @@ import (
 
 // goNames returns the names of the packages that applications import.
 func goNames(tree fs.FS) (all []entry, _ error) {
-	for _, dir := range []string{".", "pawltest", "database", "outbox"} {
+	for _, dir := range []string{".", "pawltype", "pawltest", "database", "outbox"} {
 		p, err := readPackage(tree, dir)
 		if err != nil {
 			return nil, err
