@@ -282,7 +282,7 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 // failed takes the error of an attempt. It returns the end of the action, or nothing when the next attempt may run.
 func (a *action) failed(ctx context.Context, name string, err error) (*engine.Outcome, error) {
 	ending, err := a.describe(err)
-	givenUp := Final(fmt.Errorf(wording.ActionGivenUp+"%w", name, a.Try(), unanswered{err}))
+	givenUp := Final(fmt.Errorf(wording.ActionGivenUp+"%w", name, a.AttemptNumber(), unanswered{err}))
 	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a declared error
 		return a.giveUp(ctx, givenUp)
 	}

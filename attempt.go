@@ -272,7 +272,7 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	var op Op
 	if len(a.app.hooks) > 0 {
 		op = opOf(OpAction, a.attempt)
-		op.Name, op.Attempt = a.Name(), a.Try()
+		op.Name, op.Attempt = a.Name(), a.AttemptNumber()
 	}
 	if a.backoff.Timeout <= 0 {
 		return around(ctx, a.app.hooks, op, f)
@@ -323,7 +323,7 @@ func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, enco
 		if a == nil { // a hook has replaced the context
 			return f(ctx, in)
 		}
-		if a.Try() > 1 && encoded != nil {
+		if a.AttemptNumber() > 1 && encoded != nil {
 			if now, err := valuecodec.Encode(a.app.cfg.Codec, in); err == nil && !a.app.values.SameValue(now, encoded) {
 				encoded = nil
 				a.app.cfg.Logger.Warn("an action has changed its input, so its next attempt sends different data with the same idempotency key. Change only a copy of the input",
@@ -384,7 +384,7 @@ func (a *action) withoutPanics(f func(context.Context) (any, error)) func(contex
 			case *Error:
 				err = cause
 			default:
-				if err = fmt.Errorf("panic: %v", cause); a.Try()&(a.Try()-1) == 0 { // attempts 1, 2, 4, 8 and so on are enough in a log
+				if err = fmt.Errorf("panic: %v", cause); a.AttemptNumber()&(a.AttemptNumber()-1) == 0 { // attempts 1, 2, 4, 8 and so on are enough in a log
 					a.app.cfg.Logger.Error("an action has panicked", "actor", a.attempt.Request().Actor.String(), "action", a.Name(),
 						"invocation", a.attempt.ID(), "panic", cause, "stack", string(debug.Stack()))
 				}

@@ -6,11 +6,11 @@ import (
 	"github.com/pawl-go/pawl/pawltype"
 )
 
-// Code and Error are those that applications see.
-type (
-	Code  = pawltype.Code
-	Error = pawltype.Error
-)
+// Code says which kind of [Error] occurred.
+type Code = pawltype.Code
+
+// Error is an error of Pawl itself.
+type Error = pawltype.Error
 
 // The codes.
 const (

@@ -7,13 +7,17 @@ import (
 	"github.com/pawl-go/pawl/pawltype"
 )
 
-// The plan of a redo, as applications see it.
-type (
-	RedoChoices = pawltype.RedoChoices
-	RedoPlan    = pawltype.RedoPlan
-	RedoStep    = pawltype.RedoStep
-	RedoFate    = pawltype.RedoFate
-)
+// RedoChoices are an operator's decisions on the steps that have happened.
+type RedoChoices = pawltype.RedoChoices
+
+// RedoPlan says what Operator.Redo will do.
+type RedoPlan = pawltype.RedoPlan
+
+// RedoStep is a step of a RedoPlan.
+type RedoStep = pawltype.RedoStep
+
+// RedoFate says what a redo does with a step.
+type RedoFate = pawltype.RedoFate
 
 // The fates of steps.
 const (

@@ -45,7 +45,7 @@ func restWithoutServer(s *stage) {
 		charged := make(chan string)
 		go func() { charged <- chargeAtGate(x) }()
 		if a, err := x.Inv().BeginAction(x.Inv(), "mail", nil); err == nil {
-			if a.Backoff = (dispatch.Backoff{First: 10 * time.Second, Max: 10 * time.Second, Attempts: 2}); a.Try() == 1 {
+			if a.Backoff = (dispatch.Backoff{First: 10 * time.Second, Max: 10 * time.Second, Attempts: 2}); a.AttemptNumber() == 1 {
 				_, err = a.Failed(x.Inv(), fate.Ending{Kind: fate.Network}, &engine.Failure{Message: "503"})
 			}
 			if err == nil {

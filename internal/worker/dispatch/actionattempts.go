@@ -14,8 +14,8 @@ import (
 // committed before that begins. The last one is recorded as a refusal in doubt. A retry of the method
 // or a resume drops these records, so that the count begins again.
 
-// Attempt returns the number of the present attempt, from 1. It counts over restarts.
-func (a *Action) Try() int { return a.failed.Attempts + 1 }
+// AttemptNumber returns the number of the present attempt, from 1. It counts over restarts.
+func (a *Action) AttemptNumber() int { return a.failed.Attempts + 1 }
 
 // Retrying reports whether an action of the step has failed attempts, and no outcome yet.
 func (attempt *Attempt) Retrying() bool {

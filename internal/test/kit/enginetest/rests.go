@@ -21,7 +21,7 @@ func (s *Scene) failing(b *dispatch.Backoff) string {
 	defer a.Close()
 	o := a.Kept
 	for o == nil {
-		s.Say("try %d", a.Try())
+		s.Say("try %d", a.AttemptNumber())
 		a.Backoff = *b
 		if o, err = a.Failed(s.attempt, fate.Ending{Kind: fate.Network}, &engine.Failure{Message: "503"}); err != nil {
 			return "?" + string(engine.CodeOf(err))

@@ -21,7 +21,7 @@ func (r *run) isAtMostOnce(debt string, a Act) bool {
 
 // isNotDone reports whether the code takes the refusal of an attempt for status 429.
 func (r *run) isNotDone(action *dispatch.Action, debt string) bool {
-	return action.Try() == 1 && r.picks(3, debt)
+	return action.AttemptNumber() == 1 && r.picks(3, debt)
 }
 
 // checkAtMostOnce is called before an attempt.

@@ -121,7 +121,7 @@ func (w *world) actionAttemptBegins(r *run, action *dispatch.Action, a Act) {
 	default:
 		w.failLocked("rule 4: %s begins the action %s, although %s", r.text(), action.Name(), why)
 	}
-	if last, tried := w.lastAttempt[action.Key()]; tried && action.Try() > 1 && v.hurried == 0 && time.Since(last) < a.After*9/10 &&
+	if last, tried := w.lastAttempt[action.Key()]; tried && action.AttemptNumber() > 1 && v.hurried == 0 && time.Since(last) < a.After*9/10 &&
 		!r.triesOnRelease(last) && !w.exempt(cutOffForgets, v.id, v.cut) {
 		w.failLocked("rule 5: %s tries the action %s again after %v, and its policy says %v", r.text(), action.Name(), time.Since(last), a.After)
 	}

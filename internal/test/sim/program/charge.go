@@ -196,7 +196,7 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 		}
 		ending := fate.Ending{Kind: fate.NotDone}
 		if !errors.Is(answer, errRefused) {
-			ending = r.w.bank.endingOf(debt, action.Try(), r.attempt.Run() != nil)
+			ending = r.w.bank.endingOf(debt, action.AttemptNumber(), r.attempt.Run() != nil)
 		}
 		if ending.SQLState != "" {
 			f.Code = ""
