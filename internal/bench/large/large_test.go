@@ -85,7 +85,7 @@ func TestCostOfRuns(t *testing.T) {
 		atMost(t, "bytes written for a start", rows["fill"].Written, 16_000) // 12,000 to 14,500, by the timing of compactions
 		atMost(t, "reads for a start", rows["start"].Reads, 0.2)
 		atMost(t, "ms for a start on a slow shelf", 1000/rows["slow start"].PerS, 1000.0/150)
-		atMost(t, "ms for an offer on a slow shelf", 1000/rows["slow offer"].PerS, 1000.0/150)
+		atMost(t, "ms for an offer on a slow shelf", 1000/rows["slow offer"].PerS, 15) // 4 to 8, by the timing of compactions; 25 to 30 without reading ahead
 		atMost(t, "bytes read for a result", rows["result"].Read, 16_000)
 		atMost(t, "bytes of log read for a result", rows["result"].Log, 100)
 	})
