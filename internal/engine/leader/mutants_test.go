@@ -27,8 +27,8 @@ func TestMutantsOfShards(t *testing.T) {
 	for f, c := range map[mutant.Fault]struct{ test, says string }{
 		mutant.ParcelTellsAgain:      {"TestEachMessageCrosses", "once: the wallet has"},
 		mutant.LossUnnoticed:         {"TestShardsRefuseOtherData/older", "has lost its end"},
-		mutant.OpensVisible:          {"TestANewKeeperWaitsForTheOtherShards", "a call returns"},
-		mutant.ConfirmedBeforeCommit: {"TestANewKeeperWaitsForTheOtherShards", "a call returns"},
+		mutant.OpensVisible:          {"TestANewLeaderWaitsForTheOtherShards", "a call returns"},
+		mutant.ConfirmedBeforeCommit: {"TestANewLeaderWaitsForTheOtherShards", "a call returns"},
 		mutant.ParcelBeforeCommit:    {"TestAParcelWaitsForItsCommit", "is not committed"},
 		mutant.CopiedUnpaused:        {"TestABackupOfShardsHasOneMoment", "coins more than"},
 	} {
