@@ -11,8 +11,8 @@ import (
 )
 
 var (
-	clusters  = flag.Int("clusters", 32, "how many programs TestKeepers runs")
-	slowShelf = flag.Bool("slowshelf", false, "the shelf of TestKeepers takes time, behind a tiny cache; a run hangs if a goroutine waits for a mutex that is held meanwhile")
+	clusters  = flag.Int("clusters", 32, "how many programs TestLeaders runs")
+	slowShelf = flag.Bool("slowshelf", false, "the shelf of TestLeaders takes time, behind a tiny cache; a run hangs if a goroutine waits for a mutex that is held meanwhile")
 )
 
 // TestLeaders runs random programs on several processes whose leaders fail. Every eighth has workflows and a bank, and half of
@@ -47,7 +47,7 @@ func TestLeaders(t *testing.T) {
 		if c.add(r); r.Err == nil {
 			continue
 		}
-		t.Errorf("seed %d fails with %s: %v\n%s\n%sAgain: go test ./internal/test/sim/program -run TestKeepers -slowshelf=%t -seed %[1]d", s, p.Walls(), r.Err, strings.Join(r.Points, "\n"), r.Log, *slowShelf)
+		t.Errorf("seed %d fails with %s: %v\n%s\n%sAgain: go test ./internal/test/sim/program -run TestLeaders -slowshelf=%t -seed %[1]d", s, p.Walls(), r.Err, strings.Join(r.Points, "\n"), r.Log, *slowShelf)
 		if *seed != 0 {
 			for i := range r.Trace {
 				fmt.Fprintln(t.Output(), &r.Trace[i])
