@@ -26,88 +26,67 @@ type conditions struct {
 
 var (
 	errLostState      = errors.New("a wallet has not exactly one opening balance and one reminder")
-	errPaidInSilence  = errors.New("the bank's ledger differs from the cells, and no report says so")
-	errLostInSilence  = errors.New("the cells of two wallets differ, and no report says so")
-	errWrongOutcome   = errors.New("the books differ from what the client was told, and no report says so")
-	errNeedlessReport = errors.New("a payment has a report, although its books are right")
+	errUnequalBooks   = errors.New("what a payment has debited differs from what it has paid")
+	errWrongOutcome   = errors.New("the books differ from what the client was told")
+	errNeedlessStop   = errors.New("a payment that follows the guide has stopped")
+	errPartlyDone     = errors.New("a payment is reported as partly done")
 	errParkedByOutage = errors.New("a short outage of Activate has parked a request")
 	errTwoInstances   = errors.New("a wallet is activated before its last instance is deactivated")
 	errStatement      = errors.New("the log of a wallet differs from its entries")
 	errOpen           = errors.New("an invocation does not end")
 )
 
-type report struct {
-	text              string
-	namesLostReminder bool
-}
-
 func (l *life) judge(tally map[string]int) error {
-	booked, reports := map[string]int{}, map[string][]report{}
-	withoutReminder := map[string]bool{} // true until a report says so
+	debited, paid, booked := map[string][]string{}, map[string][]string{}, map[string]int{}
 	for _, id := range l.Wallets {
 		entries := l.entriesOf(id)
 		for _, e := range entries {
 			booked[e]++
 			booked[id+e]++
-		}
-		if booked[id+opening] != 1 || booked[id+welcome] > 1 {
-			l.wrong(errLostState, fmt.Sprint(id, entries))
-		} else if booked[id+welcome] == 0 {
-			withoutReminder[id] = true
-		}
-	}
-	for _, x := range l.unended() {
-		name := l.paymentOf(&x)
-		l.note("report of %s: %s", name, x.Why)
-		r := report{text: x.Why}
-		for id := range withoutReminder {
-			if strings.Contains(x.Why, "the writes on wallet/"+id+" (also those of Activate), but not that attempt's reminders") {
-				withoutReminder[id], r.namesLostReminder = false, true
+			if side := map[byte]map[string][]string{'-': debited, '+': paid}[e[0]]; side != nil {
+				side[paymentIn(e[1:])] = append(side[paymentIn(e[1:])], e[1:])
 			}
 		}
-		reports[name] = append(reports[name], r)
-	}
-	for id, isSilent := range withoutReminder {
-		if isSilent {
-			l.wrong(errLostState, id+" has had no reminder")
+		if booked[id+opening] != 1 || booked[id+welcome] != 1 {
+			l.wrong(errLostState, fmt.Sprint(id, entries))
 		}
 	}
-	for _, x := range l.Payments {
-		verdict := l.judgePayment(x, booked["-"+x.Name], booked["+"+x.Name]+l.wired(x.Name), reports[x.Name])
-		l.with(func() { tally[verdict]++ })
+	l.with(func() {
+		for _, entry := range l.wires {
+			paid[paymentIn(entry)] = append(paid[paymentIn(entry)], entry)
+		}
+	})
+	for _, x := range l.unended() {
+		if strings.Contains(x.Why, "partly_done") {
+			l.wrong(errPartlyDone, x.Why)
+		}
+	}
+	for x := range l.all {
+		if n := len(debited[x.Name]); slices.Contains(x.Verbs, shares) && (booked[firstShare+x.Name] != n || booked[secondShare+x.Name] != n) {
+			l.wrong(errUnequalBooks, "the shares of "+x.Name)
+		}
+		l.judgePayment(x, debited[x.Name], paid[x.Name])
+		tally["payments"]++
+		tally["stops"] += l.stops[x.Name]
 	}
 	return errors.Join(l.faults...)
 }
 
-func (l *life) judgePayment(x payment, debited, paid int, reports []report) (verdict string) {
+func (l *life) judgePayment(x payment, debited, paid []string) {
 	outcome, isKnown := l.outcomes.Load(x.Name)
 	want := 0
 	if outcome == nil && slices.Contains(x.Verbs, debit) {
 		want = 1
 	}
-	var wrong error
+	details := fmt.Sprintf("%s %v by %s: debited %q, paid %q, outcome %v", x.Name, x.Verbs, x.Sending, debited, paid, outcome)
 	switch {
-	case debited != paid && (slices.Contains(x.Verbs, wire) || slices.Contains(x.Verbs, undoableWire)):
-		wrong = errPaidInSilence
-	case debited != paid:
-		wrong = errLostInSilence
-	case debited > 1, isKnown && debited != want:
-		wrong = errWrongOutcome
+	case !slices.Equal(debited, paid):
+		l.wrong(errUnequalBooks, details)
+	case len(debited) > 1, isKnown && len(debited) != want:
+		l.wrong(errWrongOutcome, details)
+	case l.stops[x.Name] > 0 && !l.mayStop(x):
+		l.wrong(errNeedlessStop, details)
 	}
-	details := fmt.Sprintf("%s %v by %s: debited %d, paid %d, outcome %v", x.Name, x.Verbs, x.Sending, debited, paid, outcome)
-	isReportedAsPartial := slices.ContainsFunc(reports, func(r report) bool { return strings.Contains(r.text, "partly_done") && !r.namesLostReminder })
-	mayHaveFailed := !isKnown && debited == 1 && slices.Contains(x.Verbs, callBack)
-	switch {
-	case wrong != nil && reports == nil:
-		l.wrong(wrong, details)
-	case wrong != nil:
-		return "reported"
-	case isReportedAsPartial && !mayHaveFailed && !l.kills && !l.cutOff[x.Name]:
-		l.wrong(errNeedlessReport, details)
-	case isReportedAsPartial:
-		return "whole, with a report"
-	}
-	return "whole"
 }
 
 func (l *life) explain(err error) error {

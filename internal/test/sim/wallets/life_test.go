@@ -3,8 +3,10 @@ package wallets
 import (
 	"context"
 	"encoding/json"
+	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -34,7 +36,8 @@ type life struct {
 	crash  func() // ends the engine too; nil if the test cannot
 	random *rand.Rand
 
-	outcomes sync.Map // has the error, or nil, of each payment whose client has received one
+	stops    map[string]int // counts the times at which the operator has found a payment held
+	outcomes sync.Map       // has the error, or nil, of each payment whose client has received one
 }
 
 func (l *life) must(err error) {
@@ -55,13 +58,14 @@ func (l *life) deploy(version string, register func(*pawl.App)) worker {
 }
 
 func (l *life) live() {
+	l.stops = map[string]int{}
 	old := l.deploy("old", func(app *pawl.App) { pawl.Register[oldWallet](app) })
 	for _, id := range l.Wallets {
 		_, err := pawl.Call(l.ctx, pawl.Actor[*oldWallet](id), (*oldWallet).Open, pawl.None{})
 		l.must(err)
 	}
 	old.Drain()
-	host := l.deploy("new", func(app *pawl.App) { (&process{outside: l.outside}).register(app) })
+	host := l.release(0)
 	l.with(func() { l.downTill = time.Now().Add(time.Duration(l.Outage) * l.tick) })
 
 	var clients sync.WaitGroup
@@ -69,8 +73,15 @@ func (l *life) live() {
 	for _, x := range l.Payments {
 		clients.Go(func() { l.pay(ctx, x) })
 	}
-	for range 4 {
-		if l.wait(20 + l.random.IntN(20)); l.kills {
+	for round := range 6 {
+		switch l.wait(5 + l.random.IntN(25)); {
+		case l.kills && l.random.IntN(6) == 0:
+			l.note("release")
+			next := l.release(round + 1)
+			l.wait(l.random.IntN(10))
+			host.Drain()
+			host = next
+		case l.kills:
 			l.disturb(host)
 		}
 	}
@@ -81,6 +92,10 @@ func (l *life) live() {
 		l.entriesOf(id)
 	}
 	l.operate()
+}
+
+func (l *life) release(n int) worker {
+	return l.deploy(fmt.Sprint(l.Group, "-", n), func(app *pawl.App) { (&process{outside: l.outside}).register(app) })
 }
 
 func (l *life) wait(ticks int) { l.must(l.pass(l.ctx, ticks)) }
@@ -103,6 +118,7 @@ func (l *life) disturb(host worker) {
 			}
 		}
 	}
+	l.wait(l.random.IntN(stallTicks))
 	host.Restart()
 }
 
@@ -132,7 +148,7 @@ func (l *life) pay(ctx context.Context, x payment) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	canceler.Go(func() { l.interrupt(ctx, x, future) })
-	if _, err := future.Wait(ctx); ctx.Err() == nil && (err == nil || !strings.Contains(err.Error(), "parked")) {
+	if _, err := future.Wait(ctx); ctx.Err() == nil && (err == nil || !strings.Contains(err.Error(), "parked") && !isHeld(err.Error())) {
 		l.note("the client of %s gets %v", x.Name, err)
 		l.outcomes.Store(x.Name, err)
 	}
@@ -150,6 +166,8 @@ func (l *life) interrupt(ctx context.Context, x payment, future *pawl.Future[paw
 		}
 	}
 }
+
+func isHeld(why string) bool { return strings.Contains(why, "holds its actor") }
 
 func isReport(x *pawl.Invocation) bool {
 	return x.Status == pawl.StatusParked && x.Attempts == 0 && strings.Contains(x.Why, "dismiss this entry")
@@ -202,11 +220,8 @@ func (l *life) operate() {
 		if round == patience {
 			l.Fatalf("%v: %+v", errOpen, open)
 		}
-		for _, x := range open {
-			if x.Status == pawl.StatusParked {
-				l.repair(&x)
-				break
-			}
+		if parked := slices.DeleteFunc(open, func(x pawl.Invocation) bool { return x.Status != pawl.StatusParked }); len(parked) > 0 {
+			l.repair(&parked[l.random.IntN(len(parked))])
 		}
 	}
 }
@@ -216,12 +231,28 @@ func (l *life) repair(x *pawl.Invocation) {
 		l.wrong(errParkedByOutage, l.paymentOf(x))
 	}
 	l.outcomes.Delete(l.paymentOf(x)) // a resumed callee may succeed although its caller has failed
-	if x.Method != "Pay" && x.Type == "wallet" || l.random.IntN(2) == 0 {
+	if isHeld(x.Why) {
+		l.stops[l.paymentOf(x)]++
+	}
+	switch {
+	case isHeld(x.Why) && l.isStuckInCycle(x):
+		l.note("end of %s with its writes (%s): %v", l.paymentOf(x), x.Why, l.admin.ResumeAccepting(l.ctx, x.ID, "writes"))
+	case isHeld(x.Why), x.Method != "Pay" && x.Type == "wallet", l.isBehindTailCall(x), l.random.IntN(2) == 0:
 		l.note("resume of %s.%s for %s (%s): %v", x.Type, x.Method, l.paymentOf(x), x.Why, l.admin.Resume(l.ctx, x.ID))
-	} else {
+	default:
 		l.note("skip of %s.%s for %s (%s): %v", x.Type, x.Method, l.paymentOf(x), x.Why, l.admin.Skip(l.ctx, x.ID))
 	}
 }
+
+// isStuckInCycle reports whether a payment has debited and paid, and cannot pass on, so that its writes are right as they are.
+func (l *life) isStuckInCycle(x *pawl.Invocation) bool {
+	var input payment
+	l.must(json.Unmarshal(x.Input, &input))
+	return strings.Contains(x.Why, "would wait for itself") && strings.Contains(x.Why, "/"+input.Payee+".Pay") && l.stops[input.Name] > 2
+}
+
+// isBehindTailCall reports whether a skip would leave the money of a payment in neither wallet.
+func (l *life) isBehindTailCall(x *pawl.Invocation) bool { return x.Type == "wallet" && x.Step > 1 }
 
 func (l *life) entriesOf(id string) []string {
 	entries, err := pawl.Call(l.ctx, pawl.Actor[*wallet](id), (*wallet).Entries, pawl.None{})

@@ -13,7 +13,7 @@ import (
 // TestMutants shows that the judge notices each fault of a method that fails.
 func TestMutants(t *testing.T) {
 	for fault, wanted := range map[mutant.Fault][]error{
-		mutant.PartlyDoneUnreported: {errPaidInSilence, errLostInSilence, errWrongOutcome},
+		mutant.PartlyDoneUnreported: {errUnequalBooks},
 		mutant.ActivationImpatient:  {errParkedByOutage},
 	} {
 		t.Run(fault.String(), func(t *testing.T) {

@@ -1,9 +1,11 @@
 package wallets
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"sync"
 	"time"
 )
@@ -13,10 +15,10 @@ type outside struct {
 	tick time.Duration
 
 	mu       sync.Mutex
-	wires    map[string]string // the payment of each key that stands
+	wires    map[string]string // the entry of each key that stands
 	ids      map[string]string // the payment of each key and of each invocation, by which an operator reads a report
-	cutOff   map[string]bool   // the payments with a wire whose answer was not awaited
-	happened map[string]bool   // the failures that do not come again
+	quotes   int
+	happened map[string]bool // the failures that do not come again
 	stalls   map[string]chan struct{}
 	downTill time.Time // of the service that each Activate needs
 	faults   []error
@@ -25,7 +27,7 @@ type outside struct {
 
 func newOutside(tick time.Duration) *outside {
 	return &outside{
-		tick: tick, wires: map[string]string{}, ids: map[string]string{}, cutOff: map[string]bool{}, happened: map[string]bool{}, stalls: map[string]chan struct{}{},
+		tick: tick, wires: map[string]string{}, ids: map[string]string{}, happened: map[string]bool{}, stalls: map[string]chan struct{}{},
 	}
 }
 
@@ -54,28 +56,21 @@ func (o *outside) pass(ctx context.Context, ticks int) error {
 }
 
 // wire lands at once, and answers later.
-func (o *outside) wire(ctx context.Context, key, payment string) error {
-	o.with(func() { o.wires[key], o.ids[key] = payment, payment })
-	o.note("%s is wired with %s", payment, key)
-	err := o.pass(ctx, 2)
-	o.with(func() { o.cutOff[payment] = o.cutOff[payment] || err != nil })
-	return err
+func (o *outside) wire(ctx context.Context, key, entry string) error {
+	o.with(func() { o.wires[key], o.ids[key] = cmp.Or(o.wires[key], entry), paymentIn(entry) }) // a repeated key pays its first entry
+	o.note("%s is wired with %s", entry, key)
+	return o.pass(ctx, 2)
+}
+
+// paymentIn returns the name of the payment in an entry, which is followed by its fee.
+func paymentIn(entry string) string {
+	name, _, _ := strings.Cut(entry, " ")
+	return name
 }
 
 func (o *outside) refund(key string) {
 	o.with(func() { delete(o.wires, key) })
 	o.note("%s is refunded", key)
-}
-
-func (o *outside) wired(payment string) (n int) {
-	o.with(func() {
-		for _, p := range o.wires {
-			if p == payment {
-				n++
-			}
-		}
-	})
-	return n
 }
 
 // isFirst reports whether a statement comes for the first time.

@@ -18,10 +18,16 @@ const (
 	tellPayee    verb = "tell"
 	tailCall     verb = "tail call" // the payee does the rest, and then credits
 	credit       verb = "credit"
+	shares       verb = "shares"  // three calls of the payee, in another order in each attempt
+	passOn       verb = "pass on" // a call of the payee, who makes the next payment
 
 	// Statements that move no money.
 	rebuild  verb = "rebuild"   // the method clears the state, and writes it again from its cache
 	read     verb = "read"      // a ReadStep
+	quote    verb = "quote"     // a read-only call for the fee, which changes with each call
+	poll     verb = "poll"      // a call that is retried until the shop is ready
+	drift    verb = "drift"     // the fee comes from the machine's clock
+	stamp    verb = "stamp"     // the fee comes from pawl.Now and pawl.Random
 	lock     verb = "lock"      // a RepeatStep
 	callBack verb = "call back" // a shop calls a method of the wallet
 	readBack verb = "read back" // a shop calls a read-only method of the wallet
@@ -40,9 +46,10 @@ const (
 type sending string
 
 const (
-	byCall sending = "call"
-	byTell sending = "tell"
-	byRun  sending = "run" // a workflow calls, and repeats the call after a refusal
+	byCall    sending = "call"
+	byTell    sending = "tell"
+	byPassing sending = "pass on"
+	byRun     sending = "run" // a workflow calls, and repeats the call after a refusal
 )
 
 // interruption says what ends a stall.
@@ -61,6 +68,7 @@ type payment struct {
 	Payer, Payee string
 	Verbs        []verb
 	Round        int
+	Next         *payment // of passOn
 
 	Sending      sending
 	Interruption interruption
@@ -83,36 +91,75 @@ func randomProgram(seed uint64) program {
 	for i := range 3 {
 		p.Wallets = append(p.Wallets, fmt.Sprint(p.Group, ":w", i))
 	}
+	isCareful := r.IntN(3) == 0
 	for i := range 4 + r.IntN(8) {
-		payer := r.IntN(len(p.Wallets) - 1) // it pays a later wallet, so that no calls form a circle
-		p.Payments = append(p.Payments, payment{
-			Name: fmt.Sprint(p.Group, ":p", i), Payer: p.Wallets[payer], Payee: pick(r, p.Wallets[payer+1:]...), Verbs: randomVerbs(r),
-			Sending: pick(r, byCall, byCall, byTell, byRun), Interruption: pick(r, nothing, cancel, operatorCancel, deadline), Delay: r.IntN(60),
-		})
-		if last := &p.Payments[i]; last.Verbs[0] == loop {
-			last.Sending, last.Interruption = byCall, cancel
+		x := p.randomPayment(r, fmt.Sprint(p.Group, ":p", i), pick(r, p.Wallets[:2]...), isCareful)
+		x.Sending, x.Interruption, x.Delay = pick(r, byCall, byCall, byTell, byRun), pick(r, nothing, cancel, operatorCancel, deadline), r.IntN(60)
+		switch r.IntN(12) {
+		case 0:
+			x.Verbs, x.Next, x.Sending, x.Interruption = []verb{loop}, nil, byCall, cancel
+		case 1:
+			x.Verbs, x.Next = []verb{decline}, nil
 		}
+		p.Payments = append(p.Payments, x)
 	}
 	return p
 }
 
-func randomVerbs(r *rand.Rand) []verb {
-	switch r.IntN(12) {
-	case 0:
-		return []verb{loop}
-	case 1:
-		return []verb{decline}
-	}
-	trouble := func() (list []verb) {
+// randomPayment returns a payment that debits once and pays once, if it succeeds. A careful payment follows the guide: it does not fail
+// after an effect that stands, and it calls only later wallets, so that no calls form a cycle.
+func (p *program) randomPayment(r *rand.Rand, name, payer string, isCareful bool) payment {
+	payees := slices.DeleteFunc(slices.Clone(p.Wallets), func(id string) bool { return id == payer || isCareful && id < payer })
+	x := payment{Name: name, Payer: payer, Payee: pick(r, payees...), Sending: byPassing}
+	some := func(choices ...verb) (list []verb) {
 		for range r.IntN(3) {
-			list = append(list, pick(r, read, lock, callBack, readBack, stall, stall, mail, mail, decline, fail, bug, retry))
+			list = append(list, pick(r, choices...))
 		}
 		return list
 	}
-	way := pick(r, wire, wire, undoableWire, callPayee, tellPayee, tailCall, tailCall)
-	verbs := slices.Concat(pick(r, []verb{debit}, []verb{debit}, []verb{debit, rebuild}), trouble(), []verb{way}, trouble())
-	if way == tailCall {
-		verbs = append(verbs, credit)
+	harmless := []verb{read, lock, callBack, readBack, stall, stall, retry, poll}
+	failing := slices.Concat(harmless, []verb{mail, mail, decline, fail, bug})
+	way := pick(r, wire, wire, undoableWire, callPayee, callPayee, shares, tellPayee, tailCall, tailCall)
+	before, after := some(failing...), some(harmless...)
+	if !isCareful || way == undoableWire || way == tellPayee {
+		after = some(failing...)
 	}
-	return verbs
+	fee := pick(r, nil, nil, []verb{quote}, []verb{stamp})
+	if way == undoableWire && r.IntN(2) == 0 {
+		fee = []verb{drift}
+	} else if slices.Contains(fee, quote) { // a retry of the code's own reads the fee again
+		after = slices.DeleteFunc(after, func(v verb) bool { return v == retry })
+	}
+	debits := pick(r, []verb{debit}, []verb{debit}, []verb{debit, rebuild})
+	switch {
+	case way == tailCall:
+		x.Verbs = slices.Concat(debits, before, []verb{way, credit}, after)
+	case way == wire && r.IntN(3) == 0: // an error of the method's own would say that no debit is due
+		x.Verbs = slices.Concat(fee, before, []verb{way}, slices.DeleteFunc(after, func(v verb) bool { return v == decline }), debits)
+	default:
+		x.Verbs = slices.Concat(fee, debits, before, []verb{way}, after)
+		if !isCareful && way != undoableWire && r.IntN(3) == 0 {
+			x.Verbs, x.Next = append(x.Verbs, passOn), new(p.randomPayment(r, name+"+", x.Payee, false))
+		}
+	}
+	return x
+}
+
+// all yields the payments, with those that they pass on.
+func (p *program) all(yield func(payment) bool) {
+	for _, x := range p.Payments {
+		for next := &x; next != nil; next = next.Next {
+			if !yield(*next) {
+				return
+			}
+		}
+	}
+}
+
+// mayStop reports whether a payment is careless: it may fail after an effect that stands.
+func (p *program) mayStop(x payment) bool {
+	i := slices.IndexFunc(x.Verbs, func(v verb) bool { return v == wire || v == callPayee || v == shares || v == tailCall })
+	fails := func(v verb) bool { return v == mail || v == decline || v == fail || v == bug }
+	hasCycles := slices.ContainsFunc(p.Payments, func(y payment) bool { return y.Next != nil || y.Payee < y.Payer })
+	return x.Next != nil || i >= 0 && (hasCycles || slices.ContainsFunc(x.Verbs[i:], fails))
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -16,6 +17,8 @@ const (
 
 	opening = "opening balance"
 	welcome = "welcome"
+
+	firstShare, secondShare = "first share of ", "second share of "
 )
 
 var errDeclined = errors.New("declined")
@@ -49,7 +52,7 @@ func (w *oldWallet) Open(ctx context.Context, _ pawl.None) (pawl.None, error) {
 
 func (p *process) register(app *pawl.App) {
 	pawl.RegisterFunc(app, func(id string) *wallet { return &wallet{process: p, id: id} }, pawl.ReadOnly((*wallet).Peek))
-	pawl.Register[shop](app)
+	pawl.RegisterFunc(app, func(string) *shop { return &shop{p.outside} }, pawl.ReadOnly((*shop).Quote))
 	pawl.RegisterUndo(app, refund, func(_ context.Context, _, key string, _ *pawl.None) error {
 		p.refund(key)
 		return nil
@@ -115,6 +118,11 @@ func (w *wallet) Book(ctx context.Context, entry string) (pawl.None, error) {
 	return pawl.None{}, nil
 }
 
+func (w *wallet) BookSlowly(ctx context.Context, entry string) (pawl.None, error) {
+	w.book(ctx, entry)
+	return pawl.None{}, w.process.pass(ctx, 3)
+}
+
 func (w *wallet) Entries(ctx context.Context, _ pawl.None) ([]string, error) {
 	entries := w.entries.Get(ctx)
 	lines, err := w.statement.Last(ctx, len(entries)+1)
@@ -130,6 +138,7 @@ func (w *wallet) Peek(ctx context.Context, _ pawl.None) ([]string, error) {
 
 func (w *wallet) Pay(ctx context.Context, x payment) (pawl.None, error) {
 	w.process.with(func() { w.process.ids[pawl.InvocationID(ctx)] = x.Name })
+	fee := ""
 	for i, v := range x.Verbs {
 		w.process.note("%s on %s: %s", x.Name, w.id, v)
 		switch v {
@@ -139,7 +148,7 @@ func (w *wallet) Pay(ctx context.Context, x payment) (pawl.None, error) {
 		case loop:
 			return w.round(ctx, x)
 		}
-		if err := w.do(ctx, x, v, fmt.Sprint(v, len(x.Verbs)-i)); err != nil {
+		if err := w.do(ctx, x, &fee, v, fmt.Sprint(v, len(x.Verbs)-i)); err != nil {
 			w.process.note("%s on %s fails: %v", x.Name, w.id, err)
 			return pawl.None{}, err
 		}
@@ -163,24 +172,45 @@ func act(ctx context.Context, name string, code func(context.Context) error, opt
 }
 
 // do performs a statement, whose name is unique in its payment.
-func (w *wallet) do(ctx context.Context, x payment, v verb, name string) (err error) {
+func (w *wallet) do(ctx context.Context, x payment, fee *string, v verb, name string) (err error) {
 	p, payee := w.process, pawl.Actor[*wallet](x.Payee)
-	send := func(ctx context.Context) error { return p.wire(ctx, pawl.StepID(ctx), x.Name) }
+	entry := x.Name + " " + *fee
+	send := func(ctx context.Context, entry string) (pawl.None, error) {
+		return pawl.None{}, p.wire(ctx, pawl.StepID(ctx), entry)
+	}
 	switch v {
 	case debit:
-		w.book(ctx, "-"+x.Name)
+		w.book(ctx, "-"+entry)
 	case rebuild:
 		w.rebuild(ctx)
 	case credit:
-		w.book(ctx, "+"+x.Name)
+		w.book(ctx, "+"+entry)
 	case wire:
-		return act(ctx, name, send)
+		_, err = pawl.ActOn(ctx, name, send, entry)
 	case undoableWire:
-		return act(ctx, name, send, refund.Undo())
+		_, err = pawl.ActOn(ctx, name, send, entry, refund.Undo())
 	case callPayee:
-		_, err = pawl.Call(ctx, payee, (*wallet).Book, "+"+x.Name, pawl.Once(name))
+		_, err = pawl.Call(ctx, payee, (*wallet).Book, "+"+entry)
+	case shares:
+		parts := []string{"+" + entry, firstShare + x.Name, secondShare + x.Name}
+		for i := 0; i < len(parts) && err == nil; i++ {
+			_, err = pawl.Call(ctx, payee, (*wallet).BookSlowly, parts[(i+pawl.Attempt(ctx))%len(parts)])
+		}
+	case passOn:
+		_, err = pawl.Call(ctx, payee, (*wallet).Pay, *x.Next)
+	case quote:
+		*fee, err = pawl.Call(ctx, pawl.Actor[*shop](x.Name), (*shop).Quote, pawl.None{})
+	case stamp:
+		*fee = fmt.Sprint(pawl.Now(ctx).UnixMilli(), pawl.Random(ctx, "fee"))
+	case drift:
+		*fee = fmt.Sprint(time.Now().UnixNano())
+	case poll:
+		var isReady bool
+		if isReady, err = pawl.Call(ctx, pawl.Actor[*shop](x.Name), (*shop).IsReady, x.Name+name); err == nil && !isReady {
+			err = pawl.RetryAfter(errors.New("the shop is not ready"), p.tick)
+		}
 	case tellPayee:
-		return pawl.Tell(ctx, payee, (*wallet).Book, "+"+x.Name)
+		return pawl.Tell(ctx, payee, (*wallet).Book, "+"+entry)
 	case read:
 		return act(ctx, name, func(context.Context) error { return nil }, pawl.ReadStep)
 	case lock:
@@ -211,7 +241,16 @@ func (o *outside) failOnce(statement string, how verb) error {
 	return errors.New("a plain error")
 }
 
-type shop struct{}
+type shop struct{ outside *outside }
+
+func (s *shop) Quote(context.Context, pawl.None) (fee string, _ error) {
+	s.outside.with(func() { s.outside.quotes++; fee = fmt.Sprint(s.outside.quotes) })
+	return fee, nil
+}
+
+func (s *shop) IsReady(_ context.Context, statement string) (bool, error) {
+	return !s.outside.isFirst(statement), nil
+}
 
 type question struct {
 	Wallet   string
