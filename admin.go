@@ -94,6 +94,8 @@ type Acceptance string
 const (
 	AcceptRecorded Acceptance = "recorded" // a step with a different input returns the recorded result
 	AcceptNew      Acceptance = "new"      // a step with a different input runs again, as a new step
+	// AcceptWrites ends a held method with its error, and keeps its writes. The method runs once more, with its recorded results.
+	AcceptWrites Acceptance = "writes"
 )
 
 // ResumeAccepting resumes a run that is parked because the code does not match the run's recorded steps. Use it if the

@@ -23,8 +23,8 @@ import (
 // workflow, the call is a recorded step and happens once.
 //
 // In a method, pass the method's own context. The call is then nested: while the method waits, the callee may call back
-// into its actor. If the method runs again after a crash, it repeats the call, once the earlier call has ended. Add
-// [Once] to get the earlier call's result instead.
+// into its actor. The call is recorded too. If the method runs again, a call with the same actor, method and argument
+// gets the earlier result. Only a call that changed nothing may be made again, so that a method can poll with [Retry].
 //
 // The error is an [AppError] or a [PanicError] from the called method, or an [Error] from Pawl. If ctx ends, the method
 // keeps running, and Call returns [ErrOutcomeUnknown] with the id of the invocation. Pass that id to [Attach] to wait
@@ -300,12 +300,12 @@ func Key(k string) SendOption {
 	return callFunc(func(c dispatch.Call) dispatch.Call { c.Key = k; return c })
 }
 
-// Once names a call that a method makes, so that a retry of the method does not repeat the call. The retry gets the
-// result of the earlier call with the same name. Use it for every call that changes another actor:
+// Once names a call that a method makes. A retry of the method then finds the call's record by that name, and not by
+// its actor, method and argument:
 //
 //	left, err := pawl.Call(ctx, stock, (*Stock).Reserve, item, pawl.Once("reserve"))
 //
-// A call that failed is made again if the method returns [Retry], or if an operator resumes it.
+// A named call is not made again even if it changed nothing that Pawl can see. A call that failed is made again if the method returns [Retry], or if an operator resumes it.
 //
 // The name has at most 1 KiB, and must be unique within the method's step. Workflows do not need Once. In a client the
 // error is [ErrNotInMethod]; use [Key] there, and for a call with the context of [Detach].
@@ -365,7 +365,7 @@ func (r *request) applyTell(opts []TellOption) error {
 	}
 	if r.call.Undo != nil {
 		return r.about(misuse.New(ErrBadMethod, errors.New("a tell (one-way message) cannot have an undo, because Pawl does not wait for its result. "+
-			"Remove the undo, or wait for the result: in a workflow use pawl.Call or pawl.Delegate, and in a method pawl.Call with the option pawl.Once(name)")))
+			"Remove the undo, or wait for the result: use pawl.Call, or pawl.Delegate in a workflow")))
 	}
 	return r.checkOptions()
 }

@@ -68,6 +68,7 @@ type caller interface {
 	Call(ctx context.Context, call dispatch.Call) (*engine.Outcome, error)
 	Go(ctx context.Context, call dispatch.Call) (*dispatch.Wait, error)
 	Tell(ctx context.Context, call dispatch.Call) (engine.ID, error)
+	Read(ctx context.Context, call dispatch.Call) (*engine.Outcome, error)
 	Remind(ctx context.Context, ch engine.ReminderChange) error
 	Holders(ctx context.Context, a engine.Actor) ([]engine.ID, error)
 	Stop(ctx context.Context, ids []engine.ID, reason string) error

@@ -74,7 +74,7 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 	}
 	r.t.rt.Language = fate.Go
 	if app.values.IsCustom() {
-		r.t.rt.SameValue = app.values.SameValue
+		r.t.rt.SameValue, r.t.rt.Codec = app.values.SameValue, app.values.ForReplay()
 	}
 	r.t.rt.Deactivates = instance.HasDeactivate(p)
 	r.t.where, r.t.rt.Methods, r.t.rt.New = r.where, map[string]*dispatch.Method{}, r.t.state.New
@@ -116,6 +116,7 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 		_, isJSON := r.t.state.Codec.(exactjson.Codec)
 		fields := scan.Fields{TypeOf: fieldTypeOf, IsJSON: isJSON, Index: r.addIndex, Mistake: r.mistake, Ignored: r.warnOfIgnoredName}
 		r.t.state.Fields, r.t.state.Keys = fields.Scan(r.t.goType.Elem(), r.t.goName())
+		r.t.rt.HasFields = len(r.t.state.Fields) > 0
 	}
 	g.list = append(g.list, r.t)
 	g.errs = append(g.errs, r.errs...)

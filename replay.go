@@ -14,18 +14,31 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/recorded"
 )
 
-// Now replaces time.Now in a [Workflow], because it returns the same time in each replay. That is the time at which the
-// run started, or at which its last action, call or wait ended. It is in UTC, with whole milliseconds. In an action and
-// outside of workflows, Now returns the current time.
+// Now replaces time.Now in a [Workflow] or a method, because it returns the same time in each replay and attempt. That
+// is the time at which the run started or the request became due, or at which its last action, call or wait ended. It
+// is in UTC, with whole milliseconds. In an action, a read-only method or a client, Now returns the current time.
 func Now(ctx context.Context) time.Time {
 	now := time.Now()
 	if run := runOf(ctx); run != nil {
 		now, _ = run.Now()
+	} else if method := methodWithClock(ctx); method != nil {
+		now = method.Now()
 	}
 	return now.UTC()
 }
 
-// Random replaces math/rand in a [Workflow]: it returns a number in [0, 1) that is the same in each replay. Each call
+// Arrived returns the time at which the engine accepted the request that a method runs, by the engine's clock and in
+// UTC. So an auction can count a bid that arrived in time, however long the bid then waited for its turn. In a
+// [Workflow] it is the time of the start. Outside of both it is the zero time.
+func Arrived(ctx context.Context) time.Time {
+	if attempt := dispatch.From(ctx); attempt != nil {
+		return time.UnixMilli(attempt.Request().Arrived().UnixMilli()).UTC()
+	}
+	return time.Time{}
+}
+
+// Random replaces math/rand in a [Workflow] or a method: it returns a number in [0, 1) that is the same in each replay and
+// attempt. Each call
 // returns a new number. The name says what the number is for, so that a release can add another use without changing
 // these numbers. Do not use it for secrets; make those in an action.
 func Random(ctx context.Context, name string) float64 {
@@ -33,7 +46,8 @@ func Random(ctx context.Context, name string) float64 {
 	return float64(binary.BigEndian.Uint64(b[:])>>11) / (1 << 53)
 }
 
-// UUID returns a version 4 UUID that is the same in each replay of a [Workflow]. The name is as for [Random].
+// UUID returns a version 4 UUID that is the same in each replay of a [Workflow] and each attempt of a method. The
+// name is as for [Random].
 func UUID(ctx context.Context, name string) string {
 	b := draw(ctx, name)
 	b[6], b[8] = b[6]&0x0f|0x40, b[8]&0x3f|0x80
@@ -98,9 +112,19 @@ func runOf(ctx context.Context) *dispatch.Run {
 	return nil
 }
 
+func methodWithClock(ctx context.Context) *dispatch.Attempt {
+	if attempt := dispatch.From(ctx); attempt != nil && attempt.HasClock() && actionOf(ctx) == nil {
+		return attempt
+	}
+	return nil
+}
+
 func draw(ctx context.Context, name string) (b [32]byte) {
 	if run := runOf(ctx); run != nil {
 		return run.Draw(name)
+	}
+	if method := methodWithClock(ctx); method != nil {
+		return method.Draw(name)
 	}
 	_, _ = rand.Read(b[:]) // it never fails
 	return b

@@ -81,9 +81,9 @@ func (r *request) checkOptions() error {
 	case c.Once != "" && r.attempt == nil:
 		return r.about(misuse.New(ErrNotInMethod, errors.New("Once is only for calls that methods make. "+
 			"Outside of a method, give the call an idempotency key with pawl.Key, so that a retry does not run it twice")))
-	case c.Undo != nil && (c.Once == "" && r.run() == nil || c.Detached || r.readOnly):
-		return r.about(misuse.New(ErrBadMethod, errors.New("this call cannot have an Undo, because it is not recorded, is detached, or goes to a read-only method. "+
-			"Make the call in a workflow, or in a method with the option pawl.Once(name), which records it")))
+	case c.Undo != nil && (r.attempt == nil || c.Detached || r.readOnly):
+		return r.about(misuse.New(ErrBadMethod, errors.New("this call cannot have an Undo, because it is a client's, is detached, or goes to a read-only method. "+
+			"Make the call in a workflow or a method, with its own context")))
 	case c.Once != "" && c.Detached:
 		return r.about(misuse.New(ErrBadMethod, errors.New("a detached call cannot have Once, because its method does not record it. "+
 			`So that a retry does not repeat the call, write pawl.Key(pawl.StepID(ctx) + "/name")`)))
@@ -118,7 +118,7 @@ func (r *request) readNow(ctx context.Context) (*engine.Outcome, error) {
 	if r.run() != nil {
 		return r.read(ctx).wait(ctx)
 	}
-	return r.comp.Read(ctx, r.call)
+	return r.caller().Read(ctx, r.call)
 }
 
 // send makes the call without waiting for its outcome.
@@ -231,7 +231,7 @@ func (r request) read(ctx context.Context) *reading {
 	}
 	go func() {
 		defer close(g.done)
-		g.o, g.err = hooked(ctx, r, OpCall, func(_ *request, ctx context.Context) (*engine.Outcome, error) { return r.comp.Read(ctx, r.call) })
+		g.o, g.err = hooked(ctx, r, OpCall, func(_ *request, ctx context.Context) (*engine.Outcome, error) { return r.caller().Read(ctx, r.call) })
 		if errors.Is(g.err, ErrNoMethod) && g.step == nil { // it is no longer read-only
 			r.readOnly = false
 			g.called, g.err = r.send(ctx)

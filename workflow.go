@@ -363,7 +363,6 @@ type stateless struct{}
 func (g *registry) addWorkflow(app *App, name string, of reflect.Type, host *method, lacksCode bool, opts []TypeOption) {
 	r := g.begin(app, of, func(string) any { return &stateless{} })
 	r.t.rt.Name, r.t.rt.Identity, r.t.rt.Stateless = name, "workflow", true
-	r.t.rt.Codec = app.values.ForReplay()
 	r.t.rt.Methods[host.name] = &dispatch.Method{Name: host.name, Code: host}
 	r.payloads = []payloadType{{"", "argument", host.in}, {"", "result", host.out}}
 	if lacksCode {

@@ -6,7 +6,7 @@ import (
 	"slices"
 )
 
-// Acceptance is an operator's decision about a run whose replay differs from its record.
+// Acceptance is an operator's decision about a run or a held method that differs from its record.
 type Acceptance string
 
 // With both decisions the run continues without the recorded effects that its code does not reach.
@@ -15,12 +15,15 @@ const (
 	AcceptNew      Acceptance = "new"      // such a step runs as a new step
 )
 
+// AcceptWrites is for a held method only. The method runs again with its recorded results, and its error ends it without discarding its writes.
+const AcceptWrites Acceptance = "writes"
+
 // Check returns ErrBadPayload unless a is one of the decisions, or empty.
 func (a Acceptance) Check() error {
-	if a == "" || a == AcceptRecorded || a == AcceptNew {
+	if a == "" || a == AcceptRecorded || a == AcceptNew || a == AcceptWrites {
 		return nil
 	}
-	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("a resume accepts %q or %q, and not %q", AcceptRecorded, AcceptNew, a)}
+	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("a resume accepts %q, %q or %q, and not %q", AcceptRecorded, AcceptNew, AcceptWrites, a)}
 }
 
 // AcceptPlan says what an Acceptance does to a run. It lists steps by their names, each name once. The Acceptance covers

@@ -52,9 +52,10 @@ type Effects struct {
 	Unreached []ID
 	// Unwanted holds those of Unreached for whose values the code has stopped waiting. The engine sends their undos.
 	Unwanted []ID `cbor:",omitempty"`
-	// NoEffect is true if a call made once has done nothing but return a value, so that a repetition of its caller may make it
-	// again. It is for Finish only.
-	NoEffect bool
+	// Residue is what the step leaves behind. It is for Finish only, and counts only with Began.
+	Residue Residue `cbor:",omitempty"`
+	// Commits is true if the step has left something standing in a type with durable fields. It is for a tail call only.
+	Commits bool `cbor:",omitempty"`
 	// Began is the time at which the attempt began, for operators; zero if it is not
 	// known. In a record with an outcome the engine stores how long the attempt took.
 	Began time.Time
@@ -90,9 +91,12 @@ type Response struct {
 	At      Position  // the record of the outcome
 	When    time.Time // see Made.When
 
-	// These describe a nested call made once. LeavesEffect is true if it has failed, and something below it stands. NoEffect is true
-	// if it has succeeded with Effects.NoEffect.
-	LeavesEffect, NoEffect bool
+	// LeavesEffect is true if a nested call made once has failed, and something below it stands.
+	LeavesEffect bool
+	// Residue is that of a nested call.
+	Residue Residue
+	// ForClients is true if the invocation is held, or waits for a held callee. Only clients get the outcome, and all others keep waiting.
+	ForClients bool
 
 	// StartToken is that of the run with the outcome. In the answer to a start it is that of the run which the start has begun or found.
 	StartToken uint64

@@ -50,8 +50,8 @@ type Type struct {
 	ActionsOnly bool `cbor:",omitempty"`
 	// Keep is the time for which an ended run of a workflow keeps its id and its outcome; 0 for DefaultKeep.
 	Keep time.Duration `cbor:",omitempty"`
-	// Opaque is true if the methods have effects that Pawl does not see, as behind the sidecar. Pawl then does not report a method
-	// as partly done, does not give a failed firing to each release, and does not move a method that waits for a retry.
+	// Opaque is true if the methods have effects that Pawl does not see, as behind the sidecar. Pawl then does not record the calls of a method
+	// by itself, holds no method, does not give a failed firing to each release, and does not move a method that waits for a retry.
 	Opaque bool `cbor:",omitempty"`
 	// OpenRuns bounds the open runs of a workflow, together with those of the other workflows whose limits have its name. It is nil for no bound.
 	OpenRuns *Limit `cbor:",omitempty"`
@@ -106,7 +106,7 @@ type Session interface {
 
 	// Begin records that an attempt begins. It must be called for every attempt after
 	// the first, and for a first attempt that re-enters an actor on which an invocation
-	// above has unrecorded writes (the flush at re-entry). Under is the attempt of that
+	// above has unrecorded writes (the flush at re-entry, which the SDKs do not use). Under is the attempt of that
 	// invocation, and writes are its writes so far; they are recorded in one record
 	// with the beginning.
 	Begin(by, under Attempt, writes []Write) (Position, error)
@@ -127,6 +127,9 @@ type Session interface {
 	// instead. A run whose replay differs (Failure.DiffersAt) goes to another release if
 	// one is up that has not tried it, and else is resumed when such a release joins. A run
 	// whose code has stopped before its cancel arrived gets another attempt, to clean up.
+	//
+	// If f [Failure.Holds], the request keeps its actor and its caller, and only clients are answered, with ErrOutcomeUnknown.
+	// Each other release then gets the request once.
 	Park(by Attempt, f *Failure) (Position, error)
 
 	// Retry records the failure of an attempt, and when the next one is due. By's
@@ -308,6 +311,12 @@ type Delivery struct {
 	// calls made once that are still in the flow. Unless it is forced, a cancel
 	// then begins the next attempt, so that the code can clean up.
 	Resting bool
+	// WasHeld is true if the step has been held. It goes before the requests that have waited behind it.
+	WasHeld bool
+	// OutlastsCancel is true after Progress.OutlastsCancel.
+	OutlastsCancel bool
+	// IsHandedOver is true if an earlier step has written on another actor, and no undo would take that back.
+	IsHandedOver bool
 	// Within is the time until the first deadline of the invocation and those above it; 0 for none.
 	Within time.Duration
 	// Wait is the time until the next attempt is due, after Session.Retry or a rest.
@@ -354,6 +363,8 @@ type Made struct {
 	KeyLife    time.Duration `cbor:",omitempty" json:",omitempty"` // see Result.KeyLife
 	// Happened is true, with AtMostOnce, if an earlier repetition of the call has received the value of the action. Saved has that value.
 	Happened bool `cbor:",omitempty" json:",omitempty"`
+	// Facts is nil in a run.
+	Facts *StepFacts `cbor:",omitempty" json:"-"`
 }
 
 // StartsAtOnce reports whether the attempt need not wait for the commit. That is so for
@@ -392,7 +403,7 @@ type Handler interface {
 	Revoke(r *Request)
 
 	// CallerGone reports that the caller of a nested invocation delivered here has
-	// failed. If the invocation has not begun, is at step 1 and not Once, the
+	// failed. If the invocation [Request.MayBeOrphan] and has not begun, the
 	// dispatcher ends it with ErrCanceled (the rule cancel); otherwise it continues.
 	CallerGone(r *Request)
 

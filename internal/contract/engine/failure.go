@@ -49,6 +49,17 @@ func (f *Failure) Is(code Code) bool { return f.Kind == FailurePawl && f.Code ==
 // Temporary reports whether f is an error of Pawl that the request itself has not caused.
 func (f *Failure) Temporary() bool { return f.Kind == FailurePawl && Code(f.Code).Retryable() }
 
+// IsDeclared reports whether f has a code of the application, is ErrExpired, or wraps no other error of Pawl.
+func (f *Failure) IsDeclared() bool {
+	isOther := func(c *Failure) bool { return !c.IsDeclared() }
+	return f.Is(ErrExpired) || f.Kind == FailureApp && (f.Code != "" || !slices.ContainsFunc(f.Causes, isOther))
+}
+
+// IsAnswer reports whether f is an error that the application has declared, and that says nothing of a bug or a doubt.
+func (f *Failure) IsAnswer() bool {
+	return f.IsDeclared() && !f.InDoubt() && !(FlagUndeclared | FlagPlain | FlagSpent | FlagWritesKept).IsOn(f)
+}
+
 // InDoubt reports whether a cause of f says that the failed action or request may have happened.
 func (f *Failure) InDoubt() bool {
 	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(ErrOutcomeUnknown) || c.InDoubt() })

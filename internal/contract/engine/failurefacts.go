@@ -37,6 +37,8 @@ const (
 	FlagOldAnswer
 	// FlagMayNeedResume is on the reason to park a run that has recorded a value which fixed code cannot produce again: see [Hint].
 	FlagMayNeedResume
+	// FlagWritesKept is on the error of a method whose writes an operator has kept. No retry makes that call again.
+	FlagWritesKept
 )
 
 // Put returns a copy of f with the flags.
@@ -93,6 +95,9 @@ const (
 	ReasonThrown         // the exception of another language, from which its SDK makes the same one again
 	ReasonLastThrown     // the same for the last attempt of an action
 	ReasonReturnedErrors // the types and fields of the errors that an action in Go has returned
+	ReasonHeld           // a [Hold] in JSON
+
+	ReasonOrphaned // the caller of a request has died before the request has begun
 )
 
 // For returns a copy of f with a reason.

@@ -31,10 +31,11 @@ type Progress struct {
 	// not send results that the attempt's next Send repeats.
 	Lazy bool
 
-	// LastingCall is a call made once in the same record that is like an action with Result.Lasts.
-	LastingCall ID `cbor:",omitzero"`
-	// WroteNothing is true if the attempt ends without success and has had no writes, so that its lasting steps need no report.
-	WroteNothing bool `cbor:",omitempty"`
+	// TakeBack is an action or a call of a method whose undo is sent now, as a nested call. Send returns ErrDeadlock if that undo
+	// is for the actor of the method or of a caller.
+	TakeBack ID `cbor:",omitzero"`
+	// OutlastsCancel is true if no cancel holds for the rest of the step, nor for its callees.
+	OutlastsCancel bool `cbor:",omitempty"`
 
 	// The remaining fields belong to the runs of workflows.
 
@@ -117,9 +118,11 @@ type Result struct {
 	Unreplied time.Time `cbor:",omitzero"`
 	// KeyLife is the time for which the provider remembers the key, or -1 for the usual time. Zero keeps the recorded life, if there is one.
 	KeyLife time.Duration `cbor:"L,omitempty"` // a short name, since each announcement has the field
-	// Lasts is true if the action is that of a method, has no undo, and is not declared harmless. If the step
-	// fails after such an action, the engine reports that its writes are discarded (CodePartlyDone).
-	Lasts bool `cbor:",omitempty"`
+	// Lasts and Input are those of Request, for the action of a method.
+	Lasts bool   `cbor:",omitempty"`
+	Input uint64 `cbor:",omitempty"`
+	// Ended is the time to which the step has advanced the clock of a method.
+	Ended time.Time `cbor:",omitzero"`
 	// Note is set if the result is not that of an action.
 	Note Note `cbor:",omitempty"`
 	// Compressed is Outcome.Value with its compressed form, or nil. A sender sets it to spare the engine that work, and must not change

@@ -93,9 +93,14 @@ type Request struct {
 	Payload []byte // the argument, opaque; owned by the request
 
 	// Once is true if the id is derived from (caller, step, name). The outcome is kept
-	// while the caller is at that step, and the invocation is not cancelled as an
-	// orphan.
+	// while the caller is at that step.
 	Once bool
+	// Unnamed is true, with Once, if the worker has derived that name from the call. The outcome of such a call is not kept if it
+	// succeeds without an effect, and the call is canceled as an orphan if it has not begun.
+	Unnamed bool `cbor:",omitempty"`
+	// Lasts is true if the caller is a method of a type with durable fields, and has not marked the call as harmless. The
+	// effect of the call then stands, unless it has an undo.
+	Lasts bool `cbor:",omitempty"`
 	// Keyed is true if the id is derived from an idempotency key ([Origin.KeyID]). A request
 	// with the same id and another method or payload is rejected (ErrKeyReused).
 	Keyed bool
@@ -143,6 +148,10 @@ type Request struct {
 	Created time.Time
 	// Within is the time from Created to the deadline of the invocation; 0 for none. A tail call keeps it.
 	Within time.Duration
+	// Arrival is the time from Created until the engine has accepted this step of a method. The engine sets it.
+	Arrival time.Duration `cbor:",omitempty"`
+	// Input is a digest of the actor's id and the argument of a method's named call; otherwise 0.
+	Input uint64 `cbor:",omitempty"`
 
 	Reminder string // the name of the reminder, in the first step of a firing
 
@@ -163,6 +172,12 @@ type Request struct {
 
 // Nested reports whether an invocation waits for this one.
 func (r *Request) Nested() bool { return r.Caller != nil }
+
+// MayBeOrphan reports whether the request is canceled if its caller dies before it has begun.
+func (r *Request) MayBeOrphan() bool { return r.Step == 1 && (!r.Once || r.Unnamed) && !r.IsRun() }
+
+// Arrived returns the time at which the engine has accepted the present step.
+func (r *Request) Arrived() time.Time { return r.Created.Add(r.Arrival) }
 
 // Keys returns the id from which the idempotency keys of the invocation's actions are derived. All
 // repetitions of a call made once have the same, until the undo of that call is sent.
@@ -193,6 +208,9 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		Method:  method,
 		Payload: payload,
 		Once:    r.Once,
+		Unnamed: r.Unnamed,
+		Lasts:   r.Lasts,
+		Input:   r.Input,
 		Keyed:   r.Keyed,
 		Fresh:   r.Fresh,
 		Tracked: r.Tracked,

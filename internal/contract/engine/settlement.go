@@ -101,6 +101,11 @@ func (f *Failure) AwaitingSettlement(call string) *Failure {
 	return f.Because(Fail(codeUnsettledCall, call))
 }
 
+// AwaitsSettlement reports whether f comes from AwaitingSettlement.
+func (f *Failure) AwaitsSettlement() bool {
+	return slices.ContainsFunc(f.Causes, func(c *Failure) bool { return c.Is(codeUnsettledCall) })
+}
+
 // RenewsNothing reports whether f, which may be nil, parks an invocation for a settlement, or a run for a bug. No refusal is the
 // cause of such a stop, so a resume repeats none.
 func (f *Failure) RenewsNothing() bool {

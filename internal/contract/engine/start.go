@@ -27,6 +27,7 @@ func (o Origin) AsStart(r *Request) {
 		r.Undo = &Undo{Of: u.Of, OfTransaction: u.OfTransaction, Since: u.Since, HasResult: u.HasResult, Progress: u.Progress}
 	}
 	r.Frame, r.Step, r.Method, r.Keyed = Frame{ID: o.RunID(r.Actor), Actor: r.Actor}, 1, WorkflowMethod, true
+	r.Unnamed, r.Input, r.Arrival = false, 0, 0
 	r.Once, r.InPlace, r.Repeats, r.Reminder, r.Generation, r.KeyScope, r.After = false, false, false, "", 0, 0, nil
 }
 

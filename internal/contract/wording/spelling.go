@@ -7,7 +7,7 @@ import (
 
 // Spelling has the names and the advice that differ between the programming languages, so that a message mentions only its reader's.
 type Spelling struct {
-	Patched, RepeatStep, KeepStep, CleanUp, Offer, UnlessEnded string
+	Patched, ReadStep, RepeatStep, KeepStep, CleanUp, Offer, UnlessEnded string
 	// Declare completes "If this error should fail the run, ...".
 	Declare string
 	// ObeyTimeout says how the code of an action learns of its timeout.
@@ -25,7 +25,7 @@ type Spelling struct {
 // spellings has the languages by the names that their SDKs state, as in fate.Language.
 var spellings = map[string]*Spelling{
 	"go": {
-		Patched: "pawl.Patched", RepeatStep: "pawl.RepeatStep", KeepStep: "pawl.KeepStep", CleanUp: "pawl.CleanUp", Offer: "Offer", UnlessEnded: "UnlessEnded",
+		Patched: "pawl.Patched", ReadStep: "pawl.ReadStep", RepeatStep: "pawl.RepeatStep", KeepStep: "pawl.KeepStep", CleanUp: "pawl.CleanUp", Offer: "Offer", UnlessEnded: "UnlessEnded",
 		Declare:     "register it with pawl.RegisterError",
 		ObeyTimeout: "pass the action's ctx to the call",
 		Now:         "pawl.Now", Random: "pawl.Random", HoldsForKey: "pawl.HoldsForKey",
@@ -33,7 +33,7 @@ var spellings = map[string]*Spelling{
 		formerStep: "Register the workflow with pawl.FormerStep(%[1]q, %[2]q)",
 	},
 	"node": {
-		Patched: "patched()", RepeatStep: "repeatStep", KeepStep: "keepStep", CleanUp: "cleanUp()", Offer: "offer()", UnlessEnded: "unlessEnded",
+		Patched: "patched()", ReadStep: "readStep", RepeatStep: "repeatStep", KeepStep: "keepStep", CleanUp: "cleanUp()", Offer: "offer()", UnlessEnded: "unlessEnded",
 		Declare:     "throw a Failure instead",
 		ObeyTimeout: "pass signal() to the call",
 		Now:         "now()", Random: "random()", HoldsForKey: "holdsForKey",
@@ -41,7 +41,7 @@ var spellings = map[string]*Spelling{
 		formerStep: "Give the workflow the option was: { %[2]q: %[1]q }",
 	},
 	"python": {
-		Patched: "pawl.patched()", RepeatStep: "pawl.REPEAT_STEP", KeepStep: "pawl.KEEP_STEP", CleanUp: "pawl.clean_up", Offer: "offer()", UnlessEnded: "unless_ended",
+		Patched: "pawl.patched()", ReadStep: "pawl.READ_STEP", RepeatStep: "pawl.REPEAT_STEP", KeepStep: "pawl.KEEP_STEP", CleanUp: "pawl.clean_up", Offer: "offer()", UnlessEnded: "unless_ended",
 		Declare:     "raise a pawl.Failure instead",
 		ObeyTimeout: "await an async client, or give a blocking client a timeout of its own",
 		Now:         "pawl.now()", Random: "pawl.random()", HoldsForKey: "holds_for_key",
@@ -49,7 +49,7 @@ var spellings = map[string]*Spelling{
 		formerStep: "Declare it with @pawl.workflow(was={%[2]q: %[1]q})",
 	},
 	"java": {
-		Patched: "Pawl.patched()", RepeatStep: "REPEAT_STEP", KeepStep: "KEEP_STEP", CleanUp: "Pawl.cleanUp()", Offer: "offer()", UnlessEnded: "offerUnlessEnded",
+		Patched: "Pawl.patched()", ReadStep: "READ_STEP", RepeatStep: "REPEAT_STEP", KeepStep: "KEEP_STEP", CleanUp: "Pawl.cleanUp()", Offer: "offer()", UnlessEnded: "offerUnlessEnded",
 		Declare:     "throw a Failure instead",
 		ObeyTimeout: "use a client that obeys an interrupt, or give the client a timeout of its own",
 		Now:         "Pawl.now()", Random: "Pawl.random()", HoldsForKey: "HoldsForKey",

@@ -86,6 +86,9 @@ func (s source) HolderAndParked(id engine.Actor, newest int) (ids []engine.ID) {
 	defer s.e.mu.endRead()
 	if a := s.e.mu.flow.Actors.Get(id); a != nil && a.Line.Len() > 0 {
 		ids = append(ids, a.Line.At(0).Request.ID)
+		if held := a.Held(); held != nil && held != a.Line.At(0) {
+			ids = append(ids, held.Request.ID)
+		}
 	}
 	for p, n := s.e.mu.flow.Beside[id], 0; p != nil && n < newest; p, n = p.Older, n+1 {
 		if p.Status != flow.Scheduled {

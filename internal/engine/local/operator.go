@@ -97,7 +97,10 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pend
 	var gone chan struct{}
 	err := o.act(ctx, func(f *flow.Flow) (at engine.Position, err error) {
 		p, err := o.e.findFor(ctx, id)
-		if p != nil && f.Requests[id] == p && p.Ending == nil && !force {
+		if p != nil && !force && isCancel(outcome(p)) && p.HoldsActor() {
+			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: flow.ErrHeld}
+		}
+		if p != nil && f.Requests[id] == p && p.Ending == nil && !force && !p.IsPastReturn() {
 			o.e.cancelCallees(p)
 			p, err = o.e.find(id)
 		}
@@ -126,7 +129,12 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pend
 // endByOperator records the end of p, or that it is to end. It returns a
 // channel if p has not begun and ends at once, by its handler. mu is held.
 func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *engine.Outcome, force bool) (at engine.Position, gone chan struct{}, err error) {
-	if f := out.Failure; f != nil && f.Is(engine.ErrCanceled) && !force {
+	if f := out.Failure; isCancel(out) && !force {
+		if p.Ending == nil && !p.WaitsForOperator() && p.IsPastReturn() { // only its code can keep the books right
+			at, err = e.recordProgress(record.OpStop, flow.CancelOp(engine.Stop{ID: p.Request.ID, Reason: flow.CauseOf(f).Message}, e.set.Now()))
+			e.spreadOrLeave(p.Request.ID)
+			return at, nil, err
+		}
 		if p.Status == flow.Parked && p.WakesForCancel() { // its code must not get any further before it sees the cancel
 			if _, err := e.recordProgress(record.OpStop, flow.CancelOp(engine.Stop{ID: p.Request.ID, Reason: flow.CauseOf(f).Message}, e.set.Now())); err != nil {
 				return 0, nil, err
@@ -161,7 +169,7 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 		return at, nil, err
 	}
 	req, hosted := p.Request, p.Hosted()
-	cancels := out.Failure != nil && out.Failure.Is(engine.ErrCanceled)
+	cancels := isCancel(out)
 	moves := cancels && !hosted && p.Worker != nil && p.WakesForCancel() // its worker has ended, and the next one runs its clean-up
 	if !hosted && !moves && p.Child == nil {
 		at, err = e.concludeFor(call, p, out, record.FlagOperator)
@@ -197,6 +205,8 @@ func (e *Engine) endByOperator(call *record.SessionOp, p *flow.Pending, out *eng
 	return at, p.Gone, nil
 }
 
+func isCancel(o *engine.Outcome) bool { return o.Failure != nil && o.Failure.Is(engine.ErrCanceled) }
+
 // endByForce records the end of p now, and before it the end of all that is nested in it,
 // innermost first: none of their code counts from here on, so that nothing has to wait for
 // it, and code that waits inside them continues to its own end. Where code runs, or is about
@@ -215,7 +225,7 @@ func (e *Engine) endByForce(call *record.SessionOp, p *flow.Pending, out *engine
 		}
 		e.shareMutex()
 	}
-	if p.Status != flow.InFlow && p.Status != flow.Asleep { // it had its outcome, and waited for these
+	if p.Status != flow.InFlow && p.Status != flow.Asleep && !p.HoldsActor() { // it had its outcome, and waited for these
 		return at, nil
 	}
 	p = e.mu.flow.Requests[p.Request.ID]
@@ -253,7 +263,9 @@ func (e *Engine) cancelCallees(p *flow.Pending) {
 			continue
 		}
 		if c.HasBegun() || c.Request.Step > 1 {
-			e.cancelCallees(c)
+			if !c.IsPastReturn() {
+				e.cancelCallees(c)
+			}
 			continue
 		}
 		e.refuse(c, flow.FailureOf(c, engine.ErrCanceled, "its caller was ended by an operator"), record.FlagStopped)

@@ -3,6 +3,7 @@ package local
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"slices"
@@ -86,6 +87,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (_ engine.Positi
 	if err := e.raiseFormat(); err != nil {
 		return 0, err
 	}
+	e.noteArrivals(sent.Requests, nil)
 	if len(sent.Stops) > 0 {
 		return s.recordCancels(by, sent, nil)
 	}
@@ -202,7 +204,11 @@ func (s *session) sender(by engine.Attempt, ef *engine.Effects) (*flow.Pending, 
 		return nil, err
 	}
 	if !by.ID.IsZero() {
-		return s.current(by)
+		p, err := s.current(by)
+		if err == nil && p.Ending != nil && slices.ContainsFunc(ef.Requests, func(r *engine.Request) bool { return r.Lasts }) { // its effect would outlast the writes
+			return nil, &engine.Error{Code: engine.ErrCanceled, Invocation: by.ID.String(), Err: errors.New("an operator has ended the invocation")}
+		}
+		return p, err
 	}
 	if s.arrival != nil { // its sender can no longer fail
 		return nil, nil
@@ -253,9 +259,6 @@ func overloaded(r *engine.Request, n, limit int, where string) error {
 // endingOf is the outcome of an attempt as it is recorded.
 func endingOf(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time.Time) record.Ending {
 	x := record.Ending{ID: by.ID, Step: by.Step, Outcome: o, Ended: now, Flags: record.Unbegun(by.N), Earlier: max(by.N, 1) - 1}
-	if ef.NoEffect {
-		x.Flags |= record.FlagNoEffect
-	}
 	if !ef.Began.IsZero() {
 		x.Ran = max(1, now.Sub(ef.Began)) // 0 means unknown
 	}
@@ -278,9 +281,6 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (_ engi
 	if err != nil {
 		return 0, s.refused("begin", by, err)
 	}
-	if len(writes) > 0 && p.Request.ID != by.ID {
-		e.mu.flow.WriteCallBack(w, p, e.mu.flow.Requests[by.ID].Request)
-	}
 	at, err := e.append(w)
 	if err != nil {
 		return 0, err
@@ -291,7 +291,6 @@ func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (_ engi
 		e.mu.flow.Interrupt(p) // as in send
 	}
 	e.mu.flow.Begin(by.ID, by.N)
-	e.mu.flow.ApplyProgress(w, at)
 	e.applied(at)
 	e.catchUp(written)
 	return at, nil
@@ -332,6 +331,7 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	if made.Progress != nil {
 		return s.finishWithResults(by, *made, o)
 	}
+	e.noteArrivals(made.Requests, o.Tail)
 	if t := o.Tail; t != nil && t.After != nil && t.After.Join != nil {
 		if err := e.placeDelegates(by, made); err != nil {
 			return 0, err
@@ -489,7 +489,9 @@ func (s *session) Park(by engine.Attempt, fail *engine.Failure) (engine.Position
 			}
 			fail = p.Facts().Advise(f.NamingFit(p, fail))
 			f.WriteDiffers(w, p, fail)
-			reports = s.e.sendable(p.LeftAtPark(fail), when)
+			if !fail.Holds() {
+				reports = s.e.sendable(p.LeftAtPark(fail), when)
+			}
 			for _, report := range reports {
 				w.Request(report, engine.ID{}, false)
 			}
@@ -636,6 +638,30 @@ func (e *Engine) effectsOf(by engine.Attempt, ef *engine.Effects) flow.Effects {
 		ef = e.stampOffers(ef)
 	}
 	return flow.NewEffects(by, ef, e.set.Now)
+}
+
+// noteArrivals sets engine.Request.Arrival of some requests, and of a tail call unless that is nil. A difference below a millisecond is not worth its bytes.
+func (e *Engine) noteArrivals(requests []*engine.Request, tail *engine.Request) {
+	var now time.Time
+	note := func(r *engine.Request) {
+		if r.IsRun() || r.Created.IsZero() {
+			return
+		}
+		if now.IsZero() {
+			now = e.set.Now()
+		}
+		if d := now.Sub(r.Created); d.Abs() >= time.Millisecond {
+			r.Arrival = d
+		}
+	}
+	for _, r := range requests {
+		if !r.Nested() {
+			note(r)
+		}
+	}
+	if tail != nil {
+		note(tail)
+	}
 }
 
 // Acquire implements engine.Session.

@@ -9,7 +9,7 @@ import (
 )
 
 // searchDeadlock looks for a cycle through p, and breaks it: the youngest
-// request at step 1 that has not begun is answered ErrDeadlock; if there is
+// request at step 1 that has not begun is answered ErrDeadlock, if possible one above which no effect stands. If there is
 // none, the youngest later step is parked. mu is held.
 func (e *Engine) searchDeadlock(p *flow.Pending) {
 	if p.Parent == nil && p.Request.Delegation == nil || p.Status != flow.InFlow {
@@ -23,10 +23,16 @@ func (e *Engine) searchDeadlock(p *flow.Pending) {
 		return
 	}
 	var first, later *flow.Pending
+	isBetter := func(x *flow.Pending) bool {
+		if stands := x.HasEffectAbove(); stands != first.HasEffectAbove() {
+			return !stands
+		}
+		return x.Place > first.Place
+	}
 	for _, x := range cycle {
 		switch {
 		case x.HasBegun():
-		case x.Request.Step == 1 && (first == nil || x.Place > first.Place):
+		case x.Request.Step == 1 && (first == nil || isBetter(x)):
 			first = x
 		case x.Request.Step > 1 && (later == nil || x.Place > later.Place):
 			later = x

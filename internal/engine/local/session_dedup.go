@@ -117,6 +117,12 @@ func (s *session) tryRecord(by engine.Attempt, ef flow.Effects, o *engine.Outcom
 		ef.KeepNew(k.skip)
 		if ef.Progress != nil && o == nil {
 			e.mu.flow.SendFinallys(p, &ef)
+			if err := e.mu.flow.SendTakeBack(p, &ef); err != nil {
+				return 0, nil, err
+			}
+			if !ef.Progress.TakeBack.IsZero() {
+				calls = ef.Calls()
+			}
 			g := ef.Progress
 			if m = e.matchWait(p, ef.Effects); m != nil {
 				g = withoutWait(g)
@@ -232,7 +238,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		k.skip[i] = true
 		return k.join(f, p, r, finger, sender)
 	}
-	if sender != nil {
+	if sender != nil && !r.Keyed {
 		if kept := sender.KeptOf(r.ID); kept != nil {
 			k.skip[i] = true
 			if k.answer(r, kept.Outcome, kept.At); r.Nested() && kept.Outcome != nil {
@@ -265,7 +271,9 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 	if !flow.SameRequest(r, finger, l.Finger) {
 		return keyReused(r)
 	}
-	k.answer(r, l.Outcome, l.At)
+	if k.answer(r, l.Outcome, l.At); r.Nested() {
+		k.answers[len(k.answers)-1].Residue, k.answers[len(k.answers)-1].When = l.Residue(), l.Ended
+	}
 	return nil
 }
 
@@ -295,7 +303,9 @@ func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger ui
 	}
 	switch {
 	case r.Kind == engine.KindTell:
-	case p.Status == flow.Parked:
+	case p.HoldsActor() && sender == nil:
+		k.answers = append(k.answers, p.EarlyAnswer(p, p.At))
+	case p.Status == flow.Parked && !p.HoldsActor():
 		k.answer(r, &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}, p.At)
 	case p.Status == flow.Failed:
 		k.answer(r, p.End.Outcome, f.RecordOf(p))

@@ -193,7 +193,7 @@ func (s *session) attach(id engine.ID) error {
 	if l == nil || l.At == 0 {
 		return views.NotFound(id)
 	}
-	s.m.Respond(engine.Response{ID: id, Outcome: l.Outcome, At: l.At, StartToken: l.StartToken})
+	s.m.Respond(engine.Response{ID: id, Outcome: l.Outcome, At: l.At, StartToken: l.StartToken, Residue: l.Residue(), When: l.Ended})
 	return nil
 }
 
@@ -209,7 +209,7 @@ func (s *session) attachPending(id engine.ID) (done bool, err error) {
 	switch {
 	case p == nil:
 		return false, err
-	case p.Status == flow.Parked:
+	case p.Status == flow.Parked && !p.HoldsActor():
 		parked := &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}
 		s.m.Respond(engine.Response{ID: id, Outcome: parked, At: p.At, StartToken: p.Request.StartToken})
 	case p.Status == flow.Failed:

@@ -19,7 +19,7 @@ func (e *Engine) writeEnding(w *record.Encoder, p *flow.Pending, x *record.Endin
 	case x.Flags&record.FlagKept != 0:
 		note = e.mu.flow.BugOfFiring(p, x.Outcome.Failure)
 	}
-	if w.Asked == 0 || leftovers != nil || note != nil || x.Undos != nil || x.Finger != 0 || x.Lost != 0 || x.Outcome != given {
+	if w.Asked == 0 || leftovers != nil || note != nil || x.Undos != nil || x.Finger != 0 || x.Lost != 0 || x.Outcome != given || x.Flags&record.FlagHarmless != 0 {
 		if w.Asked != 0 {
 			w.DropOutcome()
 		}

@@ -10,6 +10,8 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/wording"
+
+	"github.com/pawl-go/pawl/internal/codec/args"
 )
 
 // Two JSON values count as equal if one only has further JSON fields that are empty: null, false, 0, "", [], Go's zero time, or an object
@@ -144,6 +146,27 @@ func decoded[T fields | items](value []byte) (parts T) {
 func isEmpty(value []byte) bool {
 	_, empty, _ := hashPlain(value)
 	return empty
+}
+
+// DigestOfValue returns the digest of an encoded value without its empty fields, for the actor with an id. It is never 0, and it is stored.
+func DigestOfValue(value []byte, to string) uint64 {
+	value, _ = args.CutMarks(value)
+	if !json.Valid(value) {
+		return DigestOfTexts(hash(value), to)
+	}
+	digest, isEmpty, _ := hashPlain(value)
+	if isEmpty {
+		digest = hash("")
+	}
+	return DigestOfTexts(digest, to)
+}
+
+// DigestOfTexts adds some texts to a digest.
+func DigestOfTexts(digest uint64, texts ...string) uint64 {
+	for _, text := range texts {
+		digest = mix(digest*prime + hash(text))
+	}
+	return max(1, digest)
 }
 
 // plainDigest returns the digest of a value without its empty fields. The digests are stored.

@@ -162,6 +162,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	}
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
+	t.HasFields = len(d.Fields) > 0
 	t.Linger = d.SuspendAfter.deadline()
 	t.FormerSteps, t.Language = d.FormerSteps, l.language
 	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {

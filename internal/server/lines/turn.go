@@ -115,7 +115,7 @@ func (r *run) begin(m *Message) error {
 		id, err := r.attempt.Tell(m.labelled(r.attempt), call)
 		r.l.send(done(m.N, valued(id.String()), err))
 	case readOnly(c, &call):
-		r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return c.Read(m.labelled(ctx), call) })
+		r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return r.attempt.Read(m.labelled(ctx), call) })
 	default:
 		p, err := r.attempt.Go(m.labelled(r.attempt), call)
 		if err != nil {

@@ -136,8 +136,14 @@ const (
 	RepeatsReported  // an interrupted step is reported although it is safe to repeat
 
 	// Faults of methods that fail. The programs of sim/wallets refute them.
-	PartlyDoneUnreported // a method that leaves a part of its work behind gets no report
-	ActivationImpatient  // the first undeclared error of Activate parks the request
+	CallsForgotten      // the retry of a method makes its calls again
+	NeverHeld           // an error after an effect discards the writes, and frees the actor
+	CancelAfterEffect   // a cancel ends a method whose effect stands
+	CancelStopsChain    // a cancel ends a chain of tail calls between two actors
+	ReadsForgotten      // the retry of a method reads again what an effect has used
+	NoTrial             // a call in another order counts as one with another input
+	HeldThroughRelease  // no release runs a held method again
+	ActivationImpatient // the first undeclared error of Activate parks the request
 
 	// StepsRunLate lets a replay begin new steps, and end, before it has come to its records. The programs of sim/careless refute it.
 	StepsRunLate
@@ -175,7 +181,8 @@ var names = [end]string{
 
 	"undo-overtakes", "overtakes-unseen", "late-value-dropped", "losers-overlap", "repeats-reported",
 
-	"partly-done-unreported", "activation-impatient",
+	"calls-forgotten", "never-held", "cancel-after-effect", "cancel-stops-chain", "reads-forgotten", "no-trial", "held-through-release",
+	"activation-impatient",
 
 	"steps-run-late",
 

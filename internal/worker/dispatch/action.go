@@ -25,6 +25,8 @@ type Action struct {
 	Language fate.Language
 	// AtMostOnce and OfTool are those of fate.Policy. Begin also sets AtMostOnce if the step has that mark on record.
 	AtMostOnce, OfTool bool
+	// Ended, which the binding may set before the action ends, is the time to which it advances the clock of a method. It is the present by default.
+	Ended time.Time
 	// BeforeRetry, which the binding may set before Follow, delays a further action attempt that is due and has its permit. It blocks only within idly,
 	// and returns when the attempt ends. The action attempt has not begun then, so a drain can halt the action.
 	BeforeRetry func(idly func(wait func()))
@@ -32,22 +34,24 @@ type Action struct {
 	showing showing
 	requesting
 
-	attempt  *Attempt
-	step     *replay.Step // nil in a method
-	id       engine.ID
-	name     string
-	undo     *Call
-	input    []byte
-	next     time.Time       // when its first action attempt in this attempt is due
-	outcome  *engine.Outcome // once it is recorded
-	began    time.Time
-	failed   fate.Counts
-	ofAgent  bool           // see fate.Agent
-	doubt    bool           // an earlier attempt may have happened
-	shielded bool           // see workflow_cleanup.go
-	acting   bool           // it counts in progress.acting
-	ended    bool           // it has a value or a refusal
-	permit   *engine.Permit // that each attempt needs; nil without a limit
+	attempt        *Attempt
+	step           *replay.Step // nil in a method
+	id             engine.ID
+	name           string
+	undo           *Call
+	input          []byte
+	next           time.Time       // when its first action attempt in this attempt is due
+	outcome        *engine.Outcome // once it is recorded
+	began          time.Time
+	failed         fate.Counts
+	declaredByCode Declaration    // is Declared without the change for AtMostOnce
+	stands         bool           // its effect would stand in a type with durable fields, so it is committed before it begins
+	ofAgent        bool           // see fate.Agent
+	doubt          bool           // an earlier attempt may have happened
+	shielded       bool           // see workflow_cleanup.go
+	acting         bool           // it counts in progress.acting
+	ended          bool           // it has a value or a refusal
+	permit         *engine.Permit // that each attempt needs; nil without a limit
 
 	// See keys.go.
 	since         time.Time // the earliest possible use of the key by an earlier attempt; zero without one
@@ -142,8 +146,12 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	if a.shielded = shielded(ctx); a.shielded && a.Declared != CallbackStep {
 		attempt.noteCleanUp(a.asCleanUp())
 	}
-	a.declare(ctx)
-	a.noteLasting()
+	a.declaredByCode = a.Declared
+	if a.declare(ctx); attempt.remembers() {
+		if err := a.recallAction(); err != nil {
+			return err
+		}
+	}
 	if a.isTransaction = isTransaction(ctx); a.Kept == nil {
 		a.inheritDoubt()
 	}
@@ -272,7 +280,7 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 // commitBeforeAttempt returns when g and the announcement of the next attempt are committed, and that attempt may run.
 func (a *Action) commitBeforeAttempt(ctx context.Context, g engine.Progress) (err error) {
 	attempt := a.attempt
-	if a.undo != nil || a.AtMostOnce || attempt.announcesActions() {
+	if a.undo != nil || a.AtMostOnce || a.stands || attempt.announcesActions() {
 		err = attempt.note(g)
 	} else {
 		err = attempt.confirm()

@@ -157,6 +157,9 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	defer a.leave()
 	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
 	r := engine.Result{ID: a.id, Name: a.name, Ran: time.Since(a.began), Since: a.since, AtMostOnce: a.AtMostOnce}
+	if attempt.remembers() {
+		r.Ended = cmp.Or(a.Ended, time.Now())
+	}
 	if a.doubt || f.Doubt {
 		a.firstUse()
 		a.noteAging(f.Doubt && f.Undeclared) // the code continues after any other end
@@ -208,7 +211,8 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 		g.unsure = append(g.unsure, results...)
 	}
 	delete(g.open, a.id)
-	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Attempts: r.Attempts, Since: a.since, KeyLife: r.KeyLife, Unreplied: r.Unreplied, AtMostOnce: a.AtMostOnce})
+	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Attempts: r.Attempts, Since: a.since, KeyLife: r.KeyLife, Unreplied: r.Unreplied, AtMostOnce: a.AtMostOnce, When: r.Ended})
+	attempt.advanceClock(r.Ended)
 	a.ended, a.outcome = r.Attempts == 0, o
 	return nil
 }

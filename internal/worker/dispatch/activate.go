@@ -34,6 +34,13 @@ func (attempt *Attempt) activate() (Result, bool) {
 		return Result{Failure: failureOf(err)}, false
 	}
 	attempt.inActivate = false
+	if tracker, tracks := inst.(WriteTracker); tracks && !attempt.read {
+		var writes []engine.Write
+		if tracker.HasWrites() {
+			writes, _ = inst.Writes(nil) // the end of the method meets the error again
+		}
+		attempt.Activated(writes)
+	}
 	return Result{}, true
 }
 

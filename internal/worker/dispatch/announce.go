@@ -15,7 +15,8 @@ import (
 // result in doubt that its answer replaces. So after a crash the engine knows which actions may have happened.
 //
 // That record costs no commit of its own, since an action waits for the commit of the attempt's earlier records anyway.
-// Only an attempt that has recorded nothing yet saves the commit, and begins its actions unannounced. Its first record
+// Only an attempt that has recorded nothing yet saves the commit, and begins its actions unannounced, unless their effects would stand (hold.go).
+// Its first record
 // names these, and says that all further ones are announced (engine.Effects.Announces). A crash before that record
 // leaves all actions of the step in doubt (engine.Delivery.Cut). So whatever has to wait makes that record first.
 
@@ -40,6 +41,9 @@ type openAction struct {
 // announcements that are due.
 func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 	if err := attempt.confirm(); err != nil {
+		return 0, err
+	}
+	if err := attempt.refuseInTrial(e); err != nil {
 		return 0, err
 	}
 	if r := attempt.run; r != nil {
@@ -208,6 +212,7 @@ func (attempt *Attempt) noteProgress() {
 		attempt.e.history.note(engine.Made{ID: id, Doubt: true, KeyLife: a.keyLife, AtMostOnce: a.atMostOnce, Unreplied: a.unreplied})
 	}
 	clear(g.open)
+	attempt.learnFacts()
 }
 
 // promiseBegin reports whether the engine has to be told that an entry has not begun. The entry's first attempt

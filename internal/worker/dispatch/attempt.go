@@ -30,7 +30,9 @@ type Attempt struct {
 
 	began        time.Time
 	isSpent      bool // its code has asked for another attempt, and the policy allows none
-	returnsPlain bool // see Result.IsPlain
+	hasTimedOut  bool
+	outerWrites  []engine.Write // of the methods that wait below a call back: see callback.go
+	returnsPlain bool           // see Result.IsPlain
 
 	isFirstOnInstance bool
 	inActivate        bool // its code has ended in the hook Activate, or is still there
@@ -50,7 +52,6 @@ type Attempt struct {
 	}
 	over       atomic.Bool              // mu.err is set
 	repeats    atomic.Bool              // it has recorded something that another attempt would do again
-	lostWrites atomic.Bool              // writes of it were discarded before its end
 	announcing atomic.Uint32            // see announce.go
 	host       atomic.Pointer[any]      // of SetLocal
 	progress   atomic.Pointer[progress] // nil before its first action or question
@@ -59,7 +60,8 @@ type Attempt struct {
 	// undosNeedResults is true once the attempt has made a Finally or named an undo function. Its success then has to record its results.
 	undosNeedResults atomic.Bool
 
-	hasLastingCall atomic.Bool // see lasting.go
+	activation atomic.Pointer[unrecorded]     // what Activate has changed; nil for nothing
+	spoiledBy  atomic.Pointer[engine.Failure] // the error with which a call back has ended the attempt
 
 	// Guarded by Worker.mu.
 	out     atomic.Int32  // nested calls without an outcome yet; changed under the lock
@@ -67,6 +69,7 @@ type Attempt struct {
 	waiting bool          // one goroutine waits
 	awaited *Wait         // the call for which it waits
 	way     []waypoint    // see refusals.go
+	recall  recall
 
 	eff *effects // of the outcome, while it is being recorded
 }
@@ -158,6 +161,7 @@ var (
 	errFenced   error = engine.ErrFenced
 	errCanceled error = engine.ErrCanceled
 	errTimedOut       = errors.New("the attempt has timed out")
+	errSpoiled        = errors.New("a call back has failed the method")
 	errRests          = errors.New("the attempt rests, and the method runs again when its wait is over")
 )
 
@@ -188,7 +192,7 @@ func (attempt *Attempt) Check() error {
 	attempt.mu.Lock()
 	err := attempt.mu.err
 	attempt.mu.Unlock()
-	if errors.Is(err, errTimedOut) || errors.Is(err, errRests) {
+	if errors.Is(err, errTimedOut) || errors.Is(err, errRests) || errors.Is(err, errSpoiled) {
 		return attempt.errorf(engine.ErrEnded, "%w", err)
 	}
 	return attempt.errorf(engine.ErrEnded, "the attempt is over (%w): do not use its context, or leave concurrent work running, after the method returns", err)

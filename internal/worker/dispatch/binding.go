@@ -124,13 +124,14 @@ type Type struct {
 	OpenRuns          *engine.Limit // see engine.Type, and LimitRuns
 	Linger            time.Duration // of a workflow; 0 for Config.Linger
 	Stateless         bool          // it has no durable fields, as a workflow, so a new instance reads none
+	HasFields         bool          // it has durable fields, so an effect is the point of no return of its methods: see hold.go
 	Deactivates       bool          // its instances have a hook that Deactivate runs: see deactivate.go
 
 	// FormerSteps has the former names of a workflow's steps by their present ones. A name that ends in * stands for all that begin so.
 	FormerSteps map[string]string
 	// SameValue compares two inputs of an application's own codec, which may write other bytes each time. It is nil without such a codec.
 	SameValue func(x, y []byte) bool
-	// Codec is nil unless the inputs of a workflow's steps need decoding before they are compared.
+	// Codec is nil unless the inputs of steps need decoding before they are compared.
 	Codec *Codec
 }
 
@@ -251,7 +252,7 @@ type Call struct {
 
 	Key  string // idempotency key
 	Once string // the nested call is made once under this name
-	Undo *Call  // the tell that takes back a call made once, or a delegate; only To, Method, Payload and Finally count
+	Undo *Call  // the tell that takes back a nested call, or a delegate; only To, Method, Payload and Finally count
 	// Finally is engine.Undo.Finally, for the call that is an undo. With engine.UndoMethod it needs no id and no payload.
 	Finally bool
 	// Declared says what going back does with the step.
@@ -275,6 +276,7 @@ type Call struct {
 	Person  string // see engine.Effects
 
 	labels     engine.Labels    // of the context
+	shielded   bool             // likewise
 	keyID      engine.ID        // of the Key
 	startToken uint64           // see engine.Request
 	fires      *engine.Reminder // nil unless the call is a firing by hand

@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// A nested call is blocked if no worker hosts its type, or if it is queued behind a request that a
+// A nested call is blocked if no worker hosts its type, if it waits for an operator, or if it is queued behind a request that a
 // draining worker will not begin. A drain does not wait for the callers of such a call. Workers
 // that drain at the same time may block each other, so each asks the others for their blocked calls.
 
@@ -27,7 +27,7 @@ func (c *Worker) watchBlocked(ctx context.Context) {
 		case <-ctx.Done():
 			return
 		}
-		elsewhere := c.askForBlocked(ctx)
+		elsewhere := append(c.askForBlocked(ctx), c.callsOfHeld(ctx)...)
 		members := c.session.Members()
 		c.mu.Lock()
 		c.mu.blocked = c.findBlocked(members, elsewhere)
@@ -54,6 +54,31 @@ func (c *Worker) askForBlocked(ctx context.Context) (calls []*engine.Frame) {
 		}
 	}
 	return calls
+}
+
+// mostAskedAbout bounds the calls about which callsOfHeld asks the engine at one time.
+const mostAskedAbout = 256
+
+// callsOfHeld returns the nested calls of methods that are held, or wait for a method that is.
+func (c *Worker) callsOfHeld(ctx context.Context) (held []*engine.Frame) {
+	var calls []*engine.Frame
+	c.mu.Lock()
+	for _, p := range c.mu.waits {
+		if p.nested && p.req.Nested() && p.attempt.remembers() && time.Since(p.req.Created) > blockedEvery {
+			calls = append(calls, &p.req.Frame)
+		}
+	}
+	c.mu.Unlock()
+	slices.SortFunc(calls, func(x, y *engine.Frame) int { return x.ID.Compare(y.ID) })
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	for _, call := range calls[:min(len(calls), mostAskedAbout)] {
+		in, err := c.session.Operator().Invocation(ctx, call.ID)
+		if err == nil && (in.Status == engine.StatusParked || in.HeldBy != nil && in.HeldBy.Status == engine.StatusParked) {
+			held = append(held, call)
+		}
+	}
+	return held
 }
 
 // answerBlocked answers questionBlocked.

@@ -30,7 +30,7 @@ func (attempt *Attempt) Go(ctx context.Context, call Call) (*Wait, error) {
 
 // send records a nested or detached call.
 func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait, error) {
-	call.labels = attempt.labels(ctx)
+	call.labels, call.shielded = attempt.labels(ctx), shielded(ctx)
 	if err := attempt.writable("call"); err != nil {
 		return nil, err
 	}
@@ -46,7 +46,10 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if err := attempt.request(p, &call); err != nil {
 		return nil, err
 	}
-	if shielded(ctx) {
+	if p.isLocal {
+		return p, nil
+	}
+	if call.shielded {
 		p.req.Shielded, p.req.CleansUp = true, true
 		attempt.noteCleanUp(p.asCleanUp())
 	}
@@ -63,13 +66,13 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	defer e.free()
 	if call.Undo != nil {
 		if !p.req.Once {
-			return nil, attempt.errorf(engine.ErrBadMethod, "a call can have an undo only if it is made once: give the call a name")
+			return nil, attempt.errorf(engine.ErrBadMethod, "a call with an idempotency key cannot have an undo: leave the key out")
 		}
 		undo, err := attempt.undo(ctx, p.id, *call.Undo, call.Payload)
 		if err != nil {
 			return nil, err
 		}
-		if step == nil || !step.HasRecordedEnd() { // else compareUndo decides
+		if !p.isAnswered && (step == nil || !step.HasRecordedEnd()) { // else compareUndo decides
 			if err := attempt.checkGroup("undo", undo.Actor, undo.Method); err != nil {
 				return nil, err
 			}
@@ -79,13 +82,15 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if attempt.run.replaysCall(p) {
 		return p, nil
 	}
-	attempt.noteLastingCall(p, &call, &e.Effects)
-	if !p.req.Once && !p.req.Keyed {
+	if !p.req.Once && !p.req.Keyed && !p.isRepeatable {
 		if err := attempt.repeat(); err != nil {
 			return nil, err
 		}
 	}
 	c.mu.Lock()
+	if call.Declared != ReadStep && !p.isAnswered {
+		attempt.saveReads()
+	}
 	c.addWait(p.id, p)
 	if p.nested {
 		attempt.out.Add(1)
@@ -241,6 +246,12 @@ func (attempt *Attempt) Sync(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
+	if attempt.isAboveWrites() {
+		if f := attempt.refuseWrites(); f != nil {
+			return &FailureError{f}
+		}
+		writes = nil
+	}
 	attempt.mu.Lock()
 	rems := attempt.mu.rems
 	some := len(writes)+len(rems) > 0
@@ -263,7 +274,8 @@ func (attempt *Attempt) Sync(ctx context.Context) error {
 		return err
 	}
 	attempt.noteWrites(writes)
-	attempt.inst.Recorded()
+	attempt.recorded()
+	attempt.activation.Store(nil)
 	return attempt.synced(ctx, at)
 }
 
@@ -287,6 +299,7 @@ func (attempt *Attempt) Write(ctx context.Context, writes []engine.Write) error 
 	if err := attempt.confirm(); err != nil {
 		return err
 	}
+	attempt.repeats.Store(true)
 	at, err := attempt.Session().Send(attempt.ref(), &engine.Effects{Writes: writes})
 	if err != nil {
 		return err

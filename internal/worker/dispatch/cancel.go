@@ -14,7 +14,7 @@ func (c *Worker) Interrupt(r *engine.Request, m engine.Mark) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	e := c.find(r)
-	if e == nil {
+	if e == nil || e.outlastsCancel.Load() {
 		return
 	}
 	// A call that cleans up after its caller's cancel has a mark that lets it begin. Its own cancel does not.
@@ -48,7 +48,7 @@ func (c *Worker) refuseIfUnwanted(e *entry) {
 // while the entry is unclaimed.
 func (e *entry) dropIfUnwanted() {
 	unbegun := e.d.Attempts == 0 || e.d.Mark != nil && e.d.Mark.Early // a failure may have counted an attempt of a run that was canceled with its start
-	if m := e.canceled(); m != nil && (m.Early && unbegun || e.last == failed && !e.hasSteps) {
+	if m := e.canceled(); m != nil && (m.Early && unbegun || e.last == failed && !e.hasSteps && !e.isPastReturn()) {
 		e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: canceledBy(m, e.d.Request)})
 	}
 }
@@ -67,6 +67,9 @@ func (e *entry) skipsCode() bool { return e.overruling.Load() != nil && !e.wakes
 // canceled returns the cancel that holds for an entry, or nil. A deadline that has passed is one, whether or not the
 // engine has said so yet.
 func (e *entry) canceled() *engine.Mark {
+	if e.outlastsCancel.Load() {
+		return nil
+	}
 	m := e.cancelMark.Load()
 	if m == nil && e.deadline != 0 && sinceStart() >= e.deadline {
 		return &engine.Mark{Reason: engine.DeadlineReason, Early: e.d.Request.Step == 1}

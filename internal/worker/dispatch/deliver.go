@@ -114,7 +114,7 @@ func (c *Worker) takesPlace(e *entry) bool {
 			old.next, e.phase = e, behind
 			return true
 		}
-		if r.InPlace && old.phase == parking { // parked, and resumed already: it keeps the actor
+		if (r.InPlace || e.d.WasHeld) && old.phase == parking { // parked, and resumed already: it keeps the actor
 			old.next, e.phase = e, behind
 			return true
 		}
@@ -186,15 +186,24 @@ func (c *Worker) Respond(r engine.Response) {
 		return
 	}
 	delete(c.mu.waits, r.ID)
-	for ; p != nil; p = p.also {
-		c.settle(p, r)
+	for p != nil {
+		next := p.also
+		if isOfCode := p.attempt != nil || p.retry != nil || p.ofRun != nil; r.ForClients && isOfCode {
+			c.addWait(r.ID, p)
+		} else {
+			c.settle(p, r)
+		}
+		p = next
 	}
 }
 
 // settle ends one wait. mu is held.
 func (c *Worker) settle(p *Wait, r engine.Response) {
 	if e := p.retry; e != nil {
-		if e.history.find(r.ID) != nil {
+		if m := e.history.find(r.ID); m != nil && m.Facts != nil {
+			e.history.callEnded(&r, nil)
+			e.noteStanding()
+		} else if m != nil {
 			e.history.ended(r.ID, r.Outcome.Failure)
 		}
 		e.await--
@@ -210,8 +219,13 @@ func (c *Worker) settle(p *Wait, r engine.Response) {
 		close(p.ready)
 	}
 	if p.attempt != nil && p.nested {
-		if p.req.Once {
-			p.attempt.e.history.ended(r.ID, r.Outcome.Failure)
+		switch h := &p.attempt.e.history; {
+		case p.req.ID.IsZero() && h.find(r.ID) != nil: // an undo that takes an effect back
+			h.callEnded(&r, nil)
+		case p.attempt.remembers():
+			p.attempt.noteCall(p)
+		case p.req.Once:
+			h.ended(r.ID, r.Outcome.Failure)
 		}
 		p.attempt.noteParkedCall(p)
 		p.attempt.returned()
@@ -258,8 +272,8 @@ func (c *Worker) CallerGone(r *engine.Request) {
 	case e == nil:
 	case e.inv.Load() != nil:
 		e.inv.Load().callerGone()
-	case !e.claimed() && e.d.Attempts == 0 && r.Step == 1 && !r.Once && !r.IsRun():
-		e.overruling.Store(&engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "its caller has failed")})
+	case !e.claimed() && e.d.Attempts == 0 && r.MayBeOrphan():
+		e.overruling.Store(&engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "its caller has failed").For(engine.ReasonOrphaned)})
 		c.refuseIfOverruled(e)
 	}
 }

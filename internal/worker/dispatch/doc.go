@@ -46,7 +46,13 @@
 //   - Actions in doubt, their keys, and settlements: announce.go, atmostonce.go, keys.go, fault.go, finding.go.
 //   - The saved progress and the live preview of a long action: saved.go, preview.go.
 //   - Undos: progress.go, undo.go.
-//   - Reports of partly done methods, lost fields and a workflow's clock: lasting.go, fieldreports.go, clockreports.go.
+//   - Reports of lost fields and a workflow's clock: fieldreports.go, clockreports.go.
+//
+// Methods that are whole, or stop:
+//   - Finding the record of a call or an action: recall.go, reads.go, trial.go. The clock and the random values: clock.go.
+//   - An effect whose input has changed, and its undo: takeback.go.
+//   - The effects that stand, and an error or a cancel after one: standing.go, hold.go.
+//   - A call back into a method that waits: callback.go.
 //
 // Events:
 //   - Sending events and waiting for them: offer.go, question.go, events.go, join.go.

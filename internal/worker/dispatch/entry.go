@@ -20,6 +20,8 @@ type entry struct {
 	overruling atomic.Pointer[engine.Outcome]
 	// cancelMark is the cancel that holds for the request. Read it with canceled.
 	cancelMark atomic.Pointer[engine.Mark]
+	// outlastsCancel is true once no cancel holds any more, and hasStanding while an effect of a method with durable fields stands: see hold.go.
+	outlastsCancel, hasStanding atomic.Bool
 	// deadline is the time at which a cancel holds for it, on the clock of sinceStart; 0 for none.
 	deadline time.Duration
 
@@ -105,6 +107,10 @@ func newEntry(a *actor, d *engine.Delivery) *entry {
 		e.last = failed
 	} else if d.Resting {
 		e.last = rested
+	}
+	e.outlastsCancel.Store(d.OutlastsCancel)
+	if e.history != nil && a != nil {
+		e.noteStanding()
 	}
 	if d.Within > 0 {
 		e.deadline = sinceStart() + d.Within

@@ -106,7 +106,7 @@ var mistakes = []engine.Code{
 }
 
 // isBug reports whether f is a panic, a mistake or the undeclared error of an action, or passes on that of a callee. A callee that is
-// parked does not count: a method that is resumed would make the call a second time.
+// parked does not count: it waits for an operator itself.
 func isBug(f *engine.Failure) bool {
 	return isPanic(f) || isMistake(f) || engine.FlagUndeclared.IsOn(f)
 }
@@ -124,7 +124,7 @@ func (c *Worker) recordError(attempt *Attempt, f *engine.Failure, spoiled bool) 
 	if fault := attempt.fault(f); fault != nil {
 		return c.park(attempt, fault)
 	}
-	return c.record(attempt, verdict{Outcome: &engine.Outcome{Failure: f}, discards: true, spoils: spoiled})
+	return c.endInError(attempt, Result{Failure: f}, spoiled)
 }
 
 // park parks the invocation of an attempt whose code has returned.
@@ -142,7 +142,8 @@ func (c *Worker) park(attempt *Attempt, f *engine.Failure) *entry {
 			return c.abandon(attempt.e)
 		}
 	}
-	attempt.noteWroteNothing()
+	behind := attempt.pastOf(true)
+	attempt.forgetReads(false)
 	attempt.noteProgress()
 	attempt.discard()
 	f = attempt.run.markBug(attempt.run.markDifference(attempt.markAging(attempt.markUnreadableUndo(f))))
@@ -152,7 +153,7 @@ func (c *Worker) park(attempt *Attempt, f *engine.Failure) *entry {
 		attempt.traceKind(trace.Rest)
 		attempt.traceKind(trace.Gone)
 	}
-	return c.unable(attempt.e, f)
+	return c.unable(attempt.e, f, behind)
 }
 
 // briefFailure is the size to which a failure is shortened, in bytes.

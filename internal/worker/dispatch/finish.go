@@ -44,15 +44,22 @@ func (c *Worker) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.awaitSaving()
 	attempt.awaitActions()
 	if res, late := attempt.stopTimeout(); late {
-		end = ending{Result: res, how: timedOut}
+		end, attempt.hasTimedOut = ending{Result: res, how: timedOut}, true
 	}
+	attempt.concludeTrial()
 	if attempt.run.replayBeforeEnd(end); attempt.Resting() {
 		end = ending{how: rests}
 	}
 	if c.rehearsal != nil {
 		return c.finishRehearsed(attempt, end)
 	}
+	if attempt.n > 1 {
+		attempt.takeBackEffect()
+	}
 	overruling, err := attempt.join()
+	if err == nil {
+		end = attempt.afterCallBacks(end)
+	}
 	if err == nil && attempt.isMovedByDrain() {
 		return c.recordRest(attempt)
 	}
@@ -92,12 +99,22 @@ func (c *Worker) finish(attempt *Attempt, end ending) *entry {
 		if attempt.confirm() != nil {
 			return c.undone(attempt)
 		}
-		attempt.noteWroteNothing()
+		attempt.noteProgress()
+		attempt.forgetReads(!res.Retry.Unasked)
 		attempt.noteProgress()
 		return c.again(attempt, res.Retry)
 	case res.Failure != nil:
-		return c.record(attempt, verdict{Outcome: &engine.Outcome{Failure: res.Failure}, discards: true, spoils: spoils})
-	case res.Tail != nil:
+		return c.endInError(attempt, res, spoils)
+	}
+	return c.succeed(attempt, res)
+}
+
+// succeed ends an attempt whose code has returned a value, or has made a tail call.
+func (c *Worker) succeed(attempt *Attempt, res Result) *entry {
+	if next, isHandled := c.endWithoutEffect(attempt); isHandled {
+		return next
+	}
+	if res.Tail != nil {
 		tail, err := attempt.tail(res.Tail)
 		if err != nil {
 			return c.recordError(attempt, failureOf(err), attempt.ahead(nil))
@@ -117,7 +134,6 @@ func (c *Worker) record(attempt *Attempt, v verdict) *entry {
 	}
 	attempt.run.sendRejections()
 	if v.discards {
-		attempt.noteWroteNothing()
 		v.spoils = v.spoils || attempt.hasWrites()
 	}
 	attempt.eff = newEffects()
@@ -143,10 +159,14 @@ func (c *Worker) record(attempt *Attempt, v verdict) *entry {
 	if v.Failure == nil {
 		attempt.run.withdrawJoins()
 	}
-	attempt.eff.Began, attempt.eff.NoEffect = attempt.began, attempt.hasNoEffect(v.Outcome)
+	if attempt.eff.Began = attempt.began; attempt.req.Nested() || v.Tail != nil {
+		attempt.eff.Residue = attempt.residue(v)
+		attempt.eff.Commits = v.Tail != nil && attempt.eff.Residue == engine.LeftStanding && attempt.e.actor.typ.HasFields
+	}
 	if attempt.n > 1 {
 		c.mu.Lock()
-		attempt.eff.Unreached = attempt.e.history.unreached()
+		attempt.learnFacts()
+		attempt.eff.Unreached, unwanted = attempt.e.history.unreached(), append(unwanted, attempt.unwantedEffects()...)
 		c.mu.Unlock()
 	}
 	attempt.eff.Unreached, attempt.eff.Unwanted = slices.Concat(attempt.eff.Unreached, attempt.run.unusedDelegates(), unused), unwanted
@@ -187,7 +207,7 @@ func (c *Worker) conclude(attempt *Attempt, v verdict) *entry {
 		v.Outcome = &engine.Outcome{Failure: o.Failure.Shortened(briefFailure)}
 		return c.conclude(attempt, v)
 	default: // by its undos
-		return c.unable(attempt.e, attempt.tooLarge(err))
+		return c.unable(attempt.e, attempt.tooLarge(err), c.pastOfEntry(attempt.e))
 	}
 	attempt.close(errEnded)
 	attempt.noteWrites(attempt.eff.Writes)
@@ -201,7 +221,7 @@ func (c *Worker) conclude(attempt *Attempt, v verdict) *entry {
 			attempt.traceKind(trace.Gone)
 		}
 	case attempt.inst != nil && !v.discards:
-		attempt.inst.Recorded()
+		attempt.recorded()
 	}
 	if attempt.inst != nil && attempt.e.under == nil {
 		attempt.inst.Settle()
@@ -232,7 +252,7 @@ func (attempt *Attempt) hasWrites() bool {
 		return false
 	}
 	wereRefused := attempt.eff != nil && len(attempt.eff.Writes) > 0 // the instance takes posted writes for recorded
-	if wereRefused || attempt.lostWrites.Load() || tracker.HasWrites() {
+	if wereRefused || !attempt.isAboveWrites() && tracker.HasWrites() {
 		return true
 	}
 	attempt.mu.Lock()
@@ -246,6 +266,9 @@ func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
 	writes, err := attempt.inst.Writes(nil)
 	if err != nil {
 		return failureOf(err)
+	}
+	if attempt.isAboveWrites() {
+		writes = nil
 	}
 	if f := attempt.run.unawaitedDelegate(); f != nil {
 		return f
@@ -296,16 +319,23 @@ func (attempt *Attempt) tooLarge(err error) *engine.Failure {
 	return f
 }
 
+// discard and recorded tell the instance what has become of its writes, unless those belong to a method that waits.
 func (attempt *Attempt) discard() {
-	if attempt.inst != nil {
+	if attempt.inst != nil && !attempt.isAboveWrites() {
 		attempt.inst.Discard()
 	}
 }
 
-// unable parks a request that cannot be run.
-func (c *Worker) unable(e *entry, f *engine.Failure) *entry {
+func (attempt *Attempt) recorded() {
+	if !attempt.isAboveWrites() {
+		attempt.inst.Recorded()
+	}
+}
+
+// unable parks a request that cannot be run. Behind is nil unless it is a method with effects that stand.
+func (c *Worker) unable(e *entry, f *engine.Failure, behind *past) *entry {
 	r := e.d.Request
-	f = withFinalHint(r, f.Shortened(briefFailure))
+	f = withFinalHint(r, e.holding(f.Shortened(briefFailure), behind))
 	f.Actor, f.Method = r.Actor.String(), r.Method
 	by := engine.Attempt{ID: r.ID, Step: r.Step, N: e.d.Attempts}
 	c.mu.Lock()
@@ -315,6 +345,8 @@ func (c *Worker) unable(e *entry, f *engine.Failure) *entry {
 	switch _, differs := f.DiffersAt(); {
 	case differs && r.IsRun() && c.cfg.Version != "":
 		c.log.Warn("this release cannot continue a run: Pawl moves the run to another release, or parks it", about...)
+	case f.Holds():
+		c.log.Error("a method has stopped after an effect, and holds its actor", append(about, "fix", fixInLog(r, f))...)
 	case r.IsRun():
 		c.log.Error("a run is parked", append(about, "fix", fixInLog(r, f))...)
 	default:

@@ -13,11 +13,13 @@ import (
 // This file adds advice to the error that parks an invocation: see wording.CodeHint.
 
 // spelling returns the words of the language in which the attempt's code is written.
-func (attempt *Attempt) spelling() *wording.Spelling {
-	if attempt.e == nil || attempt.e.actor == nil {
+func (attempt *Attempt) spelling() *wording.Spelling { return attempt.e.spelling() }
+
+func (e *entry) spelling() *wording.Spelling {
+	if e == nil || e.actor == nil {
 		return wording.SpellingOf("")
 	}
-	return wording.SpellingOf(attempt.e.actor.typ.Language)
+	return wording.SpellingOf(e.actor.typ.Language)
 }
 
 // command returns the command line for an operator's verb, such as "resume", on an invocation.
@@ -52,9 +54,9 @@ func (a *Action) parkingMistake(cause *engine.Failure) *engine.Failure {
 	return h.Put(&engine.Failure{Message: message, Causes: []*engine.Failure{cause}})
 }
 
-// withFinalHint gives a hint to each invocation but a nested call, whose caller receives a text that must not change: see engine.Parked.
+// withFinalHint gives a hint to each invocation but a parked nested call, whose caller receives a text that must not change: see engine.Parked.
 func withFinalHint(r *engine.Request, f *engine.Failure) *engine.Failure {
-	if r.Nested() {
+	if r.Nested() && !f.Holds() {
 		return engine.WithoutHint(f)
 	}
 	if engine.HintOn(f) == "" {

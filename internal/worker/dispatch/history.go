@@ -16,9 +16,11 @@ type history map[uint64]*made
 // made is the newest attempt of one of these. All its attempts have the same ID.Hi.
 type made struct {
 	engine.Made
-	unreached bool // an earlier attempt has made it, and the present one has not come to it
-	held      bool // see engine.HoldOf
-	order     int  // counts the entries that were made before it
+	unreached   bool // an earlier attempt has made it, and the present one has not come to it
+	held        bool // see engine.HoldOf
+	isForgotten bool // see reads.go
+	rival       standingOfRival
+	order       int // counts the entries that were made before it
 }
 
 // mayHaveHappened reports whether an action is in doubt, and does not only keep its key (fate.Fate.KeepsKey).
@@ -50,9 +52,12 @@ func (h *history) note(m engine.Made) {
 	if *h == nil {
 		*h = history{}
 	}
-	order, held := len(*h), false
+	order, held, rival := len(*h), false, untried
 	if old := h.find(m.ID); old != nil {
-		order, m.AtMostOnce = old.order, m.AtMostOnce || old.AtMostOnce
+		order, rival, m.AtMostOnce = old.order, old.rival, m.AtMostOnce || old.AtMostOnce
+		if m.Facts == nil && !old.isRead() && !old.Facts.IsFinal() {
+			m.Facts = old.Facts
+		}
 		if m.Doubt && old.ID == m.ID {
 			m.KeyLife = cmp.Or(m.KeyLife, old.KeyLife)
 			if m.Since, held = cmp.Or(m.Since, old.Since), old.held; m.Saved == nil {
@@ -60,7 +65,7 @@ func (h *history) note(m engine.Made) {
 			}
 		}
 	}
-	(*h)[m.ID.Hi] = &made{Made: m, order: order, held: held}
+	(*h)[m.ID.Hi] = &made{Made: m, order: order, held: held, rival: rival}
 }
 
 // ended notes the outcome of a call made once, or of a question.
@@ -82,7 +87,7 @@ func (h history) begin() {
 // unreached returns engine.Effects.Unreached.
 func (h history) unreached() (ids []engine.ID) {
 	for _, m := range h {
-		if m.unreached && (!m.Failed || m.Doubt) {
+		if m.unreached && (!m.Failed || m.Doubt) && (m.Facts == nil || m.hasHappened()) {
 			ids = append(ids, m.ID)
 		}
 	}
@@ -96,13 +101,13 @@ func (h history) renew(s *engine.Setback) {
 	unseen := engine.SetOf(s.Unseen)
 	for _, m := range h {
 		switch {
-		case m.Note != 0, s.KeepsRefusals && !m.Temporary, unseen[m.ID]:
+		case m.Note != 0, m.Facts.IsFinal(), s.KeepsRefusals && !m.Temporary, unseen[m.ID]:
 		case m.Join:
 			m.Renewed = true
 		case m.Doubt, m.Attempts > 0 && m.Result == nil:
-			m.Made = engine.Made{ID: m.ID, Doubt: m.Doubt, Saved: m.Saved, Since: m.Since, KeyLife: m.KeyLife, Unreplied: m.Unreplied, AtMostOnce: m.AtMostOnce, Happened: m.Happened}
+			m.Made = engine.Made{ID: m.ID, Doubt: m.Doubt, Saved: m.Saved, Since: m.Since, KeyLife: m.KeyLife, Unreplied: m.Unreplied, AtMostOnce: m.AtMostOnce, Happened: m.Happened, Facts: m.Facts}
 		case m.Failed:
-			m.Made = engine.Made{ID: m.ID.Again(), AtMostOnce: m.AtMostOnce}
+			m.Made = engine.Made{ID: m.ID.Again(), AtMostOnce: m.AtMostOnce, Facts: m.Facts}
 		}
 	}
 }

@@ -113,7 +113,7 @@ func (m *mailbox) retake(e *entry) bool {
 // not in the line (parked, and now resumed): it goes ahead of those that waited.
 func (m *mailbox) comesBack(e *entry) bool {
 	root, ok := m.line.Root()
-	return ok && e.d.Request.InPlace && !root.claimed() && !e.Link().Within(root.Link())
+	return ok && (e.d.Request.InPlace || e.d.WasHeld) && !root.claimed() && !e.Link().Within(root.Link())
 }
 
 // quiet reports whether no attempt has anything on the instance.

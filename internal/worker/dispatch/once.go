@@ -14,6 +14,9 @@ import (
 // another attempt, it is that of the next action attempt.
 func (attempt *Attempt) once(p *Wait, call *Call) error {
 	r, known := attempt.req, true
+	if p.req.Nested() && attempt.remembers() {
+		return attempt.recallCall(p, call)
+	}
 	if call.Once == "" && (!r.Once || !p.req.Nested()) {
 		return nil
 	}

@@ -13,8 +13,8 @@ import (
 
 // progress is the state of an attempt that has actions or questions. Worker.mu guards it.
 type progress struct {
-	// named has the actions and questions so far, by ID.Hi. The value is true for a lasting action: see lasting.go.
-	named map[uint64]bool
+	// named has the actions and questions so far, by ID.Hi. The value is nil unless it is the action of a method.
+	named map[uint64]*engine.StepFacts
 	asked map[engine.ID]string // the questions that are recorded, with their names
 	size  int                  // of the results
 	// sawErrors has the questions whose errors Question.Wait has returned in this attempt.
@@ -60,7 +60,7 @@ type progress struct {
 func (attempt *Attempt) progressing() *progress {
 	g := attempt.progress.Load()
 	if g == nil {
-		g = &progress{named: map[uint64]bool{}, open: map[engine.ID]openAction{}, canceled: make(chan struct{})}
+		g = &progress{named: map[uint64]*engine.StepFacts{}, open: map[engine.ID]openAction{}, canceled: make(chan struct{})}
 		attempt.progress.Store(g)
 	}
 	return g
@@ -89,7 +89,7 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 	case m.Result != nil:
 		g.size += len(m.Result.Value)
 	}
-	g.named[m.ID.Hi] = false
+	g.named[m.ID.Hi] = nil
 	if what != "question" && attempt.run == nil { // a run has its trail
 		attempt.way = append(attempt.way, waypoint{id: m.ID})
 	}

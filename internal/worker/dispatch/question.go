@@ -142,6 +142,17 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	if !p.settled.Load() {
 		return nil, attempt.Canceled()
 	}
+	if f := p.resp.Outcome.Failure; f != nil && f.Is(engine.ErrCanceled) && attempt.e.outlastsCancel.Load() { // that cancel no longer holds
+		q.ask.ID = q.ask.ID.Again()
+		c.mu.Lock()
+		attempt.progress.Load().asked[q.ask.ID] = q.ask.Name
+		attempt.e.history.note(engine.Made{ID: q.ask.ID})
+		c.mu.Unlock()
+		return q.Wait(ctx)
+	}
+	c.mu.Lock()
+	attempt.advanceClock(p.resp.When)
+	c.mu.Unlock()
 	if p.resp.Outcome.Failure != nil {
 		c.mu.Lock()
 		defer c.mu.Unlock()

@@ -12,8 +12,8 @@ import (
 // refusal, so the next attempt has to find it again. This file applies the rule to a method's retry, and the engine to its
 // resume. For the runs of workflows, package replay decides.
 
-// waypoint is an action, a call made once or a note that an attempt has come to, or a question for which a method has waited. In a
-// call made once, the other nested calls are waypoints too.
+// waypoint is an action, a call made once or a note that an attempt has come to, or a question for which a method has waited. In the
+// call of a type that is Opaque, the other nested calls are waypoints too.
 type waypoint struct {
 	id      engine.ID
 	call    *Wait // nil unless it is a call
@@ -42,7 +42,9 @@ func (attempt *Attempt) entries() []rewind.Entry {
 		if p := point.call; p != nil && p.settled.Load() {
 			response, e.Failed = p.resp, p.resp.Outcome.Failure != nil
 		}
-		if m := attempt.e.history.find(point.id); m != nil {
+		if m := attempt.e.history.find(point.id); m != nil && (m.isRead() || m.isSpentLookup()) {
+			e.Failed = false
+		} else if m != nil {
 			if e.Failed, e.Temporary = m.Failed || m.Doubt, m.Temporary; !m.Failed || m.Doubt || response.LeavesEffect {
 				e.State = rewind.Stands
 			}

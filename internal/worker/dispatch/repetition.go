@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/replay"
@@ -99,7 +100,7 @@ func (attempt *Attempt) listStandingCalls(failed bool) (changed bool) {
 		if p == nil || !p.req.Once || !p.settled.Load() {
 			continue
 		}
-		if o := p.resp.Outcome; o.Failure == nil && !p.resp.NoEffect && !point.hasUndo && !p.req.Shielded {
+		if o := p.resp.Outcome; o.Failure == nil && p.resp.Residue != engine.LeftNothing && !point.hasUndo && !p.req.Shielded {
 			calls, changed = slices.DeleteFunc(calls, func(c standingCall) bool { return c.Name == p.id.Hi }), true
 			c := standingCall{Name: p.id.Hi, Input: digestOf(&p.req), Stays: failed && i < plan.Begin, TooLarge: len(o.Value) > room}
 			if !c.TooLarge {
@@ -137,7 +138,7 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 	case s.Fate != rewind.Stay:
 	case earlier.Input == 0:
 		why, s.Unknown = "its result was lost when its caller was ended from outside", true
-	case !earlier.hasInputOf(p.req, attempt.e.actor.typ.SameValue):
+	case !p.req.Unnamed && !earlier.hasInputOf(p.req, attempt.e.actor.typ.SameValue):
 		why, s.Unknown = "it now has a different input", declared != rewind.Read && declared != rewind.Repeat
 	case earlier.TooLarge:
 		why, s.Unknown = "its result was too large to keep", declared != rewind.Read && declared != rewind.Repeat
@@ -149,9 +150,13 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 		return nil
 	}
 	attempt.listStandingCalls(true)
-	return attempt.parkAtCall(engine.Fail(engine.CodeUndeclared, fmt.Sprintf("the call %q of %s succeeded, and would happen again because its failed caller is retried: %s. "+
+	name := ""
+	if !p.req.Unnamed {
+		name = strconv.Quote(call.Once) + " "
+	}
+	return attempt.parkAtCall(engine.Fail(engine.CodeUndeclared, fmt.Sprintf("the call %sof %s succeeded, and would happen again because its failed caller is retried: %s. "+
 		"Declare the call with %s, or with %s only if it may happen twice. Then deploy, and resume",
-		call.Once, nameOf(call.To, call.Method), why, attempt.spelling().KeepStep, attempt.spelling().RepeatStep)))
+		name, nameOf(call.To, call.Method), why, attempt.spelling().KeepStep, attempt.spelling().RepeatStep)))
 }
 
 // towardsLastLink returns nil unless the attempt must skip its step: see engine.LastLink. The keys of actions depend on the number of
@@ -187,12 +192,4 @@ func errStandIn(r *engine.Request) *engine.Failure {
 	f := engine.Fail(engine.ErrParked, "an operator has resumed this call, which has not succeeded yet: retry or resume the caller when the call has ended")
 	f.Invocation, f.Actor, f.Method = r.ID.String(), r.Actor.String(), r.Method
 	return f
-}
-
-// hasNoEffect returns engine.Effects.NoEffect for a step that ends with the attempt's effects.
-func (attempt *Attempt) hasNoEffect(o *engine.Outcome) bool {
-	r, e := attempt.req, &attempt.eff.Effects
-	return r.Once && r.Depth > 1 && r.Step == 1 && attempt.n == 1 && o.Failure == nil && o.Tail == nil &&
-		attempt.progress.Load() == nil && attempt.announcing.Load() == 0 &&
-		len(e.Writes)+len(e.Reminders)+len(e.Requests)+len(e.Stops)+len(e.Offers) == 0
 }

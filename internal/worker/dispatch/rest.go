@@ -211,6 +211,7 @@ func (c *Worker) recordRest(attempt *Attempt) *entry {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	attempt.leaveCallsBehind()
+	e.noteStanding()
 	e.d.Rests++
 	e.last = rested
 	e.actor.stale.Store(true)

@@ -32,7 +32,7 @@ func (c *Worker) again(attempt *Attempt, r *Retry) *entry {
 	e.actor.stale.Store(true)
 	e.actor.box.yield(e)
 	c.drop(e.actor)
-	postpone := e.actor.typ.PassWhileRetrying && !attempt.req.InPlace && !r.keepsPlace
+	postpone := e.actor.typ.PassWhileRetrying && !attempt.req.InPlace && !r.keepsPlace && !e.isPastReturn() // others would spend the old state
 	if postpone {
 		e.phase = postponing
 	}
@@ -50,6 +50,7 @@ func (c *Worker) again(attempt *Attempt, r *Retry) *entry {
 func (e *entry) noteSetback(s *engine.Setback) {
 	e.history.renew(s)
 	e.noteSteps()
+	e.noteStanding()
 	e.d.Failures++
 	if s.NamedWait {
 		e.d.NamedWaits++

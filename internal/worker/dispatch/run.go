@@ -71,7 +71,7 @@ func (c *Worker) attemptIn(s *seat, e *entry) *entry {
 	attempt, f := c.prepare(e)
 	switch {
 	case f != nil:
-		return c.unable(e, f)
+		return c.unable(e, f, c.pastOfEntry(e))
 	case attempt == nil:
 		return c.abandon(e)
 	case e.overruling.Load() != nil && (!wakes || e.canceled() == nil || attempt.over.Load()): // while the beginning was recorded
@@ -113,9 +113,12 @@ func (c *Worker) prepare(e *entry) (*Attempt, *engine.Failure) {
 	if e.last != justSent {
 		attempt.began = time.Now()
 	}
-	if e.history != nil {
+	if e.history != nil || e.d.Failures > 0 {
 		c.mu.Lock()
-		e.history.begin()
+		if e.history.begin(); !r.IsRun() && !k.Opaque {
+			e.history.markForgotten()
+			attempt.startClock()
+		}
 		c.mu.Unlock()
 	}
 	if err := c.prepareRun(attempt); err != nil {
@@ -133,9 +136,8 @@ func (c *Worker) prepare(e *entry) (*Attempt, *engine.Failure) {
 	return attempt, nil
 }
 
-// begin records that the attempt begins, together with the writes so far of
-// the one below it on its actor: the flush at re-entry. A plain first attempt
-// is not recorded.
+// begin records that the attempt begins. A plain first attempt is not recorded. An instance that is no WriteTracker has the paper's flush at
+// re-entry: that record also has the writes so far of the attempt below it on its actor. For the others, see callback.go.
 func (c *Worker) begin(attempt *Attempt) error {
 	var writes []engine.Write
 	var under engine.Attempt
@@ -144,8 +146,14 @@ func (c *Worker) begin(attempt *Attempt) error {
 		if writes, err = attempt.inst.Writes(nil); err != nil {
 			// The writes of the outer method cannot be recorded: that is its own failure.
 			attempt.inst.Discard()
-			attempt.e.under.inv.Load().lostWrites.Store(true)
-			c.fail(attempt.e.under, err)
+			attempt.spoilWaiting(failureOf(err))
+			attempt.spoiledBy.Store(nil)
+			writes = nil
+		}
+		if _, tracks := attempt.inst.(WriteTracker); tracks && len(writes) > 0 {
+			if err := attempt.enterBelow(writes); err != nil {
+				return err
+			}
 			writes = nil
 		}
 		under = attempt.e.under.inv.Load().ref()
@@ -168,11 +176,6 @@ func (c *Worker) begin(attempt *Attempt) error {
 	attempt.e.dropIfUnwanted() // the engine tells of a cancel before it records the beginning
 	attempt.e.d.Attempts, attempt.e.last = attempt.n, 0
 	return nil
-}
-
-// fail makes an attempt that continues end with a failure.
-func (c *Worker) fail(e *entry, err error) {
-	e.overruling.CompareAndSwap(nil, &engine.Outcome{Failure: failureOf(err)})
 }
 
 // insist calls record until it succeeds: a full disk delays work and does not lose it. It
@@ -209,6 +212,9 @@ func (attempt *Attempt) invoke() (end ending) {
 		if r, ok := attempt.activate(); !ok {
 			return ending{Result: r, how: broke}
 		}
+	}
+	if f := attempt.failedTakeBack(); f != nil {
+		return ending{Result: Result{Failure: f}}
 	}
 	if attempt.standsIn() {
 		return ending{Result: Result{Failure: errStandIn(attempt.req)}}

@@ -21,6 +21,7 @@ func (attempt *Attempt) await(ctx context.Context, p *Wait) (*engine.Outcome, er
 	}
 	if p.settled.Load() {
 		p.leaveToOthers()
+		attempt.advanceClock(p.resp.When)
 		c.mu.Unlock()
 		return attempt.took(p)
 	}
@@ -51,7 +52,9 @@ func (attempt *Attempt) await(ctx context.Context, p *Wait) (*engine.Outcome, er
 	}
 	attempt.seat.retake()
 	c.mu.Lock()
-	attempt.waiting, attempt.awaited = false, nil
+	if attempt.waiting, attempt.awaited = false, nil; err == nil {
+		attempt.advanceClock(p.resp.When)
+	}
 	c.mu.Unlock()
 	if err != nil {
 		return nil, err
@@ -70,7 +73,7 @@ func (p *Wait) leaveToOthers() {
 
 // took returns a settled outcome.
 func (attempt *Attempt) took(p *Wait) (*engine.Outcome, error) {
-	if attempt.c.trace != nil {
+	if attempt.c.trace != nil && !p.isLocal {
 		attempt.traceReturn(p)
 	}
 	return ofStep(p.id, p.resp.Outcome), nil

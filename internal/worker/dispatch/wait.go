@@ -29,6 +29,13 @@ type Wait struct {
 	also       *Wait              // the next one that waits for the same id
 	err        error              // the request did not leave
 
+	// These belong to the call of a method: see recall.go.
+	readName       uint64 // under which its result is kept if it has no effect; 0 for none
+	lasts, hasUndo bool
+	isRepeatable   bool // it is marked so, and has no record
+	isLocal        bool // it has its outcome without a request
+	isAnswered     bool // a trial sends it, since the engine has its outcome
+
 	step  *replay.Step // of a run's call
 	ofRun *wait        // for the answer to a run's question
 

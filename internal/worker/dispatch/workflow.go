@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"errors"
-	"fmt"
 	"slices"
 	"sync/atomic"
 	"time"
@@ -428,7 +427,7 @@ func (r *Run) Draw(name string) [sha256.Size]byte {
 	r.draws[name]++
 	n := r.draws[name]
 	r.c.mu.Unlock()
-	return sha256.Sum256(fmt.Appendf(nil, "%s\n%s\n%d", r.Seed(), name, n))
+	return draw(r.Seed(), name, n)
 }
 
 // Patched is false where an earlier attempt has passed without the patch, and true from the frontier on. Place stands for the call stack.

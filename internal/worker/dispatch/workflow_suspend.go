@@ -215,7 +215,7 @@ func (c *Worker) recordSuspension(attempt *Attempt) *entry {
 	case err == nil:
 		return c.leave(e, true)
 	case errors.Is(err, engine.ErrTooLarge): // a result that was sent lazily
-		return c.unable(e, attempt.tooLarge(err))
+		return c.unable(e, attempt.tooLarge(err), nil)
 	case e.overruling.Load() != nil: // the engine keeps the actor until it hears of the end of the code
 		return c.refuse(e)
 	}

@@ -177,6 +177,10 @@ func request(c *coder, m *engine.Request) {
 	number(c, 55, &m.Overlap)
 	number(c, 56, &m.StartToken)
 	optional(c, 80, &m.Starter, starter)
+	c.flag(81, &m.Unnamed)
+	c.flag(82, &m.Lasts)
+	number(c, 83, &m.Arrival)
+	number(c, 84, &m.Input)
 }
 
 func starter(c *coder, m *engine.Starter) {
@@ -210,8 +214,9 @@ func effects(c *coder, m *engine.Effects) {
 	repeated(c, 8, &m.Offers, offer)
 	c.flag(9, &m.Announces)
 	repeated(c, 10, &m.Unreached, id)
-	c.flag(11, &m.NoEffect)
 	repeated(c, 12, &m.Unwanted, id)
+	number(c, 13, &m.Residue)
+	c.flag(14, &m.Commits)
 }
 
 func offer(c *coder, m *engine.Offer) {
@@ -281,6 +286,9 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(80, &m.FromOther)
 	c.flag(85, &m.RecordsBegin)
 	c.flag(86, &m.Moves)
+	c.flag(87, &m.WasHeld)
+	c.flag(88, &m.OutlastsCancel)
+	c.flag(89, &m.IsHandedOver)
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Fields, field) }
@@ -291,9 +299,10 @@ func response(c *coder, m *engine.Response) {
 	number(c, 3, &m.At)
 	c.time(4, &m.When)
 	c.flag(5, &m.LeavesEffect)
-	c.flag(6, &m.NoEffect)
 	number(c, 7, &m.StartToken)
 	number(c, 8, &m.Input)
+	number(c, 9, &m.Residue)
+	c.flag(10, &m.ForClients)
 }
 
 func permit(c *coder, m *engine.Permit) {

@@ -40,6 +40,8 @@ const (
 	resultNext      = "\x64Next"
 	resultNote      = "\x64Note"
 	resultLasts     = "\x65Lasts" + cborTrue
+	resultInput     = "\x65Input"
+	resultEnded     = "\x65Ended"
 	resultDoubt     = "\x65Doubt" + cborTrue
 	resultKeyLife   = "\x61L"
 	resultUsualLife = resultKeyLife + "\x20" // -1
@@ -89,7 +91,7 @@ func isPlainProgress(g *engine.Progress) bool {
 	return (len(g.Results) > 0 || g.Ask != nil) && (g.Ask == nil || isPlainAsk(g.Ask)) && g.Undo == nil && g.Abandoned.IsZero() &&
 		!g.Hastens && g.Close.IsZero() && g.Idle == 0 &&
 		g.Awaits == nil && g.Poll.IsZero() && g.Join == nil && g.Withdraw.IsZero() && !g.AwaitsLosers && g.Stay == nil && !g.Shielded && g.DropUndos == nil &&
-		g.Adoptions == nil && g.AwaitsUndo.IsZero() && g.WakeAt.IsZero() && g.Refuses == "" && g.LastingCall.IsZero() && !g.WroteNothing
+		g.Adoptions == nil && g.AwaitsUndo.IsZero() && g.WakeAt.IsZero() && g.Refuses == "" && g.TakeBack.IsZero() && !g.OutlastsCancel
 }
 
 func appendPlainProgress(b []byte, g *engine.Progress) []byte {
@@ -115,6 +117,10 @@ func appendPlainProgress(b []byte, g *engine.Progress) []byte {
 		if r.Lasts {
 			b = append(b, resultLasts...)
 		}
+		if r.Input != 0 {
+			b = appendHead(b, resultInput, cborNumber, r.Input)
+		}
+		b = appendTime(b, resultEnded, r.Ended)
 		if r.Note != 0 {
 			b = appendHead(b, resultNote, cborNumber, uint64(r.Note))
 		}
@@ -189,6 +195,10 @@ func (in *plainReader) result() (r engine.Result, ok bool) {
 		r.KeyLife = -1
 	}
 	r.Lasts = in.skip(resultLasts)
+	r.Input, _ = in.head(resultInput, cborNumber)
+	if !in.time(resultEnded, &r.Ended) {
+		return r, false
+	}
 	note, _ := in.head(resultNote, cborNumber)
 	r.Note = engine.Note(note)
 	return r, note <= math.MaxUint8 && max(ran, life) <= math.MaxInt64 && in.skip(cborClose)

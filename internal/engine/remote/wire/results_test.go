@@ -16,7 +16,7 @@ var plainProgress = []*engine.Progress{
 		{Name: "charge", Outcome: engine.Outcome{Value: make([]byte, 1000)}},
 		{Name: "ship", Next: time.Unix(1e9, 1).UTC(), Doubt: true},
 		{Name: "pay", Doubt: true, KeyLife: -1},
-		{Name: "book", Doubt: true, KeyLife: time.Hour, Lasts: true},
+		{Name: "book", Doubt: true, KeyLife: time.Hour, Lasts: true, Input: 7, Ended: time.Unix(5, 6)},
 		{Name: "nap", Note: engine.NoteSleep},
 	}},
 	{Results: []engine.Result{{}}, Ask: &engine.Ask{}},
@@ -47,7 +47,7 @@ func TestOtherProgressIsNotPlain(t *testing.T) {
 	}
 	g := &engine.Progress{Results: make([]engine.Result, 2), Ask: &engine.Ask{}}
 	direct := []string{
-		"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note", "KeyLife", "Lasts",
+		"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note", "KeyLife", "Lasts", "Input", "Ended",
 		"Ask", "Waits", "Invocation", "Actor", "Method", "Subject", "Example", "Asked", "Expires",
 		"Compressed", // is in neither form: see Call.Large
 	}

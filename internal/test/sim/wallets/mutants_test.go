@@ -13,8 +13,13 @@ import (
 // TestMutants shows that the judge notices each fault of a method that fails.
 func TestMutants(t *testing.T) {
 	for fault, wanted := range map[mutant.Fault][]error{
-		mutant.PartlyDoneUnreported: {errUnequalBooks},
-		mutant.ActivationImpatient:  {errParkedByOutage},
+		mutant.CallsForgotten:      {errUnequalBooks},
+		mutant.NeverHeld:           {errUnequalBooks},
+		mutant.CancelAfterEffect:   {errUnequalBooks},
+		mutant.CancelStopsChain:    {errPartlyDone},
+		mutant.ReadsForgotten:      {errNeedlessStop},
+		mutant.NoTrial:             {errNeedlessStop},
+		mutant.ActivationImpatient: {errParkedByOutage},
 	} {
 		t.Run(fault.String(), func(t *testing.T) {
 			mutant.Set(fault)

@@ -18,7 +18,7 @@ type ActorEntry struct {
 	Worker *Member
 	// Token is the fence token of that placement.
 	Token uint64
-	// holder is a parked step that was entered in place. Nothing else begins while there is one.
+	// holder is a held method, or a parked step that was entered in place. Nothing else begins while there is one.
 	holder *Pending
 	// Changes are the writes that the store does not have yet, or nil.
 	Changes *Changes
@@ -31,6 +31,14 @@ func (a *ActorEntry) Actor() engine.Actor { return engine.Actor{Type: *a.Type, I
 
 // Behind makes an actor an entry of an actors.Table.
 func (a *ActorEntry) Behind() **ActorEntry { return &a.behind }
+
+// Held returns the held method of the actor, or nil.
+func (a *ActorEntry) Held() *Pending {
+	if a.holder != nil && a.holder.HoldsActor() {
+		return a.holder
+	}
+	return nil
+}
 
 // Stranded reports whether the actor has requests, and no worker.
 func (a *ActorEntry) Stranded() bool {

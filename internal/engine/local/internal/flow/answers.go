@@ -2,7 +2,6 @@ package flow
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -19,13 +18,7 @@ func (p *Pending) isAnswer(f *engine.Failure) bool {
 	if !p.Request.IsRun() || p.Request.Undo != nil || p.Worker == nil {
 		return false
 	}
-	return !engine.FlagSpent.IsOn(f) && isDeclared(f)
-}
-
-// isDeclared reports whether f has a code of the application, is ErrExpired, or wraps no other error of Pawl.
-func isDeclared(f *engine.Failure) bool {
-	isOther := func(c *engine.Failure) bool { return !isDeclared(c) }
-	return f.Is(engine.ErrExpired) || f.Kind == engine.FailureApp && (f.Code != "" || !slices.ContainsFunc(f.Causes, isOther))
+	return !engine.FlagSpent.IsOn(f) && f.IsDeclared()
 }
 
 // leftByFiring returns the report of a scheduled run that ends with such an error, or at its deadline. All runs of a schedule share one open report.

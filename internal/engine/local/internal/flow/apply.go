@@ -73,7 +73,6 @@ func (f *Flow) Begin(id engine.ID, n uint32) {
 		p.Attempts, p.Begun, p.idle, p.Timing.waited = n, true, 0, 0
 		p.Announced, p.Retrying = 0, false
 		p.endStay()
-		p.beginPartialAgain()
 		f.release(p, true)
 	}
 }
@@ -112,7 +111,7 @@ func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	t.KeyScope, t.CleansUp = p.Request.KeyScope, p.Request.CleansUp // a worker of format 40 does not know these
 	t.Shielded = p.Request.Shielded
 	p.closeStep()
-	p.closePartialStep()
+	f.closeLink(p, t)
 	p.forgetTried()
 	p.forgetAside(t)
 	p.endStay()
@@ -185,10 +184,12 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	delete(f.Requests, p.Request.ID)
 	f.list.remove(p)
 	f.calleeLeft(parent)
-	if parent != nil && p.Nested() && p.Request.Once {
-		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: x.Outcome, At: at, when: record.Nanos(x.Ended), atMostOnce: p.holdsAtMostOnce()})
+	residue := f.keepCall(parent, p, x.Outcome, x.Residue(), record.Nanos(x.Ended), at)
+	response := engine.Response{ID: p.Request.ID, Outcome: x.Outcome, At: at, Residue: residue}
+	if parent != nil && !parent.Request.IsRun() {
+		response.When = x.Ended
 	}
-	f.answer(p, parent, engine.Response{ID: p.Request.ID, Outcome: x.Outcome, At: at})
+	f.answer(p, parent, response)
 	f.complete(p.Request, at)
 	f.keepRun(p, x, at)
 	if x.Flags&record.FlagKept != 0 {
@@ -277,6 +278,10 @@ func (f *Flow) tally(p *Pending, s Status, by int) {
 // Conclude applies an outcome to p, wherever it stands.
 func (f *Flow) Conclude(p *Pending, x *record.Ending, at engine.Position) {
 	f.SendUndos(x, at)
+	if p.HoldsActor() {
+		f.endHeld(p, x, at)
+		return
+	}
 	if p.Status == Asleep {
 		p.Timing.Entered = record.Nanos(x.Ended)
 		f.rouse(p, at)

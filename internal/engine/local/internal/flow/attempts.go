@@ -85,6 +85,7 @@ func (f *Flow) Retry(p *Pending, attempt uint32, s engine.Setback) {
 func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 	k := Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, doubt: x.Kind.InDoubt(), kind: keptAction, recordedAt: record.Nanos(x.When)}
 	k.atMostOnce, k.unreplied, k.lasts = x.AtMostOnce, nanosOf(x.Unreplied), x.Lasts
+	k.input, k.when = x.Input, nanosOf(x.Ended)
 	k.compressed, k.omitted = x.Compressed, uint32(x.Omitted)
 	switch x.Kind {
 	case record.TriesNow:

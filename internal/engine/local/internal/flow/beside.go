@@ -12,6 +12,9 @@ import (
 func (f *Flow) setAside(p *Pending, s Status) {
 	p.Status = s
 	f.tally(p, s, 1)
+	if p.HoldsActor() {
+		return
+	}
 	f.listUnpassed(p)
 	p.Older = f.Beside[p.Request.Actor]
 	if p.Older != nil {
@@ -23,6 +26,9 @@ func (f *Flow) setAside(p *Pending, s Status) {
 // takeUp undoes setAside: p goes into the flow, or is dropped.
 func (f *Flow) takeUp(p *Pending) {
 	f.tally(p, p.Status, -1)
+	if p.HoldsActor() {
+		return
+	}
 	f.unlistUnpassed(p)
 	switch {
 	case p.next != nil:
@@ -54,6 +60,9 @@ func (f *Flow) about(id engine.Actor) iter.Seq[*Pending] {
 				return
 			}
 		}
+		if a := f.Actors.Get(id); a != nil && a.Held() != nil {
+			yield(a.Held())
+		}
 	}
 }
 
@@ -80,6 +89,10 @@ func (f *Flow) settle(p *Pending) {
 // Park applies the op parked: p leaves the flow, and is kept without a return
 // address. A step that was entered in place keeps its place, and so its actor.
 func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time.Time, at engine.Position) {
+	if fail.Holds() {
+		f.holdMethod(p, attempts, fail, when, at)
+		return
+	}
 	o := &engine.Outcome{Failure: engine.Parked(p.Request, fail)}
 	parent := p.Parent
 	f.Rows.touch(p)
@@ -99,9 +112,7 @@ func (f *Flow) Park(p *Pending, attempts uint32, fail *engine.Failure, when time
 	f.setAside(p, Parked)
 	f.NudgeIfParked(p)
 	f.passTurn(p.Request.ID)
-	if parent != nil && p.Nested() && p.Request.Once {
-		f.keep(parent, Kept{ID: p.Request.ID, name: p.Request.Method, Outcome: o, At: at, when: record.Nanos(when), atMostOnce: p.holdsAtMostOnce()})
-	}
+	f.keepCall(parent, p, o, engine.LeftStanding, record.Nanos(when), at) // a resume may still give it an effect
 	awaited := p.awaitedWhileParked()
 	if awaited != nil { // its join gets no answer
 		p.Request = Independent(p.Request)
@@ -130,7 +141,7 @@ func (p *Pending) awaitedWhileParked() *engine.Delegation {
 func Independent(r *engine.Request) *engine.Request {
 	c := *r
 	c.Caller, c.Depth, c.Kind, c.Waiter, c.Once = nil, 0, engine.KindTell, engine.ID{}, false
-	c.Delegation = nil
+	c.Delegation, c.Unnamed, c.Lasts = nil, false, false
 	if r.Undo != nil {
 		c.Undo = new(*r.Undo)
 		c.Undo.Replaces = engine.ID{}
@@ -141,8 +152,11 @@ func Independent(r *engine.Request) *engine.Request {
 // Resume applies the op resumed: p enters the flow at its end, or continues in
 // the place that it has held. Its failed actions, calls and questions are made anew, except those in stay.
 func (f *Flow) Resume(p *Pending, stay []engine.ID, at engine.Position) {
-	r := Independent(p.Request)
-	r.Delegation = p.Request.Delegation
+	r := p.Request
+	if !p.HoldsActor() {
+		r = Independent(r)
+		r.Delegation = p.Request.Delegation
+	}
 	f.resumeAs(p, r, stay, at)
 }
 
@@ -158,7 +172,9 @@ func (f *Flow) resumeAs(p *Pending, r *engine.Request, stay []engine.ID, at engi
 		p.Status = InFlow
 		f.tally(p, InFlow, 1)
 		p.Actor.holder = nil
-		f.adopt(p)
+		if p.Parent == nil {
+			f.adopt(p)
+		}
 		f.deliver(p)
 		f.hold(p, false)
 		return

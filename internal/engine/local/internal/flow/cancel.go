@@ -58,7 +58,9 @@ func (f *Flow) applyCancel(p *Pending, x *record.ProgressOp) {
 		f.Rows.touch(p)
 		p.CancelMark = &cancelMark{reason: x.Name, place: f.Places, due: due, withStart: x.Workflow == record.StopsStart, nextOffer: nextOffer}
 		for _, join := range p.JoinsToCancel() {
-			f.cancelDelegates(join, x.Name, false)
+			if !p.defersCancel() {
+				f.cancelDelegates(join, x.Name, false)
+			}
 		}
 	}
 	f.Ledger.Due.AddCancel(due, x.Invocation, "", x.Name)
@@ -94,12 +96,21 @@ func (f *Flow) forgetCancels(p *Pending) {
 // recordedCancel returns the cancel that an op stop has put on p, or on the nearest caller with one. An undo inherits
 // none. Ops may depend on it, unlike on cancelAndDeadline.
 func (p *Pending) recordedCancel() *engine.Mark {
-	for c := range p.lineage {
+	for c := range p.cancelers {
 		if s := c.CancelMark; s != nil {
 			return &engine.Mark{Reason: s.reason, Early: s.withStart || p.unbegun() && (c == p || p.Place <= s.place)}
 		}
 	}
 	return nil
+}
+
+// cancelers is lineage up to the first invocation that defers a cancel.
+func (p *Pending) cancelers(yield func(*Pending) bool) {
+	for c := range p.lineage {
+		if c.defersCancel() || !yield(c) {
+			return
+		}
+	}
 }
 
 // lineage yields p, and then the callers from which it inherits a cancel.
@@ -123,7 +134,7 @@ func (p *Pending) unbegun() bool { return p.Request.Step == 1 && p.Attempts == 0
 // p.mark it knows of the cancels that the sweep has not brought to p yet: a deadline that has passed, and that of
 // an invocation which has delegated p or a caller of it.
 func (f *Flow) cancelAndDeadline(p *Pending) (_ *engine.Mark, within time.Duration) {
-	for c := range p.lineage {
+	for c := range p.cancelers {
 		if c.CancelMark == nil && c.Request.Within == 0 && c.Request.Delegation == nil {
 			continue
 		}
@@ -193,7 +204,7 @@ func firstOf(x, y time.Time) time.Time {
 
 // Above returns what the delegates of p inherit: see engine.Delegation.
 func (p *Pending) Above() (joins []engine.ID, deadline time.Time) {
-	for c := range p.lineage {
+	for c := range p.cancelers {
 		deadline = firstOf(deadline, deadlineOf(c.Request))
 		if g := c.Request.Delegation; g != nil {
 			joins = append([]engine.ID{g.Join}, g.Above[:min(len(g.Above), mostAbove-1)]...)

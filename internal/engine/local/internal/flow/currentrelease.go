@@ -91,11 +91,11 @@ func (f *Flow) AskToMove(a *ActorEntry) {
 // Placement follows the same rule, so an actor that needs its worker is not asked for again.
 func (f *Flow) belongsElsewhere(a *ActorEntry) bool {
 	m := a.Worker
-	if m == nil || m.Gone || a.holder != nil || a.Line.Len() == 0 || !f.MayLoseActors(m) {
+	if m == nil || m.Gone || a.holder != nil || a.Line.Len() == 0 {
 		return false
 	}
 	root, _ := a.Line.Root()
-	return !f.mayGet(m, root) && !f.mayGet(m, a.Next())
+	return (f.MayLoseActors(m) || root.links().wasHeld && !root.Begun) && !f.mayGet(m, root) && !f.mayGet(m, a.Next())
 }
 
 // MayYield reports whether the actors on a release may have to move to another release.

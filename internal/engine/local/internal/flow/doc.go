@@ -10,7 +10,7 @@
 //	InFlow      its turn        the line of its actor; a tell far back may be in the backlog of the ledger
 //	Scheduled   its time        Flow.Due; a far one may be in the backlog
 //	Asleep      an answer       the ledger, unless a caller waits for it; a run of a workflow also waits for a time or a place
-//	Parked      an operator     Flow.Beside
+//	Parked      an operator     Flow.Beside; a held method is only in the line of its actor
 //	Failed      an operator     Flow.Beside; an old one is in the ledger
 //
 // The code has its own names for some things. A question is a wait for an event, and an offer is
@@ -52,7 +52,7 @@
 //	F4 The worker of a request is nil, or the worker of its actor.
 //	F5 Positions and places only rise. The place of a caller is below those of its callees, unless it was postponed.
 //	F6 An actor has an entry if and only if it has a line, a worker or changes.
-//	F7 A request in Requests that is not in the flow is asleep, or listed in Beside under its actor.
+//	F7 A request in Requests that is not in the flow is asleep, held, or listed in Beside under its actor.
 //	F8 An actor with requests and without a worker is in Placement.Missing, under the need of its next request.
 //	F9 No request is delivered while a tell of its actor with a lower place is in the backlog.
 //
@@ -88,7 +88,8 @@
 //   - Undos, also those that a later release adds or fixes: undo.go, finally.go, adoption.go.
 //   - The order of undos, and the work that waits for an undo: undoorder.go, undoturns.go, undowatches.go.
 //   - The end of an invocation, the errors that may fail it, and cancellations: ending.go, answers.go, cancel.go, canceledrun.go.
-//   - Reports of unused results and of partly done methods: unused.go, partlydone.go, partlydonereports.go.
+//   - The calls of a method, held methods, and chains that take no cancel: calls.go, hold.go, links.go.
+//   - Reports of unused results and of partly done methods: unused.go, partlydone.go.
 //
 // Workflows:
 //   - A run's notes, steps, labels and suspensions: workflow.go, steps.go, labels.go, stay.go.

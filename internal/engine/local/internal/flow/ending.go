@@ -29,6 +29,9 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	if fail := x.Outcome.Failure; fail != nil && p.InDoubt(x) && !mutant.Is(mutant.DoubtFromCode) {
 		x.Outcome = &engine.Outcome{Failure: fail.Doubted()}
 	}
+	if p.Nested() && x.Outcome.Tail == nil && !standsIn {
+		x.Flags |= record.ResidueFlags(p.residueAt(x, by))
+	}
 	if p.Request.IsRun() { // a suspension is no attempt that people count
 		x.Earlier -= min(x.Earlier, p.rests)
 	}
@@ -81,6 +84,9 @@ func (p *Pending) Unheard(x *record.Ending) bool {
 	case fail == nil, r.Kind != engine.KindTell && r.Undo == nil, r.Delegation != nil:
 		return false
 	case x.Flags&record.FlagStopped != 0 && fail.Is(engine.ErrCanceled):
+		return false
+	}
+	if p.acceptance() == engine.AcceptWrites { // a resume would write again
 		return false
 	}
 	return !r.Tracked || fail.Kind != engine.FailureApp || fail.Code == ""

@@ -17,8 +17,8 @@ import (
 //     After a drain nothing was lost, but the next attempt must not reuse the number of one
 //     that may have begun. A request that waits for a limit has not caused the failure. A request
 //     whose worker has recorded that it has not begun counts no attempt.
-//   - The rule cancel: a nested request that was not in held(a), at step 1, not
-//     made once, never begun, whose sender's attempt is lost too, is removed.
+//   - The rule cancel: a nested request that was not in held(a), at step 1, without
+//     a name, never begun, whose sender's attempt is lost too, is removed.
 func Lose(l *record.Losses, p *Pending, lost func(*Pending) bool, behind bool, limits *limiter.Limiter) {
 	if p.Status != InFlow {
 		return
@@ -45,7 +45,7 @@ func Lose(l *record.Losses, p *Pending, lost func(*Pending) bool, behind bool, l
 // Orphaned is the rule cancel, but for held(a).
 func (p *Pending) Orphaned(lost func(*Pending) bool) bool {
 	return p.Status == InFlow && p.Nested() && p.Parent != nil &&
-		(p.Request.Step == 1 && !p.Request.Once && !p.Request.IsRun() && p.Attempts == 0 || mutant.Is(mutant.PapersCancel)) &&
+		(p.Request.MayBeOrphan() && p.Attempts == 0 || mutant.Is(mutant.PapersCancel)) &&
 		lost(p.Parent) && (p.Worker == nil || lost(p) || mutant.Is(mutant.OrphansUndecided))
 }
 
@@ -87,7 +87,9 @@ func (f *Flow) ApplyLosses(l *record.Losses, at engine.Position) {
 	}
 	for _, id := range l.Orphans {
 		if p := f.Requests[id]; p != nil && p.Status == InFlow {
-			f.finish(p, CanceledEnding(p, "its caller has failed", l.When), at)
+			x := CanceledEnding(p, "its caller has failed", l.When)
+			x.Outcome.Failure.Reason, x.Flags = engine.ReasonOrphaned, x.Flags|record.FlagNoEffect
+			f.finish(p, x, at)
 		}
 	}
 }

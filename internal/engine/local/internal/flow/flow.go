@@ -200,7 +200,7 @@ func New(done *completed.Index) *Flow {
 			Limits:         Limits{Overrides: map[string]engine.Override{}},
 		},
 		volatile: volatile{
-			Placement: Placement{Hosts: map[string][]Hosting{}, transparent: map[string]bool{}, Missing: map[Need]*Absence{}},
+			Placement: Placement{Hosts: map[string][]Hosting{}, Missing: map[Need]*Absence{}},
 			Pages:     Pages{Limit: math.MaxInt32, Gates: map[engine.Actor]*Gate{}, Open: map[string]int{}, Passes: map[string]*TypePass{}},
 			Held:      map[*ActorEntry]uint64{},
 			Intake:    Intake{OldestHeld: map[string]int64{}},

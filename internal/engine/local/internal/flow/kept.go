@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"encoding/binary"
 	"slices"
 	"time"
@@ -36,7 +37,9 @@ type Kept struct {
 	final bool
 	// atMostOnce is true for such an action, and for a call that has begun one: see atmostonce.go.
 	atMostOnce bool
-	lasts      bool // see engine.Result
+	lasts      bool // see engine.Request, as for input
+	input      uint64
+	callee     *keptCallee // of a method's call; otherwise nil
 
 	failing   *setback      // the last failed attempt of an action that has no other outcome; of a sleep, only its end
 	saved     []byte        // see engine.Made.Saved
@@ -84,6 +87,9 @@ func (k *Kept) isNotDone() bool {
 
 // stands reports whether the entry may have an effect.
 func (k *Kept) stands() bool {
+	if c := k.callee; c != nil && (c.isUndo || c.unnamed && c.residue == engine.LeftNothing) {
+		return false
+	}
 	return !k.isAnswer() && k.kind != keptRead && k.kind != keptSleep && (k.succeeded() || k.doubt)
 }
 
@@ -144,6 +150,9 @@ func (f *Flow) keep(p *Pending, k Kept) {
 	if i >= 0 {
 		k.renewed, k.fallback = p.Keeps[i].renewed, p.Keeps[i].fallback
 		k.atMostOnce, k.lasts = k.atMostOnce || p.Keeps[i].atMostOnce, k.lasts || p.Keeps[i].lasts
+		if p.Keeps[i].ID == k.ID {
+			k.input = cmp.Or(k.input, p.Keeps[i].input)
+		}
 		k.failedAttempts += p.Keeps[i].failedAttempts
 		if p.Keeps[i].failed() && p.Keeps[i].ID != k.ID {
 			k.failedAttempts++
@@ -187,7 +196,7 @@ func (p *Pending) renew(which func(*Kept) bool) {
 		if k.kind == keptJoin && renewsJoins && which(k) {
 			k.renewed = true
 		}
-		if !which(k) || k.kind >= keptJoin {
+		if !which(k) || k.kind >= keptJoin || k.isFinal() && !p.Request.IsRun() {
 			continue
 		}
 		if k.failed() {
@@ -254,9 +263,17 @@ func (p *Pending) made() (list []engine.Made) {
 	if len(p.Keeps) >= callValuesFrom && p.hasTrail() {
 		room = callValuesLimit
 	}
+	isMethod := !p.Request.IsRun()
+	var undos map[engine.ID]bool
+	if isMethod {
+		undos = p.stepsWithUndo()
+	}
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
-		m := k.made(p.Request.IsRun())
+		m := k.made(!isMethod)
+		if isMethod {
+			m.Facts = k.factsOf(undos)
+		}
 		if k.kind == keptCall && k.succeeded() && len(k.Outcome.Value) < room {
 			m.Result, room = k.Outcome, room-len(k.Outcome.Value)
 		}
@@ -274,8 +291,11 @@ func (p *Pending) made() (list []engine.Made) {
 	}
 	for c := range p.Children {
 		if c.Request.Once {
-			list = slices.DeleteFunc(list, func(m engine.Made) bool { return m.ID.SameCall(c.Request.ID) })
-			list = append(list, engine.Made{ID: c.Request.ID})
+			open := engine.Made{ID: c.Request.ID}
+			if isMethod {
+				open.Facts = c.factsOfOpenCall(undos)
+			}
+			list = append(slices.DeleteFunc(list, func(m engine.Made) bool { return m.ID.SameCall(c.Request.ID) }), open)
 		}
 	}
 	return list
@@ -329,6 +349,8 @@ func (k *Kept) encode(w *record.Encoder) {
 	w.Flag(62, k.atMostOnce)
 	w.Uint(63, uint64(k.unreplied))
 	w.Flag(65, k.lasts)
+	w.Uint(66, k.input)
+	k.callee.encode(w)
 	w.Uint(100, uint64(k.keyLife))
 	w.Uint(record.FieldOmitted, uint64(k.omitted))
 	if !k.succeeded() || !w.WriteCompressed(k.compressed, k.Outcome.Value) {
@@ -386,6 +408,10 @@ func decodeKept(b []byte) (k Kept, err error) {
 			k.doubt = false
 		case 65:
 			k.lasts = d.Num != 0
+		case 66:
+			k.input = d.Num
+		case fieldCallee:
+			k.callee, d.Err = decodeCallee(d.Body)
 		case 100:
 			k.keyLife = time.Duration(d.Num)
 		case record.FieldOmitted:

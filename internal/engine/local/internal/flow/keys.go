@@ -224,7 +224,11 @@ var undoneOutcome = &engine.Outcome{Failure: engine.Fail(engine.ErrCanceled, "it
 func (p *Pending) spend(of engine.ID) {
 	if k := p.KeptOf(of); k != nil && k.kind == keptAction {
 		k.Outcome, k.doubt, k.saved = undoneOutcome, false, nil
-	} else if x := findKey(p.ownKeys(), of); x != nil {
+		return
+	} else if k != nil && k.callee != nil {
+		k.Outcome = undoneOutcome
+	}
+	if x := findKey(p.ownKeys(), of); x != nil {
 		p.learn(spent(*x))
 	}
 }
@@ -267,13 +271,15 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 		f.forgetTakenError(p, x)
 		return
 	case !p.Request.Once:
+	case p.Request.Unnamed && x.Residue() == engine.LeftNothing && !doubt && p.Request.KeyScope == 0: // a repetition may have new keys
+		return
 	case failure == nil && !doubt && !caller.passesKeysOn() && p.Request.KeyScope == 0: // nobody will ask
 		return
 	default:
 		fact = keyFact{key: p.Request.Keys(), name: p.Request.Method, call: true, doubt: doubt, cut: p.unrecorded(x)}
 		fact.below = f.lastKeys(p, undone)
 		if failure == nil {
-			fact.state, fact.noEffect = keyStands, x.Flags&record.FlagNoEffect != 0
+			fact.state, fact.noEffect = keyStands, x.Residue() == engine.LeftNothing && p.Request.Depth > 1
 		} else {
 			fact.calls = p.standingCalls()
 			fact.deferred = slices.ContainsFunc(undone, func(u *engine.Request) bool { return u.Undo.When == engine.UndoDeferred })

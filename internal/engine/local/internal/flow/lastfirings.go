@@ -74,7 +74,7 @@ func (p *Pending) isTriedFiring() bool { return p.firesMethod() && p.TriedReleas
 
 // AwaitsFix reports whether p is a last firing that waits for another release.
 func (p *Pending) AwaitsFix() bool {
-	return p.isLastFiring && p.isTriedFiring() && p.awaitsOperator() && engine.FlagFixable.IsOn(p.End.Outcome.Failure)
+	return p.isLastFiring && p.isTriedFiring() && p.awaitsOperator() && !p.HoldsActor() && engine.FlagFixable.IsOn(p.End.Outcome.Failure)
 }
 
 // hasRecordedSteps reports whether the next attempt of p would continue from the results of an earlier one.
@@ -113,9 +113,9 @@ func (f *Flow) AwaitsIdleActor(p *Pending) bool {
 	return isBusy && !slices.ContainsFunc(hosts, func(o Hosting) bool { return o.Member == a.Worker })
 }
 
-// ReviewFirings has the firings that await a fix looked at again, since the hosts that may get them have changed.
+// ReviewFirings has the firings and the held methods that await a fix looked at again, since the hosts that may get them have changed.
 func (f *Flow) ReviewFirings() {
-	if len(f.Reminders.last) > 0 && f.Count[Parked]+f.Count[Failed] > 0 {
+	if len(f.Reminders.last) > 0 && f.Count[Failed] > 0 || f.Count[Parked] > 0 {
 		f.Placement.HostsChanged = true
 		f.Alarm()
 	}

@@ -14,8 +14,6 @@ import (
 type Placement struct {
 	// Hosts lists the living workers of each actor type.
 	Hosts map[string][]Hosting
-	// transparent is true for a type whose newest host is not engine.Type.Opaque, also when that host has left.
-	transparent map[string]bool
 	// builds lists the versions in the order in which this process has seen them.
 	builds []*Build
 	// releases is Flow.Releases.
@@ -171,6 +169,7 @@ func (f *Flow) deliverNow(p *Pending) {
 	d.FromOther = f.isFromOther(p)
 	d.UndoDigests, d.FromNewer, d.Crowded = p.undoDigests(), f.isFromNewer(p), p.admission == admittedCrowded
 	d.NewerReleases, d.RecordsBegin = f.newerReleases(p), p.Announced == beginAnnounced
+	d.WasHeld, d.OutlastsCancel, d.IsHandedOver = p.links().wasHeld, p.links().outlastsCancel, p.isHandedOver()
 	d.Moves = f.belongsElsewhere(a)
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
@@ -239,7 +238,6 @@ func (pl *Placement) Add(m *Member, sessions map[uint64]record.JoinedOp) {
 	for i := range m.Types {
 		t := &m.Types[i]
 		pl.Hosts[t.Name] = append(pl.Hosts[t.Name], m.hosting(t))
-		pl.transparent[t.Name] = !t.Opaque
 	}
 }
 

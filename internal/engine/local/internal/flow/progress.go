@@ -28,7 +28,7 @@ type owed struct {
 	parts      *savedParts   // see rowparts.go
 	aside      *aside        // see overtaken.go
 	awaited    *awaitedCalls // see stalls.go
-	partial    *partial      // see partlydone.go
+	links      *links        // see links.go
 
 	labels  engine.Labels // see labels.go, as for release
 	release string
@@ -209,7 +209,7 @@ func (f *Flow) WriteProgress(w *record.Encoder, p *Pending, by engine.Attempt, g
 			w.Progress(record.OpResult, x)
 		}
 	}
-	f.writeLasting(w, p, g)
+	writeCourse(w, p, g)
 	switch g.Idle {
 	case engine.Sleeps:
 		w.Progress(record.OpResult, record.StepOp(record.Sleeps, by, f.Now()))

@@ -57,6 +57,9 @@ func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 	}
 	if p.Status == Asleep && !p.Suspended() {
 		p.Request = answered(p.Request, &x.Out)
+		if !p.Request.IsRun() {
+			p.Request.Arrival = x.When.Sub(p.Request.Created)
+		}
 		p.replaceKeeps(nil)
 		if joined {
 			p.Request.After.Name = x.Name

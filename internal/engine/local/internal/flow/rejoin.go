@@ -101,16 +101,20 @@ func (f *Flow) Rejoin(p *Pending, op *record.SmallOp, at engine.Position) {
 	f.amendCallers(p, func(x *keyFact) { *x = open })
 	f.Rows.touch(caller)
 	caller.learn(open)
+	request := p.requestAtRejoin(caller, op)
 	caller.replaceKeeps(slices.DeleteFunc(slices.Clone(caller.Keeps), func(k Kept) bool { return k.ID.SameCall(op.ID) }))
 	caller.indexKeeps()
 	f.Rows.touch(p)
 	p.owing().parked = nil
-	f.resumeAs(p, p.requestAtRejoin(caller, op), op.Stay, at)
+	f.resumeAs(p, request, op.Stay, at)
 }
 
 func (p *Pending) requestAtRejoin(caller *Pending, op *record.SmallOp) *engine.Request {
 	r := new(*p.Request)
 	r.Kind, r.Caller, r.Depth, r.Once = engine.KindNested, &caller.Request.Frame, caller.Request.Depth+1, true
+	if k := caller.keptAs(r.ID); k != nil && k.callee != nil {
+		r.Unnamed, r.Lasts = k.callee.unnamed, k.lasts
+	}
 	if op.Input != nil {
 		r.Payload = op.Input
 	}

@@ -141,7 +141,7 @@ func (f *Flow) replayOutcome(b []byte, at engine.Position) error {
 	if p == nil || x.Tail == nil && mutant.Is(mutant.CompletionForgotten) {
 		return nil
 	}
-	if p.Request.Once || p.parkedCall() != nil || x.Flags&record.FlagKept != 0 { // it stays
+	if p.Request.Once || p.Request.Lasts || p.parkedCall() != nil || x.Flags&record.FlagKept != 0 { // it stays
 		out := x.Out
 		out.Value = bytes.Clone(out.Value)
 		x.Outcome = &out
@@ -153,7 +153,7 @@ func (f *Flow) replayOutcome(b []byte, at engine.Position) error {
 		}
 		x.Outcome.Tail = p.Request.Tail(t.Request.Actor, t.Request.Method, t.Request.Payload, t.Request.InPlace)
 		x.Outcome.Tail.Step, x.Outcome.Tail.Labels, x.Outcome.Tail.After = t.Request.Step, t.Request.Labels, t.Request.After
-		x.Outcome.Tail.Release = t.Request.Release
+		x.Outcome.Tail.Release, x.Outcome.Tail.Arrival = t.Request.Release, t.Request.Arrival
 	}
 	f.Conclude(p, &x.Ending, at)
 	return nil

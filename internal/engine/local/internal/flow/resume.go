@@ -20,8 +20,14 @@ func (p *Pending) planFor(verb repair.Verb) *repair.Plan {
 // StayAtResume returns the entries that an operator's resume does not renew.
 func (p *Pending) StayAtResume() []engine.ID { return p.planFor(repair.Resume).Stay }
 
-// StayOnRelease returns the entries of a parked run that neither a new release nor a settlement renews.
-func (p *Pending) StayOnRelease() []engine.ID { return p.planFor(repair.Release).Stay }
+// StayOnRelease returns the entries of a parked invocation that neither a new release nor a settlement renews.
+func (p *Pending) StayOnRelease() []engine.ID {
+	stay := p.planFor(repair.Release).Stay
+	if p.HoldsActor() {
+		return p.stayOfHeld(stay)
+	}
+	return stay
+}
 
 // longRun is the number of entries from which the trail of a run is decoded without the engine's mutex.
 const longRun = 256
@@ -37,7 +43,13 @@ func (f *Flow) FactsOfLongRun(id engine.ID) *repair.Record {
 // WriteResume plans an operator's resume with a decision, which may be empty, and adds the plan's notes to the record of that resume.
 // Decoded is an earlier result of FactsOfLongRun.
 func (f *Flow) WriteResume(w *record.Encoder, p *Pending, a engine.Acceptance, decoded *repair.Record) (*repair.Plan, error) {
+	if err := f.writeAcceptance(w, p, a); err != nil {
+		return nil, err
+	}
 	facts := p.Facts()
+	if a == engine.AcceptWrites {
+		return &repair.Plan{Record: facts, Stay: p.AllEntries()}, nil
+	}
 	facts.Reuse(decoded)
 	facts.HasPatientHost = slices.ContainsFunc(f.Placement.Hosts[p.Request.Actor.Type], func(o Hosting) bool { return !o.Opaque })
 	plan, err := repair.Decide(facts, repair.Act{Verb: repair.Resume, Accept: a})

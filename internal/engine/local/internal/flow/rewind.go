@@ -30,13 +30,14 @@ func (p *Pending) leavesEffect(call engine.ID) bool { return p.callFact(call).en
 
 // DescribeCall says in the response to a call made once of p, which may be nil, whether that call has an effect.
 func (p *Pending) DescribeCall(r *engine.Response) {
-	if p == nil || p.owed == nil && p.Request.KeyScope == 0 {
+	if p == nil {
 		return
 	}
-	if x := p.callFact(r.ID); x != nil && r.Outcome.Failure != nil {
-		r.LeavesEffect = x.entry().Stands()
-	} else if x != nil {
-		r.NoEffect = x.noEffect
+	if k := p.KeptOf(r.ID); k != nil && k.callee != nil {
+		r.Residue, r.When = k.callee.residue, k.answeredAt()
+	}
+	if r.Outcome.Failure != nil {
+		r.LeavesEffect = p.leavesEffect(r.ID)
 	}
 }
 

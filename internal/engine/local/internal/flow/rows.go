@@ -208,7 +208,7 @@ func (p *Taken) Encode() []byte {
 	encodeKeys(w, fieldKey, p.ownKeys())
 	p.parkedCall().encode(w)
 	p.aside().encode(w)
-	p.partial().encode(w)
+	p.links().encode(w)
 	if p.CancelMark != nil {
 		p.CancelMark.encode(w)
 	}
@@ -340,8 +340,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 			p.owing().parked, d.Err = decodeParkedCall(d.Body)
 		case fieldAside:
 			p.owing().aside, d.Err = decodeAside(d.Body)
-		case fieldPartial:
-			p.owing().partial, d.Err = decodePartial(d.Body)
+		case fieldLinks:
+			p.owing().links, d.Err = decodeLinks(d.Body, cmp.Or(s.op.Request, &engine.Request{}).Actor)
 		case fieldStay:
 			x, err := record.DecodeProgress(d.Body)
 			p.setStay(x)
@@ -448,6 +448,9 @@ func (f *Flow) AdoptRows(saved []*SavedRequest) error {
 		case Failed:
 			f.Failed = append(f.Failed, p)
 		case Parked:
+			if p.HoldsActor() {
+				f.adopt(p)
+			}
 			if s.holds {
 				p.Actor = f.Entry(p.Request.Actor)
 				p.Actor.Line.Add(p)

@@ -165,7 +165,7 @@ func (f *Flow) hostsFor(p *Pending) []Hosting {
 		hosts = f.withoutRolledBack(hosts, p)
 	}
 	hosts = withoutDraining(hosts, p.Request.Method)
-	if hosts = f.Releases.Preferred(hosts, p.Request.Method, Hosting.has); p.isTriedFiring() {
+	if hosts = f.Releases.Preferred(hosts, p.Request.Method, Hosting.has); p.seeksRelease() {
 		if untried := untriedHosts(hosts, p); len(untried) > 0 {
 			return untried
 		}
@@ -225,7 +225,7 @@ func (f *Flow) leaveUnsuited(p *Pending) {
 	if m == nil || m.Gone || a.Line.Len() != 1 {
 		return
 	}
-	mayMove := f.Releases.MayYield(m.Version) && p.Attempts == 0 && !p.Request.InPlace || p.isTriedFiring() && !p.Begun && !p.Retrying
+	mayMove := f.Releases.MayYield(m.Version) && p.Attempts == 0 && !p.Request.InPlace || p.seeksRelease() && !p.Begun && !p.Retrying && (!p.Request.InPlace || p.links().wasHeld)
 	switch {
 	case p.choosesRelease():
 		if !f.mayGet(m, p) {
@@ -264,6 +264,8 @@ func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) 
 	if step, _ := why.DiffersAt(); f.differs(p, why) {
 		tried := TriedRelease{Version: releaseOf(p.Worker), Differs: true, Step: step, FitsRecord: !missesRecord(why) && p.Request.IsRun()}
 		w.Progress(record.OpWorkflow, tried.op(p.Request.ID))
+	} else if why.Holds() {
+		w.Progress(record.OpWorkflow, TriedRelease{Version: releaseOf(p.Worker), Differs: true}.op(p.Request.ID))
 	} else if bug := f.BugOfFiring(p, why); bug != nil {
 		w.Progress(record.OpWorkflow, bug)
 	}
@@ -312,6 +314,9 @@ func (f *Flow) hasUntriedRelease(p *Pending) bool {
 // MayFitNow reports whether p is parked since its replay has differed, and a release is up that has not tried it, or that fits it with a bug.
 // For a firing, see lastfirings.go.
 func (f *Flow) MayFitNow(p *Pending) bool {
+	if p.HoldsActor() {
+		return f.mayContinueHeld(p)
+	}
 	if p.isLastFiring {
 		return len(f.hostsToResumeOn(p)) > 0 && !f.AwaitsIdleActor(p)
 	}

@@ -24,7 +24,7 @@ func (f *Flow) Valid() error {
 			return fmt.Errorf("F6: %v is in the flow, the entry of its actor is not known", id)
 		case p.Suspended() && p.Status != Asleep:
 			return fmt.Errorf("F1: %v is suspended, and has the status %d", id, p.Status)
-		case p.Status != InFlow && p.Status != Asleep && p.Parent != nil:
+		case p.Status != InFlow && p.Status != Asleep && !p.HoldsActor() && p.Parent != nil:
 			return fmt.Errorf("F3: %v is not in the flow and has a parent", id)
 		}
 		if c := p.Request.Caller; c != nil && p.Status == InFlow {
@@ -53,6 +53,11 @@ func (f *Flow) Valid() error {
 
 func (f *Flow) validBeside() error {
 	left := len(f.Requests) - f.Count[InFlow] - f.Count[Asleep]
+	for a := range f.Actors.All {
+		if a.Held() != nil {
+			left--
+		}
+	}
 	for a, p := range f.Beside {
 		for ; p != nil; p = p.Older {
 			if f.Requests[p.Request.ID] != p || p.Status == InFlow || p.Request.Actor != a {

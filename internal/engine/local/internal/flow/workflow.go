@@ -43,7 +43,7 @@ func keptOfNote(x *record.ProgressOp, at engine.Position) Kept {
 	if x.Workflow == record.SleepBegins {
 		return Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, failing: &setback{next: x.Due}}
 	}
-	return Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], recordedAt: record.Nanos(x.When)}
+	return Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], when: nanosOf(x.Ended), recordedAt: record.Nanos(x.When)}
 }
 
 // givesWayTo reports whether a note replaces its entry, which may be nil: the end of a sleep does, and so does a second read of a parked invocation.
@@ -66,8 +66,10 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
 		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates}, x.Shielded)
-	case record.CallLasts, record.WroteNothing, record.WritesEarly, record.EndsLink:
-		p.notePartial(x)
+	case record.EndsLink:
+		p.endLink(x)
+	case record.OutlastsCancel:
+		p.outlastCancel()
 	case record.Refuses:
 		f.refuse(p, x.Name)
 	case record.DropsUndos:

@@ -19,8 +19,9 @@ const (
 	flagUnbegun              // no attempt of the step has begun
 	FlagStopped              // an error of an invocation for which a cancel holds
 	FlagEvents               // the step of a run leaves events behind: see flow.Flow.LeavesEvents
-	FlagNoEffect             // see engine.Effects.NoEffect
+	FlagNoEffect             // a nested call has engine.LeftNothing
 	FlagSkipped              // a firing that its schedule has skipped for overlap
+	FlagHarmless             // a nested call has engine.LeftHarmless
 )
 
 // patchedFlags are the flags that fit the byte of Patch. The others have their own field.
@@ -43,6 +44,22 @@ type Ending struct {
 	Keep    time.Duration // of a workflow's run: see engine.Type.Keep
 
 	StartToken uint64 // of a run: see engine.Request
+}
+
+// ResidueFlags returns the flags of a nested call with a residue.
+func ResidueFlags(r engine.Residue) uint64 {
+	return [...]uint64{engine.LeftHarmless: FlagHarmless, engine.LeftNothing: FlagNoEffect}[min(r, engine.LeftNothing)]
+}
+
+// Residue is the inverse of ResidueFlags.
+func (x *Ending) Residue() engine.Residue {
+	switch {
+	case x.Flags&FlagNoEffect != 0:
+		return engine.LeftNothing
+	case x.Flags&FlagHarmless != 0:
+		return engine.LeftHarmless
+	}
+	return engine.LeftStanding
 }
 
 // Unbegun is the flag of an outcome after so many attempts.

@@ -31,7 +31,7 @@ type ProgressOp struct {
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
-	Attempts   uint32 // see engine.Result, as for the next ten
+	Attempts   uint32 // see engine.Result, as for the next twelve
 	NamedWaits uint32
 	Unexpected uint32
 	Streak     uint32
@@ -42,7 +42,9 @@ type ProgressOp struct {
 	Unreplied  time.Time
 	KeyLife    time.Duration
 	Lasts      bool
-	Attempt    uint32 // the attempt that sleeps, rests or announces
+	Input      uint64
+	Ended      time.Time // also of a read
+	Attempt    uint32    // the attempt that sleeps, rests or announces
 }
 
 // Progress writes an op of progress, and notes it in Progressed.

@@ -3,6 +3,8 @@ package record
 import (
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
@@ -18,8 +20,12 @@ const (
 	flagRepeats
 )
 
-// flagShielded is the bit for engine.Request.Shielded.
-const flagShielded = 1 << 10
+// The further bits, behind two that are reserved.
+const (
+	flagShielded = 1 << (iota + 10)
+	flagUnnamed
+	flagLasts
+)
 
 // Request writes the op by which a request enters the flow (or the schedule).
 // Sender is the attempt that made it, kept for tells made once.
@@ -59,6 +65,12 @@ func (w *Encoder) RequestBody(r *engine.Request, sender engine.ID, scheduled boo
 func RequestFlags(r *engine.Request, scheduled bool) (v uint64) {
 	if r.Shielded {
 		v |= flagShielded
+	}
+	if r.Unnamed {
+		v |= flagUnnamed
+	}
+	if r.Lasts {
+		v |= flagLasts
 	}
 	if r.Once {
 		v |= flagOnce
@@ -135,6 +147,8 @@ func (w *Encoder) Sequel(r *engine.Request) {
 	w.Uint(55, uint64(r.Overlap))
 	w.Uint(56, r.StartToken)
 	w.Starter(80, r.Starter)
+	w.Uint(81, protowire.EncodeZigZag(int64(r.Arrival)))
+	w.Uint(82, r.Input)
 	if r.Undo != nil {
 		w.undo(r.Undo)
 	}
@@ -185,7 +199,7 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 		case 10:
 			r.Kind = engine.Kind(d.Num)
 		case 11:
-			r.Shielded = d.Num&flagShielded != 0
+			r.Shielded, r.Unnamed, r.Lasts = d.Num&flagShielded != 0, d.Num&flagUnnamed != 0, d.Num&flagLasts != 0
 			r.Once, r.Keyed = d.Num&flagOnce != 0, d.Num&flagKeyed != 0
 			r.InPlace, x.Scheduled = d.Num&flagInPlace != 0, d.Num&flagScheduled != 0
 			r.Relative, r.Tracked = d.Num&flagRelative != 0, d.Num&flagTracked != 0
@@ -218,6 +232,10 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			r.StartToken = d.Num
 		case 80:
 			r.Starter = d.Starter()
+		case 81:
+			r.Arrival = time.Duration(protowire.DecodeZigZag(d.Num))
+		case 82:
+			r.Input = d.Num
 		case 34:
 			r.KeyScope = d.Num
 		case 22, 23, 24, 25, 26:

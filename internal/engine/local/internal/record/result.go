@@ -49,6 +49,7 @@ func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Attempts: r.Attempts, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
 	x.Streak, x.OnRelease, x.Since, x.KeyLife = r.Streak, r.OnRelease, r.Since, r.KeyLife
 	x.NotDone, x.AtMostOnce, x.Unreplied, x.Lasts = r.NotDone, r.AtMostOnce, r.Unreplied, r.Lasts
+	x.Input, x.Ended = r.Input, r.Ended
 	flags := resultFlags{doubt: r.Doubt}
 	if r.Withdrawn {
 		flags.idle = idleWithdrawn
@@ -111,6 +112,8 @@ func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Time(28, x.Unreplied)
 	w.Uint(29, protowire.EncodeZigZag(int64(x.KeyLife)))
 	w.Flag(30, x.Lasts)
+	w.Uint(31, x.Input)
+	w.Time(32, x.Ended)
 }
 
 // resultField reads the current field if resultFields has written it.
@@ -146,5 +149,9 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 		x.KeyLife = time.Duration(protowire.DecodeZigZag(d.Num))
 	case 30:
 		x.Lasts = d.Num != 0
+	case 31:
+		x.Input = d.Num
+	case 32:
+		x.Ended = d.Time()
 	}
 }

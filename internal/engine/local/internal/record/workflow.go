@@ -95,21 +95,17 @@ const (
 	SetsTicket
 )
 
-// The kinds that say what the failure of a method would leave behind. They only serve a report.
+// The kinds for the methods of actors. The kinds 90 to 92 are reserved: format 47 stored the facts for a report with them, which readers skip.
 const (
-	// CallLasts has engine.Progress.LastingCall in ID.
-	CallLasts WorkflowKind = iota + 90
-	// WroteNothing is engine.Progress.WroteNothing.
-	WroteNothing
-	// WritesEarly: the record has the writes of an attempt so far, since a call back to Method begins.
-	WritesEarly
-	// EndsLink: a step with Actor and Method ends with a tail call. Shielded is true if that step has had an effect.
-	EndsLink
+	// EndsLink: a step with Actor and Method ends with a tail call. Shielded is engine.Effects.Commits, and Attempt is the step's residue.
+	EndsLink WorkflowKind = iota + 93
+	// OutlastsCancel is engine.Progress.OutlastsCancel.
+	OutlastsCancel
 )
 
 // NoteOp returns the op for a result of a run that is not that of an action.
 func NoteOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
-	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Workflow: Read}
+	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ended: r.Ended, Workflow: Read}
 	switch {
 	case r.Note == engine.NoteSent:
 		x.Workflow = Sent
