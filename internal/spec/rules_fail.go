@@ -48,7 +48,7 @@ func (s *State) Gone(a Attempt) error {
 
 // Cancel is the rule cancel: a nested request that has never begun leaves F, at any
 // position, when the attempt that sent it has ended without an outcome. It does not
-// apply to a call made once, since a retry may wait for it.
+// apply to a call with a name, since a retry may wait for it.
 func (s *State) Cancel(i ID) error {
 	if s.Mutants.Has(PapersCancel) {
 		return s.papersCancel(i)
@@ -59,7 +59,7 @@ func (s *State) Cancel(i ID) error {
 		return refuse(RuleCancel, i, NoRequest)
 	case q.Kind != Nested:
 		return refuse(RuleCancel, i, NotNested)
-	case q.Once:
+	case q.Once && !q.Unnamed:
 		return refuse(RuleCancel, i, MadeOnce)
 	case !q.neverBegun():
 		return refuse(RuleCancel, i, HasBegun)

@@ -42,6 +42,7 @@ type Message struct {
 	Sender Attempt // the attempt that made the call; zero for a client
 	Once   bool    // the call was made once, by a name: its outcome is kept for a retry
 
+	Unnamed  bool // with Once: the name is derived from the call, which a retry makes anew if it was canceled as an orphan
 	Response bool
 	Value    Value // of a response: the outcome
 	Failed   bool  // the outcome is an error

@@ -20,7 +20,7 @@ const (
 // StepFacts describes an action or a call of a method to the method's later attempts.
 type StepFacts struct {
 	Name   string // of the action, or of the called method; [ReadName] for a recorded read
-	Callee Actor  `cbor:",omitzero"` // zero unless the step is a call
+	Callee Actor  `cbor:",omitzero"`  // zero unless the step is a call
 	Input  uint64 `cbor:",omitempty"` // see Request.Input
 	// Residue is that of a call. For an action it is LeftNothing if the action only reads.
 	Residue Residue `cbor:",omitempty"`

@@ -34,6 +34,9 @@ func TraceSend(r *Request, by Attempt, scheduled bool) trace.Event {
 	case KindCall:
 		e.Form = trace.FormCall
 	}
+	if r.Unnamed {
+		e.Op = trace.OpUnnamed
+	}
 	if r.Undo != nil && !r.IsRun() { // the undo is the request that has started the run
 		e.Callee, e.InPlace = r.Undo.Of.traced(), !r.Replaces().IsZero()
 		if r.IsReport() {

@@ -260,8 +260,16 @@ const (
 	OpDeferred = "deferred" // of an undo: it is a deferred method
 	OpFinally  = "finally"  // of an undo: every end sends it, and so does the tail call of a run
 	OpStopped  = "stopped"  // of an outcome: an error, for which a cancel holds
-	OpUnused   = "unused"   // of an undo, or its send: it is sent at once, since its effect is not used
-	OpReport   = "report"   // of a send: it is the report of such an effect
+	// OpUnnamed marks the send of a call made once that is canceled as an orphan.
+	OpUnnamed = "unnamed"
+	// OpHeld marks a park after which the method keeps its actor and its caller.
+	OpHeld = "held"
+	// OpOutlasts marks the note after which no cancel holds for the step.
+	OpOutlasts = "outlasts"
+	// OpAccepted marks an error whose writes an operator has kept.
+	OpAccepted = "accepted"
+	OpUnused   = "unused" // of an undo, or its send: it is sent at once, since its effect is not used
+	OpReport   = "report" // of a send: it is the report of such an effect
 )
 
 // The values of Event.Op in a note about the run of a workflow.

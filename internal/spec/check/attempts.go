@@ -70,6 +70,9 @@ func (c *Checker) begin(e *trace.Event) error {
 			return edge("attempt %s begins, but depends on record %d, which is not committed", e.Attempt, rests)
 		}
 	}
+	if c.held[a.ID] {
+		return edge("attempt %s begins, but its method is held", e.Attempt)
+	}
 	if len(e.Fields) > 0 {
 		return broken(10, "attempt %s begins on an instance with %d unrecorded writes", e.Attempt, len(e.Fields))
 	}

@@ -101,6 +101,7 @@ type Checker struct {
 	debts      map[spec.ID][]debt       // the undos of each invocation
 	decided    map[spec.ID]bool         // invocations whose outcome an operator has set
 	outcomes   map[spec.ID]outcome      // final outcomes, and the answers for parked invocations
+	held       map[spec.ID]bool         // the held methods
 	cleansUp   map[spec.ID]bool         // an operator has canceled it: a run then begins again after a failure, to clean up
 	reopened   map[spec.ID]bool         // those that were reopened
 	reopenable map[spec.ID]failedTell   // the tells that have ended with an error, and may be reopened
@@ -139,6 +140,7 @@ func New(o Options) *Checker {
 		rests:      map[spec.ID]uint64{},
 		debts:      map[spec.ID][]debt{},
 		decided:    map[spec.ID]bool{},
+		held:       map[spec.ID]bool{},
 		cleansUp:   map[spec.ID]bool{},
 		reopened:   map[spec.ID]bool{},
 		reopenable: map[spec.ID]failedTell{},

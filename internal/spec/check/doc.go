@@ -18,9 +18,9 @@
 //	4   when a retry begins, no calls of earlier attempts are left
 //	7   a session that has ended records nothing
 //	8   an opening finds all committed records
-//	9   an error records no writes and no requests
+//	9   an error records no writes and no requests, unless an operator has kept them
 //	10  an instance loads and reads the recorded state; no attempt begins on
-//	    an instance with unrecorded writes
+//	    an instance with unrecorded writes, except a call back
 //	12  an answer leaves after its record is committed, and is its outcome
 //
 // and against the edges: a tell, a later step and a retry begin only when their record

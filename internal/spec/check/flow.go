@@ -162,6 +162,9 @@ func (c *Checker) unused(e *trace.Event) error {
 		put(c, c.scheduled, m.ID, m)
 		return nil
 	}
-	put(c, c.rests, m.ID, e.At)
+	if put(c, c.rests, m.ID, e.At); e.Form == trace.FormNested { // a method waits for it
+		m.Once, m.Sender = true, attemptOf(e.By)
+		return c.call(e, m)
+	}
 	return c.outside(m)
 }

@@ -18,7 +18,7 @@ func (c *Checker) outcome(e *trace.Event) error {
 	if err := c.retries(id); err != nil {
 		return err
 	}
-	if e.End == trace.EndError && !e.Operator && c.record.writes+c.record.sends > 0 {
+	if e.End == trace.EndError && !e.Operator && e.Op != trace.OpAccepted && c.record.writes+c.record.sends > 0 {
 		return broken(9, "an error is recorded with %d writes and %d requests", c.record.writes, c.record.sends)
 	}
 	unsent := c.unsent(e)
@@ -172,6 +172,7 @@ func (c *Checker) ended(id spec.ID, v spec.Value) {
 	put(c, c.outcomes, id, outcome{v})
 	take(c, c.rests, id)
 	take(c, c.early, id)
+	take(c, c.held, id)
 	take(c, c.caller, id)
 	if r := c.s.Response(id); r != nil {
 		if r.Kind == spec.Call {

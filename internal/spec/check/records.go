@@ -112,6 +112,8 @@ func (c *Checker) noted(e *trace.Event) error {
 		return c.reopen(e)
 	case trace.OpFinal:
 		c.forgive(spec.ID(e.ID), e.Callee)
+	case trace.OpOutlasts:
+		c.reclaim(c.s.Request(spec.ID(e.ID)))
 	case trace.OpWakes:
 		c.s.Wake(spec.ID(e.ID))
 	}
@@ -139,7 +141,7 @@ func (c *Checker) send(e *trace.Event) error {
 	}
 	c.record.sends++
 	m := spec.Message{
-		ID: spec.ID(e.ID), Once: e.Once, Sender: attemptOf(e.By),
+		ID: spec.ID(e.ID), Once: e.Once, Unnamed: e.Op == trace.OpUnnamed, Sender: attemptOf(e.By),
 		Actor: spec.Actor(e.Actor), Method: e.Method, Arg: spec.Value(e.Hash),
 	}
 	if e.Keyed && e.Method == workflowMethod { // the id of an ended run becomes free, by its time, by a purge or for the next run
@@ -311,6 +313,9 @@ func (c *Checker) park(e *trace.Event) error {
 			return err
 		}
 	}
+	if e.Op == trace.OpHeld {
+		return c.hold(id)
+	}
 	if q := c.s.Request(id); q != nil && q.Decided && e.Method == workflowMethod {
 		if err := c.s.Withdraw(id); err != nil {
 			return err
@@ -320,19 +325,40 @@ func (c *Checker) park(e *trace.Event) error {
 	if err := c.s.Park(id, valueOf(e)); err != nil {
 		return err
 	}
+	c.forgetResponses(id)
+	c.forgive(c.caller[id], e.ID)
+	c.ended(id, valueOf(e))
+	return nil
+}
+
+// forgetResponses drops those of the calls whose wait the code of a parked invocation has abandoned.
+func (c *Checker) forgetResponses(id spec.ID) {
 	for _, m := range slices.Clone(c.s.F) {
-		if m.Response && m.Return == id { // of a call whose wait the code has abandoned
+		if m.Response && m.Return == id {
 			_ = c.s.Forget(m.ID) // no attempt is left to read it
 		}
 	}
-	c.forgive(c.caller[id], e.ID)
-	c.ended(id, valueOf(e))
+}
+
+// hold notes a held method. Its request stays in F, so the rules let nothing else begin on its actor, and let its caller not end.
+func (c *Checker) hold(id spec.ID) error {
+	if c.s.Request(id) == nil {
+		return edge("%s is held, but is not in the flow", id)
+	}
+	c.forgetResponses(id)
+	put(c, c.held, id, true)
 	return nil
 }
 
 // resume applies an operator's resume of a parked invocation or a failed tell.
 func (c *Checker) resume(e *trace.Event) error {
 	id := spec.ID(e.ID)
+	if c.held[id] {
+		take(c, c.held, id)
+		put(c, c.rests, id, e.At)
+		c.reclaim(c.s.Request(id))
+		return nil
+	}
 	put(c, c.resumed, id, append(slices.Clip(c.resumed[id]), c.outcomes[id]))
 	take(c, c.outcomes, id)
 	take(c, c.reopenable, id)

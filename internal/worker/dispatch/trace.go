@@ -30,7 +30,7 @@ func (attempt *Attempt) traceAgain() {
 func (attempt *Attempt) traceBegin() bool {
 	e := attempt.event(trace.Begin)
 	e.Fresh, e.AtOnce = attempt.inst == nil, attempt.e.actor.typ.ActionsOnly
-	if attempt.inst != nil {
+	if attempt.inst != nil && !attempt.isAboveWrites() {
 		if unrecorded, err := attempt.inst.Writes(nil); err == nil {
 			e.Fields = engine.TraceWrites(unrecorded)
 		}

@@ -122,7 +122,7 @@ func (p *Wait) response(ctx context.Context) (*engine.Response, error) {
 	if err := c.commit(ctx, p.resp.At); err != nil {
 		return nil, p.unknown(err)
 	}
-	if c.trace != nil {
+	if c.trace != nil && !p.resp.ForClients {
 		c.traceRelease("answer", p.id, p.resp.At, p.resp.Outcome)
 	}
 	return &p.resp, nil

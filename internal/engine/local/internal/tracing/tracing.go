@@ -165,7 +165,9 @@ func (x *traced) idOp(op protowire.Number, i *record.SmallOp) {
 	case record.OpBegin:
 		e.Kind, e.Step, e.N = trace.Begun, uint32(i.Nums[3]), uint32(i.Nums[4])
 	case record.OpParked:
-		e.Kind = trace.Park
+		if e.Kind = trace.Park; i.Fail.Holds() {
+			e.Op = trace.OpHeld
+		}
 		if p := x.f.Requests[i.ID]; p != nil {
 			(&engine.Outcome{Failure: engine.Parked(p.Request, i.Fail)}).Trace(&e)
 			e.End = ""
@@ -211,6 +213,9 @@ func (x *traced) outcome(op protowire.Number, b []byte) error {
 	o.Out.Trace(&e)
 	if o.Flags&record.FlagStopped != 0 {
 		e.Op = trace.OpStopped
+	}
+	if f := o.Out.Failure; f != nil && f.Flags&engine.FlagWritesKept != 0 {
+		e.Op = trace.OpAccepted
 	}
 	e.Forced, e.Operator, e.Kept = o.Flags&record.FlagForced != 0, o.Flags&record.FlagOperator != 0, o.Flags&record.FlagKept != 0
 	x.add(e)
@@ -319,6 +324,8 @@ func (x *traced) notesOfRun(op protowire.Number, p *record.ProgressOp) {
 	switch run := x.f.Requests[p.Invocation]; {
 	case p.Workflow == record.Redoes:
 		note(trace.OpRedoes)
+	case p.Workflow == record.OutlastsCancel:
+		note(trace.OpOutlasts)
 	case p.Workflow == record.Reopens:
 		note(trace.OpReopens)
 	case p.Workflow == record.DropsUndos:
