@@ -1,5 +1,5 @@
 // Package model takes every path of a small model, for the rules that package spec leaves out.
-// Its siblings retry, offer and backlog are such models.
+// Its siblings retry, offer, backlog and methods are such models.
 package model
 
 import (
