@@ -32,6 +32,7 @@ type Call struct {
 	GivenUp bool            // see engine.Info
 	Passed  engine.Passed
 	Lost    uint32 // attempts that have ended with their process
+	Backlog int    // of a held method: the tells that wait behind it on disk
 	Stored  bool   // it is on disk, and in the census only since it waits for a delegate there
 	Stop    *Stop  // of a call in a line that waits for no other
 }

@@ -8,8 +8,11 @@ import (
 
 // ProblemOf returns the opaque name of the parked invocations that one act repairs. Query.Cause takes such a name like that of CauseOf.
 // The runs, undos and calls whose actions have failed with the same error are one outage, whatever their methods are. Requests that
-// were passed never share a name with others. F may be nil.
+// were passed, and held methods, never share a name with others. F may be nil.
 func ProblemOf(r *Request, f *Failure, passed Passed) (name string, isOutage bool) {
+	if f.Holds() {
+		return causeName("held "+CauseOf(r, f), "", ""), false
+	}
 	if text := errorOfAction(f); text != "" && !r.IsReport() {
 		if !needsMoreThanResume(f) {
 			return causeName("outage "+string(passed), urlPath.ReplaceAllString(text, "$1"), r.Actor.ID), true

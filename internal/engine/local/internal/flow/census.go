@@ -168,7 +168,9 @@ func (c *counter) end(x *report.Call, p *Pending) {
 	case (p.Status == Asleep || in.Waits != nil) && x.Status == engine.StatusWaiting:
 		s.State = report.Question
 	case p.End != nil:
-		x.Ended, s.Began = record.Nanos(in.Ended), in.Ended
+		if x.Ended, s.Began = record.Nanos(in.Ended), in.Ended; p.HoldsActor() {
+			x.Backlog = f.Ledger.Backlog.AtLeast(p.Request.Actor)
+		}
 	case limit != "":
 		x.InLine, s = true, report.Stop{State: report.Limited, Limit: limit, Paused: f.Limits.Overrides[limit].Paused, Action: s.Action, ActionAttempts: s.ActionAttempts}
 	case p.Status != InFlow || !in.Began.IsZero():

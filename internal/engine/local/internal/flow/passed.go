@@ -19,7 +19,7 @@ func (f *Flow) Brief(p *Pending, now time.Time) engine.Info {
 // isAlwaysResumable reports whether the parked p is wanted whatever has happened since, or a resume of p runs no code.
 func (p *Pending) isAlwaysResumable() bool {
 	r := p.Request
-	return r.Method == engine.WorkflowMethod || r.Undo != nil || r.Delegation != nil || p.Repeated() && len(p.Undos()) == 0
+	return r.Method == engine.WorkflowMethod || r.Undo != nil || r.Delegation != nil || p.HoldsActor() || p.Repeated() && len(p.Undos()) == 0
 }
 
 // passedOnRecord returns Info.Passed as far as the row of the parked p tells.
