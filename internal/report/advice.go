@@ -30,7 +30,7 @@ type Act string
 // The acts.
 const (
 	Deploy Act = "deploy" // the run continues by itself when code joins that fits
-	Choose Act = "choose" // a resume with engine.RedoChoices
+	Choose Act = "choose" // a resume with engine.RedoChoices, or for a held method with an engine.Acceptance
 	Resume Act = "resume"
 	Settle Act = "settle" // see engine.Settlement
 	Redo   Act = "redo"   // without a step
@@ -87,10 +87,7 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 			Text: "Fix the cause, and resume the run or deploy a release: both retry that step. If a later step already had an effect, redo the run from the failed step.",
 		}
 	case key != nil && !time.Now().Before(key.Until):
-		return &Advice{
-			Act: Settle, Cause: fmt.Sprintf("The action %q may have taken effect, and its provider may have forgotten its idempotency key, which is %s old.", key.Step, ageOf(key)),
-			Text: "Ask the provider what happened to the request with that key, and record the answer: settle the action. Another attempt could do the work twice.",
-		}
+		return adviseAgedKey(key)
 	case f.AwaitsRelease():
 		return &Advice{Act: Deploy, Cause: "The code of the run failed.", Text: "Deploy a fix. The run then continues by itself, and no recorded step is repeated."}
 	case f.PassesParked():
@@ -109,6 +106,9 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 
 // AdviseOn is Advise for one invocation with an error, whose steps are known.
 func AdviseOn(in *engine.Info) *Advice {
+	if HoldOf(in.Status, in.Outcome.Failure) != nil {
+		return adviseHeld(in.Request, in.Outcome.Failure)
+	}
 	if in.Passed != "" {
 		return advisePassed(in.Passed)
 	}
@@ -129,6 +129,9 @@ func AdviseOn(in *engine.Info) *Advice {
 
 // adviseGroup returns the advice for the problem of which x is the oldest invocation, or nil.
 func (x *Call) adviseGroup(isOutage bool) *Advice {
+	if HoldOf(x.Status, x.Error) != nil {
+		return adviseHeld(x.Request, x.Error)
+	}
 	if x.Passed != "" {
 		return advisePassed(x.Passed)
 	}
@@ -153,6 +156,13 @@ func (x *Call) adviseGroup(isOutage bool) *Advice {
 		a.Text += fmt.Sprintf(" The oldest of these keys is %s old: if the provider has forgotten a key, settle that action instead.", ageOf(key))
 	}
 	return a
+}
+
+func adviseAgedKey(key *engine.AgingKey) *Advice {
+	return &Advice{
+		Act: Settle, Cause: fmt.Sprintf("The action %q may have taken effect, and its provider may have forgotten its idempotency key, which is %s old.", key.Step, ageOf(key)),
+		Text: "Ask the provider what happened to the request with that key, and record the answer: settle the action. Another attempt could do the work twice.",
+	}
 }
 
 func adviseRejected() *Advice {

@@ -134,7 +134,7 @@ func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 		sum.Retrying, sum.Stalled, sum.Overdue = sum.Retrying+p.Retrying, sum.Stalled+p.Stalled, sum.Overdue+p.Overdue
 		sum.HeldStarts, sum.HeldFor = sum.HeldStarts+p.HeldStarts, max(sum.HeldFor, p.HeldFor)
 		sum.Dying, sum.Deaths = sum.Dying || p.Dying, max(sum.Deaths, p.Deaths) // each shard sees the same deaths
-		sum.Causes = max(sum.Causes, p.Causes)
+		sum.Causes, sum.Holding = max(sum.Causes, p.Causes), sum.Holding+p.Holding
 		parked.add(p.Items)
 		failing.add(p.Failing)
 		suspects.add(p.Suspects)
@@ -167,7 +167,7 @@ func (all causes) add(problems []*Problem) {
 			if g.Type != x.Type {
 				g.Actors = nil
 			}
-			g.Name, g.Error, g.Since, g.GivenUp, g.Report, g.Advice = x.Name, x.Error, x.Since, x.GivenUp, x.Report, joinAdvice(x.Advice, g.Advice)
+			g.Name, g.Error, g.Since, g.GivenUp, g.Report, g.Hold, g.Advice = x.Name, x.Error, x.Since, x.GivenUp, x.Report, x.Hold, joinAdvice(x.Advice, g.Advice)
 		} else {
 			g.Advice = joinAdvice(g.Advice, x.Advice)
 		}

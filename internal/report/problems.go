@@ -17,7 +17,8 @@ type Problems struct {
 	Causes   int        `json:"causes"`            // of the parked ones
 	Reports  int        `json:"reports,omitempty"` // the reports among the parked ones
 	Runs     int        `json:"runs,omitempty"`    // the runs of workflows among the parked ones
-	Items    []*Problem `json:"items"`             // the 100 largest of those
+	Holding  int        `json:"holding,omitempty"` // the held methods among the parked ones: see held.go
+	Items    []*Problem `json:"items"`             // the 100 largest causes of the parked ones, those of held methods first
 	Retrying int        `json:"retrying"`          // an attempt or an attempt of an action has failed, and another follows
 	Failing  []*Problem `json:"failing"`           // the 100 largest causes of those
 	OnDisk   int        `json:"on_disk,omitempty"` // further failed tells, which are parked on disk and in no group
@@ -53,10 +54,11 @@ type Problem struct {
 	Actors  []string  `json:"actors"`           // at most five, of the type in Name
 	Held    int       `json:"held,omitempty"`   // other calls that wait for them
 	Report  *Report   `json:"report,omitempty"` // of the oldest, if they are reports
-	Advice  *Advice   `json:"advice,omitempty"` // for the oldest, if they are parked runs, an outage, blocked, or were passed
+	Advice  *Advice   `json:"advice,omitempty"` // for the oldest, if they are parked runs, held methods, an outage, blocked, or were passed
 
 	// Only parked ones have these.
 	Passed engine.Passed `json:"passed,omitempty"`
+	Hold   *engine.Hold  `json:"hold,omitempty"` // of the oldest, if they are held methods
 	// Methods counts the invocations by method, for the first 100 methods. Only an outage has several: see engine.ProblemOf.
 	Methods []MethodCount `json:"methods,omitempty"`
 
@@ -131,8 +133,11 @@ func (c *Census) Problems() *Problems {
 				out.Reports++
 			} else if x.Request.IsRun() {
 				out.Runs++
+			} else if x.Error.Holds() {
+				out.Holding++
 			}
 			of[i] = x.join(parked, x.Ended)
+			of[i].Held += x.Backlog
 			of[i].countMethod(MethodCount{x.Request.Actor.Type, x.Request.Method, 1})
 		case x.Stop != nil && x.Stop.Stalled != "":
 			out.Stalled++
@@ -177,7 +182,7 @@ func (x *Call) join(groups map[string]*Problem, since int64) *Problem {
 			g.Actors = nil
 		}
 		g.Name, g.Error, g.Since, g.GivenUp = NameOf(x.Request), text(x.Error), t, x.GivenUp
-		g.Report, g.Advice = AsReport(x.Request), joinAdvice(x.adviseGroup(isOutage), g.Advice)
+		g.Report, g.Hold, g.Advice = AsReport(x.Request), HoldOf(x.Status, x.Error), joinAdvice(x.adviseGroup(isOutage), g.Advice)
 	} else if g.Advice.deniesEffect() {
 		g.Advice = joinAdvice(g.Advice, x.adviseGroup(isOutage))
 	}
@@ -208,6 +213,14 @@ func (c *Census) countHeld(of []*Problem) {
 
 func largest(groups map[string]*Problem) []*Problem {
 	return top(slices.AppendSeq([]*Problem{}, maps.Values(groups)), MostCauses, func(a, b *Problem) int {
-		return cmp.Or(b.Count-a.Count, cmp.Compare(a.Cause, b.Cause))
+		return cmp.Or(b.urgency()-a.urgency(), b.Count-a.Count, cmp.Compare(a.Cause, b.Cause))
 	})
+}
+
+// urgency puts held methods before all else, since each stops an actor, and among them those for which more requests wait.
+func (p *Problem) urgency() int {
+	if p.Hold == nil {
+		return 0
+	}
+	return 1 + p.Held
 }
