@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
 )
 
 // A bulk command has two phases, between which an operator may think for minutes: a dry run chooses the invocations, and
@@ -38,6 +39,9 @@ func (h *Handler) choose(ctx context.Context, in *Many, b *bulk) (list []ActedOn
 	for info, err := range h.rt.Session().Operator().Invocations(ctx, listed) {
 		if err != nil {
 			return nil, err
+		}
+		if in.Accept == engine.AcceptWrites && report.HoldOf(info.Status, info.LastError) == nil {
+			continue
 		}
 		if !b.namedReports || q.Only == engine.OpenReports || !info.Request.IsReport() {
 			list = append(list, in.selects(&info, b, engine.Condition{Query: q, Shown: b.shown(&info)}))

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/report"
 )
 
 // getInvocation serves GET /v1/invocations/{inv}.
@@ -84,6 +85,11 @@ func runTokenOf(r *http.Request) (uint64, error) {
 // endedAs answers with the outcome that is kept with an invocation.
 func (h *Handler) endedAs(w http.ResponseWriter, in *engine.Info, id engine.ID) error {
 	switch {
+	case report.HoldOf(in.Status, in.LastError) != nil: // as for a client that has waited
+		p := problem(engine.ErrOutcomeUnknown, "%v.%s has stopped, and continues after a fix or a resume: %s. Details: pawl invocations show %v",
+			in.Request.Actor, in.Request.Method, in.LastError.Text(), id)
+		p.Invocation = id.String()
+		return p
 	case in.GivenUp:
 		var cause *engine.Failure
 		if in.Outcome != nil {

@@ -32,7 +32,8 @@ type Many struct {
 
 // Resume is the body of POST /v1/invocations/{inv}/resume.
 type Resume struct {
-	// Accept is "recorded" or "new", for a run whose replay differs from its record.
+	// Accept is "recorded" or "new", for a run or a held method that differs from its record. With "writes", an error ends a held method and
+	// keeps its writes. A filter then selects only held methods.
 	Accept engine.Acceptance `json:"accept,omitempty"`
 	// Keep and Repeat answer the question of a run that has to go back over undeclared steps.
 	Keep   []string `json:"keep,omitempty"`
@@ -55,7 +56,11 @@ func (in *Resume) apply(ctx context.Context, op engine.Operator, id engine.ID) e
 	ctx = engine.WithClearProgress(ctx, in.ClearProgress)
 	choices := engine.RedoChoices{Keep: in.Keep, Repeat: in.Repeat}
 	if choices.Empty() {
-		return op.ResumeAccepting(ctx, id, in.Accept)
+		err := op.ResumeAccepting(ctx, id, in.Accept)
+		if in.Accept == engine.AcceptWrites {
+			return asConflict(err)
+		}
+		return err
 	}
 	switch info, err := op.Invocation(ctx, id); {
 	case err != nil:
@@ -90,6 +95,8 @@ type ActedOn struct {
 	Invocation *Invocation `json:"invocation,omitempty"`
 	// Shown stands for the state in which a dry run has found it.
 	Shown string `json:"shown,omitempty"`
+	// Plan says in a dry run what the command does to a held method: to its effects, its writes and its undos.
+	Plan []string `json:"plan,omitempty"`
 
 	actor     engine.Actor // of an invocation; it selects the shard
 	condition engine.Condition
@@ -182,15 +189,8 @@ func (h *Handler) many(verb string) serve {
 			for s := range stages {
 				h.actOnStage(r.Context(), s, chosen, refusals, &in, &b)
 			}
-		} else if b.resumes {
-			if out.Plans, err = h.plansOfResume(r.Context(), chosen); err != nil {
-				return err
-			}
-		} else if verb == "cancel" || verb == "skip" || verb == "answer" {
-			sortByStage(chosen)
-			if out.Undos, out.Reach, err = h.undosOf(r.Context(), chosen); err != nil {
-				return err
-			}
+		} else if err := h.plan(r.Context(), verb, &in, chosen, &out); err != nil {
+			return err
 		}
 		for i, one := range chosen {
 			if err := refusals[i]; err != nil {
@@ -204,6 +204,40 @@ func (h *Handler) many(verb string) serve {
 		}
 		return respond(w, http.StatusOK, out)
 	}
+}
+
+// plan adds to the answer of a dry run what the command would do.
+func (h *Handler) plan(ctx context.Context, verb string, in *Many, chosen []ActedOn, out *Acted) (err error) {
+	switch {
+	case verb == "retry":
+		return nil
+	case verb != "resume":
+		sortByStage(chosen)
+		out.Undos, out.Reach, err = h.undosOf(ctx, chosen)
+	case in.Accept == engine.AcceptWrites:
+		out.Undos, _, err = h.undosOf(ctx, chosen)
+	default:
+		out.Plans, err = h.plansOfResume(ctx, chosen)
+	}
+	for i, one := range chosen {
+		if hold := one.Invocation.Hold; hold != nil {
+			chosen[i].Plan = report.Plan(hold, in.way(verb))
+		}
+	}
+	return err
+}
+
+// way returns what a command means for a held method.
+func (m *Many) way(verb string) report.Way {
+	switch {
+	case verb == "resume":
+		return report.WayOfResume(m.Accept)
+	case verb == "cancel" && !m.Force:
+		return report.AskToEnd
+	case verb == "answer" && m.Error == nil:
+		return report.SetValue
+	}
+	return report.GiveUp
 }
 
 // actOnStage applies the command to each invocation of list that has a stage, and records its new status, or the reason why the command was

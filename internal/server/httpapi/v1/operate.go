@@ -164,6 +164,14 @@ func refused(err error) error {
 	return problem(CodeConflict, "%s", err)
 }
 
+// asConflict makes a conflict of the ErrBadMethod with which an engine refuses an act that does not fit an invocation, such as the cancel of a held method.
+func asConflict(err error) error {
+	if errors.Is(err, engine.ErrBadMethod) {
+		return problem(CodeConflict, "%s", problemOf(err).Detail)
+	}
+	return err
+}
+
 // jsonOrNull keeps an absent value from being an empty, invalid RawMessage.
 func jsonOrNull(b json.RawMessage) json.RawMessage {
 	if len(b) == 0 {

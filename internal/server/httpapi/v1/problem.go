@@ -207,7 +207,9 @@ func problemOfFailure(f *engine.Failure) *Problem {
 func causesOf(f *engine.Failure) []*Problem {
 	var out []*Problem
 	for _, c := range f.Causes {
-		out = append(out, problemOfFailure(c))
+		if c.Reason != engine.ReasonHeld { // it is no error of the application: see Invocation.Hold
+			out = append(out, problemOfFailure(c))
+		}
 	}
 	return out
 }

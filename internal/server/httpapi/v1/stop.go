@@ -61,7 +61,7 @@ func (c *Cancel) apply(ctx context.Context, op engine.Operator, id engine.ID) er
 			return &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("work that has ended cannot be canceled")}
 		}
 	}
-	return err
+	return asConflict(err)
 }
 
 func (c *Cancel) check() error {

@@ -34,7 +34,8 @@ type Invocation struct {
 	Differs bool               `json:"differs,omitempty"` // the run is parked since its replay differs from its record
 	Accept  *engine.AcceptPlan `json:"accept,omitempty"`  // the plan of a resume with accept, for such a run
 	Report  *report.Report     `json:"report,omitempty"`  // nil unless it is a report that waits for an operator
-	Advice  *report.Advice     `json:"advice,omitempty"`  // for a run that has stopped, and for a request that was passed
+	Advice  *report.Advice     `json:"advice,omitempty"`  // for a run that has stopped, a held method, and a request that was passed
+	Hold    *engine.Hold       `json:"hold,omitempty"`    // nil unless it is a parked method that holds its actor
 	Passed  engine.Passed      `json:"passed,omitempty"`  // why the resume of a parked request may do harm
 	Doubts  []engine.Doubt     `json:"doubts,omitempty"`  // the actions that an operator can settle; lists leave them out
 
@@ -46,7 +47,7 @@ func invocationOf(in *engine.Info) Invocation {
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)
 		_, out.Differs = o.Failure.DiffersAt()
-		out.Accept, out.Advice = o.Failure.AcceptPlan(), report.AdviseOn(in)
+		out.Accept, out.Advice, out.Hold = o.Failure.AcceptPlan(), report.AdviseOn(in), report.HoldOf(in.Status, o.Failure)
 	}
 	if out.Run, out.AtSince = in.Request.IsRun(), in.AtSince; in.Status == engine.StatusParked {
 		out.Report = report.AsReport(in.Request)

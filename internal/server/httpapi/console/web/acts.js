@@ -11,6 +11,8 @@ import { Plan } from './plan.js'
 import { clearing, ClearProgress } from './progress.js'
 import { Reach, Undos } from './undos.js'
 
+const deciding = accept => ({ route: 'resume', needs: 'parked', done: 'Resumed', accept, ...(accept === 'writes' && { undos: 'An error runs' }) })
+
 // An act has the label of its button, the question of its dialog, and the word for the notice afterwards. `ofRuns` replaces its effect for runs.
 const verbs = {
   retry: { label: 'Try now', ask: n => `Try ${n} now?`, needs: 'retrying', done: 'Started the next attempt of', effect: 'Each starts its next attempt at once. An action keeps its idempotency key.' },
@@ -23,6 +25,10 @@ const verbs = {
     ofRuns: 'Each continues with the code that is deployed now. Recorded steps are not repeated. If there are exceptions, a plan below lists them.',
     body: ({ accept }) => (accept ? { accept } : {}),
   },
+  // The decisions about a held method. The plan of the dry run says what each does.
+  writes: { label: 'End with its writes', ask: n => `End ${n}, and keep the writes?`, ...deciding('writes') },
+  recorded: { label: 'Use the recorded result', ask: n => `Continue ${n} with the recorded result?`, ...deciding('recorded') },
+  anew: { label: 'Do the step again', ask: n => `Continue ${n}, and do the step again?`, ...deciding('new') },
   skip: { label: 'Skip', needs: 'parked', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor continues with the next request.', undos: 'This sends' },
   answer: {
     label: 'Set result',
@@ -36,7 +42,7 @@ const verbs = {
   cancel: {
     label: 'Cancel',
     done: 'Canceled',
-    effect: 'Each ends with the error canceled, as soon as its code has returned.',
+    effect: 'Each ends with the error canceled, as soon as its code has returned. A method whose effect stands runs to its end instead, unless you use force.',
     ofRuns: 'Each ends with the error canceled. That is final: a canceled run cannot be resumed or redone.',
     undos: 'This sends',
     fields: () => html`<${Field} label="Reason" name="reason" /><${Check} label="By force: do not wait for running code" name="force" />`,
@@ -52,6 +58,16 @@ const offered = { parked: ['resume', 'skip', 'answer', 'cancel'], retrying: ['re
 /** Returns the acts that can work on invocations with some statuses. */
 export const offerFor = statuses => ['retry', 'resume', 'skip', 'answer', 'cancel']
   .filter(verb => statuses.some(s => !isOver(s) && (offered[s] ?? ['answer', 'cancel']).includes(verb)))
+
+/** Returns the acts for a held method, which takes no plain cancel. */
+export const offerForHeld = hold => ['resume', ...(hold.differs ? ['recorded', 'anew'] : ['writes']), 'skip']
+
+/** Shows what an act does to the effects, the writes and the undos of the held methods of a dry run. */
+const HeldPlans = ({ of }) => of.length > 0 && html`
+  <div class="undos holds">
+    ${of.slice(0, 20).map(x => html`<p><b>${nameOf(x)}</b> holds its actor.</p><ul>${x.plan.map(sentence => html`<li>${sentence}</li>`)}</ul>`)}
+    ${of.length > 20 && html`<p>And ${number(of.length - 20)} more held methods.</p>`}
+  </div>`
 
 const fates = {
   runs: 'New, and will run',
@@ -89,7 +105,7 @@ const Passed = ({ of, include }) => of.length > 0 && html`
 
 /** Asks about the invocations that a dry run has found, and acts on those that are still in that state, and in the `filter`. */
 function Confirm({ verb, words, selected, counted = selected.length, filter, owed, reach, plans, then }) {
-  const { label, ask = n => `${label} ${n}?`, done, effect, ofRuns = effect, fields, body, undos, route = verb } = { ...verbs[verb], ...words }
+  const { label, ask = n => `${label} ${n}?`, done, effect, ofRuns = effect, fields, body, undos, accept, route = verb } = { ...verbs[verb], ...words }
   const [result, setResult] = useState(null)
   const [withPassed, include] = useState(selected.length === 1)
   const passed = verb === 'resume' ? selected.filter(x => x.invocation.passed) : []
@@ -104,7 +120,7 @@ function Confirm({ verb, words, selected, counted = selected.length, filter, owe
     for (let i = 0; i < ids.length; i += 1000) {
       const part = ids.slice(i, i + 1000)
       const shown = Object.fromEntries(part.map(id => [id, states.get(id)]))
-      const { value } = await request('POST', 'invocations:' + route, { body: { ids: part, if: filter, shown, ...body?.(values), ...clearing(values) } })
+      const { value } = await request('POST', 'invocations:' + route, { body: { ids: part, if: filter, shown, accept, ...body?.(values), ...clearing(values) } })
       refused.push(...Object.entries(value.refused ?? {}))
     }
     then?.()
@@ -117,21 +133,24 @@ function Confirm({ verb, words, selected, counted = selected.length, filter, owe
     <//>`
   }
   const count = many(found.length, noun)
+  const [held, others] = [found.filter(x => x.plan), found.filter(x => !x.plan)]
   return html`
     <${Dialog} title=${ask(count, label)} verb=${verb === 'cancel' ? `Cancel ${count}` : label} waits=${!found.length} submit=${submit}>
       ${counted !== selected.length && html`<p class="plum">The page has counted ${number(counted)}, and the command applies to ${number(selected.length)}.</p>`}
-      <p class="second">${noun === 'run' ? ofRuns : effect}</p>
-      <ul>
-        ${[...names.values()].slice(0, 5).map(name => html`<li>${name}</li>`)}
-        ${found.length > 5 && html`<li class="third">and ${number(found.length - 5)} more</li>`}
-      </ul>
+      ${(others.length > 0 || !held.length) && html`
+        <p class="second">${noun === 'run' ? ofRuns : effect}</p>
+        <ul>
+          ${others.slice(0, 5).map(x => html`<li>${nameOf(x)}</li>`)}
+          ${others.length > 5 && html`<li class="third">and ${number(others.length - 5)} more</li>`}
+        </ul>`}
+      <${HeldPlans} of=${held} />
       ${plans && html`<div class="plans">${plans.map(group => html`<${Plan} of=${group.plan} more=${group.count - 1} />`)}</div>`}
       <${Passed} of=${passed} include=${selected.length > 1 && include} />
       ${noun !== 'report' && html`<${Reach} of=${reach} />`}
       ${undos && html`<${Undos} title=${undos} of=${Object.values(owed).flat()} />`}
       ${fields?.()}
       ${['retry', 'resume'].includes(verb) && noun === 'run' && html`<${ClearProgress} id=${found[0].id} />`}
-      ${verb === 'resume' && found.some(x => x.invocation.differs || offersAccept(x.invocation.error)) && html`<${Accept} plans=${found.map(x => x.invocation.accept)} />`}
+      ${verb === 'resume' && others.some(x => x.invocation.differs || offersAccept(x.invocation.error)) && html`<${Accept} plans=${found.map(x => x.invocation.accept)} />`}
     <//>`
 }
 
@@ -142,8 +161,8 @@ function Confirm({ verb, words, selected, counted = selected.length, filter, owe
  */
 export function Acts({ on, count, then, calm, status, words = {}, offer = offerFor([status]), children }) {
   const begin = verb => attempt(async () => {
-    const { value } = await request('POST', 'invocations:' + (verbs[verb].route ?? verb), { body: { ...on, dry_run: true } })
-    const { needs } = verbs[verb] // one route tries an action and ends a sleep
+    const { needs, accept, route = verb } = verbs[verb] // one route tries an action and ends a sleep
+    const { value } = await request('POST', 'invocations:' + route, { body: { ...on, accept, dry_run: true } })
     const found = value.items.filter(x => (needs ? x.status === needs : !isOver(x.status)) && !(verb === 'resume' && x.invocation.report))
     if (!found.length) return 'Nothing is left to do: their state has changed.'
     open(html`<${Confirm} verb=${verb} words=${words[verb]} selected=${found} counted=${count} filter=${on.filter ?? on.if} owed=${value.undos ?? {}} reach=${value.reach ?? {}} plans=${value.plans} then=${then} />`)

@@ -1,5 +1,5 @@
 // One invocation: its story from the outermost caller on, and the details of one row.
-import { Acts, call } from '../acts.js'
+import { Acts, call, offerForHeld } from '../acts.js'
 import { link, parameters } from '../address.js'
 import { useLive } from '../api.js'
 import { Advice, Trouble } from '../difference.js'
@@ -91,6 +91,8 @@ function StepDetails({ row, info, first }) {
         ['Actor', html`<${ActorLink} of=${step} />`],
         ['Status', html`<${Status} of=${step.status} />`],
         ['Why', !step.ended && plain(info?.why)],
+        ['Effects that stand', step.status === 'parked' && info?.hold?.effects?.join('; ')],
+        ['Not recorded', step.status === 'parked' && info?.hold?.writes?.join(', ')],
         ['No answer from', asking && info?.progress?.open && html`<${Parts} of=${info.progress.open} />`],
         ['Errors from', asking && info?.progress?.failures && html`<${Parts} of=${info.progress.failures} />`],
         ['Created', clock(row.sent) + (step.person ? ` by ${step.person}` : '')],
@@ -110,8 +112,9 @@ function StepDetails({ row, info, first }) {
           html`<a class="button main" href=${link('questions', { type: step.type, id: step.actor })}>Send its event</a>`}
         <${Acts} on=${{ ids: [step.id] }} offer=${['cancel']} />
       </div>`}
-      ${info?.passed && html`<${Advice} of=${info.advice} />`}
-      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} calm=${info.passed}><${SettleButton} of=${info} /><//>`}
+      ${(info?.passed || info?.hold) && html`<${Advice} of=${info.advice} />`}
+      ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} calm=${info.passed}
+        offer=${info.hold && [...offerForHeld(info.hold), 'answer']}><${SettleButton} of=${info} /><//>`}
       ${over && first && !first.method.startsWith('@') && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
       <${Events} title="Events" of=${notesOf(row)} />
       ${!step.question && html`<h3>Input</h3><${Json} of=${step.input} />`}

@@ -66,10 +66,10 @@ const Holders = ({ holders, spells, questions }) => html`
 const Problems = ({ failing = [], items }) => html`
   <section>
     <h2>Problems<a class="end third" href=${link('problems')}>all</a></h2>
-    ${[...failing.slice(0, Math.max(2, 4 - items.length)), ...items].slice(0, 4).map(p => html`
+    ${[...items.filter(p => p.hold), ...failing.slice(0, Math.max(2, 4 - items.length)), ...items.filter(p => !p.hold)].slice(0, 4).map(p => html`
       <div class="item" key=${p.cause + Boolean(p.tries)}>
         <div>
-          <${Status} of=${filterOf(p).status}>${number(p.count)} ${filterOf(p).status}<//> <${ProblemLink} of=${p} />
+          <${Status} of=${filterOf(p).status}>${number(p.count)} ${p.hold ? 'held' : filterOf(p).status}<//> <${ProblemLink} of=${p} />
           <p class="why" title=${p.error}>${errorOf(p)}</p>
           ${p.tries > 0 && html`<p class="why third"><${Tries} of=${p} /></p>`}
         </div>

@@ -1,5 +1,5 @@
 // Problems: the invocations that keep failing, and the parked ones, one band for each cause.
-import { Acts } from '../acts.js'
+import { Acts, offerForHeld } from '../acts.js'
 import { link } from '../address.js'
 import { useLive } from '../api.js'
 import { Advice, Trouble } from '../difference.js'
@@ -33,9 +33,26 @@ export function ProblemActs({ of, brief }) {
   if (of.passed) return html`<${Acts} ...${selection} offer=${brief ? [] : ['skip']}>${review}<//>`
   const settle = of.advice?.act === 'settle' && html`<${SettleManyButton} on=${selection.on} calm=${brief} />`
   if (brief) return settle || html`<${Acts} ...${selection} offer=${[of.tries ? 'retry' : 'resume']} calm />`
+  if (of.hold) return html`<${Acts} ...${selection} offer=${offerForHeld(of.hold)} calm=${settle}>${settle}<//>`
   if (isMixed(of)) return html`<${Acts} ...${selection} offer=${['resume']} calm=${settle}>${settle}${review}<//>`
   return hasOnlyRuns(of) ? html`<${Repairs} ...${selection} advice=${of.advice} />` : html`<${Acts} ...${selection} calm=${settle}>${settle}<//>`
 }
+
+/** The band of methods that have stopped after an effect. It begins with the actors that they hold. */
+const Held = ({ of }) => html`
+  <article class="cause holding">
+    <p class="large red">${number(of.count)}</p>
+    <div>
+      <p>
+        ${commas(of.actors.map(actor => html`<${ActorLink} of=${{ ...of, actor }} />`))}${of.count > of.actors.length && ` and ${number(of.count - of.actors.length)} more`}
+        ${of.count > 1 ? ' are' : ' is'} held by <${ProblemLink} of=${of} look="strong" /> <span class="third"> since ${clock(of.since)}</span>
+      </p>
+      <p><a class="second" href=${link('waits')}>${many(of.held ?? 0, 'request waits', 'requests wait')} for ${of.count > 1 ? 'them' : 'it'}</a></p>
+      <${Advice} of=${of.advice} />
+      <${Trouble} text=${errorOf(of)} />
+    </div>
+    <${ProblemActs} of=${of} />
+  </article>`
 
 export const Problem = ({ of }) => html`
   <article class="cause">
@@ -109,11 +126,12 @@ const Fault = ({ of }) => html`
   </article>`
 
 /** The sentence about all problems. With `to`, its counts are links. */
-export function ProblemsSentence({ of, of: { retrying, runs = 0, reports = 0, dying, stalled, on_disk }, to }) {
-  const calls = of.parked - runs - reports
-  const causes = of.causes - of.items.filter(p => p.report || (p.methods ?? [p]).every(isWorkflow)).length
+export function ProblemsSentence({ of, of: { retrying, runs = 0, reports = 0, holding = 0, dying, stalled, on_disk }, to }) {
+  const calls = of.parked - runs - reports - holding
+  const causes = of.causes - of.items.filter(p => p.report || p.hold || (p.methods ?? [p]).every(isWorkflow)).length
   const part = text => (to ? html`<a href=${to}>${text}</a>` : text)
   return html`
+    ${holding > 0 && html`${part(holding > 1 ? `${number(holding)} actors are held` : `${of.items[0].type}/${of.items[0].actor} is held`)}.${' '}`}
     ${of.faults && html`${part('The engine needs an operator')}.${' '}`}
     ${dying && html`${part('Processes keep dying')}.${' '}`}
     ${of.blocked && html`${part('Work is blocked')}.${' '}`}
@@ -135,12 +153,13 @@ export function Problems() {
     <em>${all.faults ? 'Act before you restart or deploy.' : parked || all.on_disk ? 'Parked work waits for your decision.' : all.dying ? `${many(all.deaths, 'death')} in the last 10 minutes.` : all.stalled ? 'Its code needs a fix.' : all.blocked ? 'It continues when you remove the cause.' : all.behind ? 'The queued requests still run in their order.' : 'They are tried again automatically.'}</em>`)
   return html`
     <${Screen} title="Problems" say=${say} error=${error}>
+      ${all?.items.filter(p => p.hold).map(p => html`<${Held} key=${p.cause} of=${p} />`)}
       ${all?.faults?.map(f => html`<${Fault} key=${f.cause + f.error} of=${f} />`)}
       ${all?.suspects?.map(p => html`<${Running} key=${p.cause} of=${p} why="A suspect: its process has died ${many(p.deaths, 'time')} while it ran." />`)}
       ${all?.blocked?.map(p => html`<${Blocked} key=${p.cause} of=${p} />`)}
       ${all?.behind?.map(p => html`<${Behind} key=${p.cause} of=${p} />`)}
       ${all?.stalls?.map(p => html`<${Running} key=${p.cause} of=${p} why="Stalled: ${p.error}." />`)}
-      ${bands(all?.failing)}${bands(all?.items.filter(p => !p.report))}
+      ${bands(all?.failing)}${bands(all?.items.filter(p => !p.report && !p.hold))}
       ${(all?.causes > 100 || all?.failing?.length === 100) && html`<p class="second">These are the 100 most frequent causes.</p>`}
       ${calm && html`<${Empty} title="Failing and parked calls appear here" command="pawl problems">
         Equal errors share one line. You can try them now, resume them, skip them, or set their result.<//>`}
