@@ -20,7 +20,7 @@ type Notice struct {
 	ID    string    `json:"id"`   // is the same if the notice is sent again
 	Text  string    `json:"text"` // one message for a chat
 	App   string    `json:"app"`
-	Event string    `json:"event"` // parked, report, failing, over, given_up, blocked, behind or fault
+	Event string    `json:"event"` // parked, held, report, failing, over, given_up, blocked, behind or fault
 	Cause string    `json:"cause"` // selects the invocations in a filter, except with the last three events
 	Count int       `json:"count"`
 	Held  int       `json:"held,omitempty"` // other requests that wait for these
@@ -48,6 +48,8 @@ func (a *announcer) noticeOf(id, name string, p *report.Problem) *Notice {
 	}
 	if p.Report != nil {
 		n.Event, of = "report", p.Report.Of
+	} else if p.Hold != nil {
+		n.Event = eventHeld
 	}
 	if n.Example = of.Type + "/" + of.Actor; of.Method == engine.WorkflowMethod {
 		n.Workflow = of.Type
@@ -82,6 +84,8 @@ func (n *Notice) fit(r room) {
 // sentence returns "shop: 12 runs of order are parked at ship, such as order/ann: the error", and the command that lists them.
 func (n *Notice) sentence(r room) string {
 	switch n.Event {
+	case eventHeld:
+		return n.heldSentence()
 	case eventFailing, eventOver, eventGivenUp:
 		return n.troubleSentence()
 	case eventBlocked:
@@ -108,6 +112,17 @@ func (n *Notice) sentence(r room) string {
 		subject, list = fmt.Sprintf("%d runs, undos or calls are parked with one error, such as %s", n.Count, example), "invocations"
 	}
 	return fmt.Sprintf("%s: %s: %s\npawl %s ls --cause %s --status parked", plain(n.App), subject, plain(n.Error), list, n.Cause)
+}
+
+// eventHeld is the event for methods that have stopped after an effect.
+const eventHeld = "held"
+
+func (n *Notice) heldSentence() string {
+	subject := fmt.Sprintf("%s is held by %s", plain(n.Example), plain(n.Method))
+	if n.Count > 1 {
+		subject = fmt.Sprintf("%d actors are held by %s, such as %s", n.Count, plain(n.Method), plain(n.Example))
+	}
+	return fmt.Sprintf("%s: %s, and %d request(s) wait: %s\npawl problems", plain(n.App), subject, n.Held, plain(n.Error))
 }
 
 // A redirect would turn the POST into a GET, whose success says nothing.

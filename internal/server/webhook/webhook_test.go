@@ -92,6 +92,7 @@ func openShop(t *testing.T, dir, url string) *shop {
 	must(t, err)
 	app := made.(*pawl.App)
 	pawl.RegisterWorkflow(app, order, failWith)
+	pawl.Register[Wallet](app)
 	must(t, app.Start(t.Context()))
 	cfg := webhook.Config{URL: url, App: "shop", Logger: quiet, Interval: 5 * time.Millisecond}
 	first, second := webhook.Start(eng, cfg), webhook.Start(eng, cfg)
