@@ -82,7 +82,7 @@ func repairOfProblem(p *report.Problem) string {
 	case isReportOf(p, engine.CodePartlyDone): // each report needs its own correction, so no command skips them all
 		_, details, _ := strings.Cut(p.Error, engine.DetailsOfPartlyDone)
 		return cli.Visible("the oldest is about the invocation "+details) + ".\n  pawl invocations ls " + filter + "\n  pawl invocations skip ID"
-	case isReport(p):
+	case isReport(p), isHeld(p):
 		return ""
 	case a == nil:
 		return "Remove the cause, and resume the parked work.\n  pawl invocations resume " + filter

@@ -161,6 +161,8 @@ func addInvocation(l *cli.List, in *v1.Invocation) {
 	why := in.Why
 	if why == "" {
 		why = cli.Brief(in.Value, 40)
+	} else if in.Hold != nil {
+		why = "(held) " + why
 	} else if in.Passed != "" {
 		why = "(" + strings.ReplaceAll(string(in.Passed), "_", " ") + ") " + why
 	}
@@ -178,7 +180,7 @@ func colourOf(in *v1.Invocation) cli.Colour {
 
 func statusColour(s engine.Status) cli.Colour {
 	switch s {
-	case engine.StatusParked, engine.StatusFailed:
+	case engine.StatusParked, engine.StatusFailed, "held":
 		return cli.Red
 	case engine.StatusDone:
 		return cli.Green
@@ -247,7 +249,9 @@ func (c *commands) describe(in *v1.Invocation) {
 	line("id", in.ID)
 	line("status", string(in.Status))
 	line("why", cli.Visible(in.Why))
-	if in.Passed != "" && in.Advice != nil {
+	if in.Hold != nil {
+		describeHold(line, in)
+	} else if in.Passed != "" && in.Advice != nil {
 		line("advice", in.Advice.Cause+" "+in.Advice.Text)
 	}
 	if wording.IsReserved(in.Method) {

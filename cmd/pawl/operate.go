@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -9,6 +10,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/report"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
@@ -22,7 +24,7 @@ type bulk struct {
 	ends        bool   // it ends the invocation, which running code may delay
 	do          func(cmd *cobra.Command, cl *client.Client, id string) (client.Act, error)
 	many        func() v1.Many // the body of a request for many invocations, without their ids
-	soft        *bool          // the method may catch the cancel
+	soft        *bool          // the method may catch the cancel; nil unless the act is a cancel
 }
 
 // later says that an act ends an invocation only when its running code has returned.
@@ -30,7 +32,16 @@ func (b bulk) later() string {
 	if b.soft != nil && *b.soft {
 		return " unless its method catches that"
 	}
-	return " when its code has returned (--force does not wait for it)"
+	if b.soft != nil {
+		return " when its code has returned, except that a method runs to its end after an effect (--force does not wait)"
+	}
+	return " when its code has returned"
+}
+
+// decidesOnBooks reports whether the act lets a held method end without its writes, or in another way than its code and its record say.
+func (b bulk) decidesOnBooks() bool {
+	in := b.many()
+	return b.verb == "skip" || b.verb == "answer" || in.Force || in.Accept != ""
 }
 
 func (c *commands) bulkCommand(b bulk) *cobra.Command {
@@ -54,7 +65,7 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 		}
 		f := c.narrowed(f)
 		return c.With(cmd, func(cl *client.Client) error {
-			if len(ids) == 1 && !dryRun {
+			if len(ids) == 1 && !dryRun && !(b.decidesOnBooks() && holdsActor(cmd.Context(), cl, ids[0])) {
 				return c.doOne(cmd, cl, b, ids[0])
 			}
 			l, chosen, err := c.selected(cmd, cl, f, ids, b)
@@ -64,13 +75,15 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 			if dryRun || len(l.Rows) == 0 {
 				return c.Show(l)
 			}
+			question := fmt.Sprintf("%s %d %s(s)?", b.verb, len(l.Rows), c.noun())
 			if len(ids) == 0 && !yes {
 				c.Table(l)
-				if err := c.Confirm(fmt.Sprintf("%s %d %s(s)?", b.verb, len(l.Rows), c.noun())); err != nil {
-					return err
-				}
-			} else if note := passedNote(chosen); b.verb == "resume" && note != "" {
-				fmt.Fprintln(c.Errs, note)
+				err = c.Confirm(question)
+			} else {
+				err = c.caution(b, chosen, question, yes)
+			}
+			if err != nil {
+				return err
 			}
 			if b.verb == "resume" && len(ids) == 0 {
 				slices.Reverse(chosen) // the oldest first, so that the requests of each actor keep their order
@@ -79,6 +92,27 @@ func (c *commands) bulkCommand(b bulk) *cobra.Command {
 		})
 	}
 	return cmd
+}
+
+// holdsActor reports whether an invocation is a held method. The act itself reports any error.
+func holdsActor(ctx context.Context, cl *client.Client, id string) bool {
+	in, err := cl.Invocation(ctx, id)
+	return err == nil && in.Hold != nil
+}
+
+// caution prints the risks of an act whose table is not shown. On a terminal it asks before it decides about the books of a held method.
+func (c *commands) caution(b bulk, chosen []v1.ActedOn, question string, yes bool) error {
+	if note := passedNote(chosen); b.verb == "resume" && note != "" {
+		fmt.Fprintln(c.Errs, note)
+	}
+	switch plans := heldNote(chosen); {
+	case plans == "" || !b.decidesOnBooks():
+	case yes:
+		fmt.Fprintln(c.Errs, plans)
+	default:
+		return c.Caution(plans+"\n", question)
+	}
+	return nil
 }
 
 // selected lists the invocations with the ids, none of which may be unknown, or those that
@@ -102,7 +136,7 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 		}
 	}
 	l.Note = strings.TrimSpace(reachNote(out.Reach) + undosNote(out.Undos))
-	if in.Accept != "" {
+	if in.Accept != "" && in.Accept != engine.AcceptWrites {
 		l.Note = acceptNote(in.Accept, out.Items)
 	}
 	if len(in.Keep)+len(in.Repeat) > 0 && len(out.Items) > 0 {
@@ -112,6 +146,9 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 	}
 	if note := passedNote(out.Items); b.verb == "resume" && note != "" {
 		l.Say("%s", note)
+	}
+	if plans := heldNote(out.Items); plans != "" {
+		l.Say("%s", plans)
 	}
 	return l, out.Items, err
 }
@@ -220,7 +257,7 @@ func (c *commands) acted(b bulk, id string, act *client.Act) error {
 		return c.JSON(act.Invocation, "")
 	case b.ends && act.Pending && act.Status.InFlow():
 		fmt.Fprintf(c.Out, "%s: will be %s%s\n", cli.Visible(id), b.done, b.later())
-	case b.soft != nil && *b.soft && !act.Dropped:
+	case b.soft != nil && !act.Dropped && (*b.soft || act.Status == engine.StatusDone || act.Status == engine.StatusParked):
 		fmt.Fprintf(c.Out, "%s %s\n", cli.Visible(id), act.Status)
 	default:
 		fmt.Fprintf(c.Out, "%s %s\n", cli.Visible(id), b.done)
@@ -239,7 +276,7 @@ func (c *commands) cancelCommand() *cobra.Command {
 		soft: &in.Soft,
 	})
 	cmd.Flags().StringVar(&in.Reason, "reason", "", "message for the callers")
-	cmd.Flags().BoolVar(&in.Force, "force", false, "do not wait for running code or its callees, and discard their writes; each actor stays locked until its code returns")
+	cmd.Flags().BoolVar(&in.Force, "force", false, "do not wait for running code or its callees, and discard their writes, even after an effect; each actor stays locked until its code returns")
 	cmd.Flags().BoolVar(&in.Soft, "soft", false, "cancel as the application does: a method may catch the error, and keep its writes and result")
 	return cmd
 }
@@ -253,15 +290,16 @@ func (c *commands) resumeCommand() *cobra.Command {
 		},
 		many: func() v1.Many { return v1.Many{Resume: in} },
 	})
-	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for a run parked by a nondeterministic replay: recorded (a step whose input changed gets "+
-		"its recorded result) or new (it runs as a new step, as does a step that replaces a recorded one); --dry-run shows the plan")
+	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for a run or a held method that differs from its record: recorded (a step whose input changed gets "+
+		"its recorded result) or new (it runs as a new step, as does a step that replaces a recorded one); "+
+		"for a held method also writes (its error ends it, and its writes are kept); --dry-run shows the plan")
 	cmd.Flags().StringArrayVar(&in.Keep, "keep", nil, "if the parked run needs your choice about a step or an old event: the step that keeps its result; "+
 		"may be repeated; --dry-run shows the plan")
 	cmd.Flags().StringArrayVar(&in.Repeat, "repeat", nil, "if the parked run needs your choice about a step or an old event: the step that runs again; may be repeated")
 	clearProgressFlag(cmd, &in.ClearProgress)
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if in.Accept.Check() != nil {
-			return cli.Usagef("--accept must be recorded or new: a step whose input changed then gets its recorded result, or runs again as a new step")
+			return cli.Usagef("--accept must be recorded, new or writes: a step whose input changed gets its recorded result, or runs again as a new step; or a held method ends with its error, and keeps its writes")
 		}
 		return nil
 	}

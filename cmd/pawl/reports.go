@@ -47,7 +47,7 @@ func showReportWith[T any](c *commands, cmd *cobra.Command, path string, p param
 }
 
 func (c *commands) problemsCommand() *cobra.Command {
-	cmd := &cobra.Command{Use: "problems", Short: "Show what is failing, parked or blocked, grouped by cause, and what to do", Args: cli.Args(0, 0)}
+	cmd := &cobra.Command{Use: "problems", Short: "Show what is held, failing, parked or blocked, grouped by cause, and what to do", Args: cli.Args(0, 0)}
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/problems", nil, func(l *cli.List, all *report.Problems) {
 			if c.Format == "id" { // scripts give these ids to --cause, which selects none of these
@@ -74,6 +74,11 @@ func listProblems(l *cli.List, all *report.Problems) {
 	if all.Dying || all.OnDisk+all.Overdue+all.HeldStarts > 0 {
 		l.Empty = ""
 	}
+	for _, p := range all.Items {
+		if isHeld(p) {
+			add(p, "held", "-", "-")
+		}
+	}
 	for _, f := range all.Faults {
 		l.Add(f, f.Cause, cli.Red, f.Cause, "engine", strconv.Itoa(max(f.Count, 1)), "-", cli.Ago(f.Since), "-", "-", f.Error)
 	}
@@ -99,7 +104,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 	for _, p := range all.Items {
 		if isReport(p) {
 			add(p, "report", "-", "-")
-		} else {
+		} else if !isHeld(p) {
 			add(p, engine.StatusParked, "-", "-")
 		}
 	}
@@ -108,6 +113,11 @@ func listProblems(l *cli.List, all *report.Problems) {
 
 // adviseOnProblems adds the notes below the table of the problems.
 func adviseOnProblems(l *cli.List, all *report.Problems) {
+	for _, p := range all.Items {
+		if isHeld(p) {
+			l.Say("%s: %s", p.Cause, describeHeld(p))
+		}
+	}
 	for _, f := range all.Faults {
 		l.Say("%s: %s", f.Cause, cli.Visible(f.Text()))
 	}
@@ -144,7 +154,7 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 			l.Say("%s: %s", p.Cause, text)
 		}
 	}
-	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return !isReport(p) && !hasOnlyRuns(p) }) {
+	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return !isReport(p) && !isHeld(p) && !hasOnlyRuns(p) }) {
 		l.Say("if the provider has forgotten the key of an action in doubt, or repeats an error for it: pawl invocations settle --cause CAUSE")
 	}
 	if slices.ContainsFunc(all.Items, func(p *report.Problem) bool { return isReport(p) && repairOfProblem(p) == "" }) {
