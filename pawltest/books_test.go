@@ -170,7 +170,7 @@ func TestResumeOfAFailedTell(t *testing.T) {
 	})
 }
 
-func TestUnreachedEffectIsReported(t *testing.T) {
+func TestUnreachedEffectIsUndoneOrReported(t *testing.T) {
 	for _, undo := range [][]pawl.ActOption{nil, {refund}} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			b, _ := newTill(w)
@@ -183,13 +183,11 @@ func TestUnreachedEffectIsReported(t *testing.T) {
 			}
 			_, _ = pawl.Call(w.Context(), payer("a"), (*Payer).Do, "buy")
 			w.Crash()
-			reports := w.Pending()
-			if b.standing(w) != "card" || len(reports) != 1 || !strings.Contains(reports[0].Why, `the action "card" took effect`) {
-				w.Fatalf("these stand: %q; reports: %+v", b.standing(w), reports)
-			}
-			err := w.Admin().Resume(w.Context(), reports[0].ID)
-			if got := b.standing(w); (err == nil) != (undo != nil) || (got == "") != (undo != nil) {
-				w.Errorf("the resume of the report gives %v, and these stand: %q", err, got)
+			got, reports := b.standing(w), w.Pending()
+			isUndone := got == "" && len(reports) == 0
+			isReported := got == "card" && len(reports) == 1 && strings.Contains(reports[0].Why, `the action "card" took effect`)
+			if isUndone != (undo != nil) || isReported != (undo == nil) {
+				w.Errorf("these stand: %q; reports: %+v", got, reports)
 			}
 		})
 	}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"strconv"
+	"testing/synctest"
+	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -192,13 +194,13 @@ func (c *Component) title() string {
 // Crash kills the process with the engine and all workers, and starts it again at once. Waiting calls of the scenario
 // get their results from the new process.
 func (w *World) Crash() {
-	w.ask(false, func() { w.crash(nil) })
+	w.ask(false, func() { w.crash(nil, 0) })
 	<-w.up
 }
 
 // crash kills and restarts the process, while nothing runs. at is the place of the
-// failure, nil for World.Crash.
-func (w *World) crash(at *place) {
+// failure, nil for World.Crash. The workers stay down for a time.
+func (w *World) crash(at *place, down time.Duration) {
 	w.mu.Lock()
 	var again []*Component
 	for _, c := range w.mu.workers {
@@ -221,7 +223,7 @@ func (w *World) crash(at *place) {
 		return
 	}
 	w.client.join()
-	w.restart(again...)
+	w.restart(down, again...)
 }
 
 // killWorker kills one worker alone, while nothing runs.
@@ -271,8 +273,14 @@ func without[E any](list []E, gone func(E) bool) []E {
 	return rest
 }
 
-// restart starts workers again, on a goroutine of its own.
-func (w *World) restart(cs ...*Component) {
+// restartTime is the virtual time for which a failure of a schedule keeps its workers down. Without it, a retry would see the clock of its first attempt.
+const restartTime = time.Second
+
+// restart starts workers again after a time, on a goroutine of its own. The scheduler makes no move during that time, so a scenario
+// that waits for its work does not take the outage for the end of that work.
+func (w *World) restart(down time.Duration, cs ...*Component) {
+	time.Sleep(down)
+	synctest.Wait()
 	up := make(chan struct{})
 	w.up = up
 	w.note(event{kind: started, text: "and starts again"})

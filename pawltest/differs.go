@@ -1,7 +1,10 @@
 package pawltest
 
 import (
+	"fmt"
+
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -32,5 +35,14 @@ func (w *World) failIfNotDeterministic(run *attempt, why *engine.Failure) {
 	if _, differs := why.DiffersAt(); differs && unchanged && w.cfg.explores {
 		w.giveUp("the workflow of %s is not deterministic: a replay of the same code did not match the run's recorded steps. "+
 			"Run go tool pawlvet ./... to find the usual causes, such as time.Now or a range over a map", run.Actor)
+	}
+}
+
+// failIfHeld fails an exploration if a method stops after an effect. In production its actor would wait for a fix or an operator.
+func (w *World) failIfHeld(run *attempt, why *engine.Failure) {
+	if why.Holds() && w.cfg.explores {
+		_, fixes := wording.Explain(engine.HintOn(why), why.Message)
+		w.said.keep(fmt.Sprintf("%s has stopped: %s\n%s", nameOf(run.Request), why.Text(), fixes), true) // Errorf would name a line of the dispatcher
+		w.client.cancel()
 	}
 }

@@ -35,8 +35,8 @@
 // same run. Goroutines that a method starts itself are not ordered.
 //
 // When the process dies, only its disk survives, and its goroutines never continue. The world then opens an engine on
-// that disk and starts the workers again. Your scenario is a client outside of the process, so it survives, and its
-// pending calls reconnect.
+// that disk and starts the workers again, in Explore one second later. Your scenario is a client outside of the process,
+// so it survives, and its pending calls reconnect.
 //
 // Go cannot stop an action that is blocked at the moment of the crash. Its context ends, and nothing runs after it
 // returns. A fake service that ignores the context thus simulates a request that lands after the crash.
@@ -47,6 +47,7 @@
 //     [KeepInstances] turns that off.
 //   - [Explore] also has runs that keep actors in memory, so it notices an ordinary field that keeps the change of a
 //     failed method.
+//   - [Explore] fails if a method stops after an effect, and holds its actor.
 //   - Changing the value of a durable field in place fails the test.
 //   - Every argument is encoded and decoded, even within a process.
 //   - Goroutines that are ready continue in an order that the seed selects.

@@ -1,12 +1,10 @@
 package pawltest
 
 import (
-	"errors"
 	"fmt"
 	"slices"
 	"time"
 
-	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
@@ -26,17 +24,8 @@ func unconfirmedActions(events []event) (hints []string) {
 	return hints
 }
 
-func isPartlyDone(inv *pawl.Invocation) bool {
-	report, ok := errors.AsType[*pawl.AppError](inv.Err)
-	return ok && report.Code == engine.CodePartlyDone && inv.Status == pawl.StatusParked
-}
-
-// noteReports keeps, as hints of a failed run, the reports of methods that are partly done, of effects that may stand, and of dropped starts.
-// Explore also shows the first kind for a run that has passed.
+// noteReports keeps, as hints of a failed run, the reports of effects that may stand, and of dropped starts.
 func (w *World) noteReports() {
-	if w.cfg.explores || w.Failed() {
-		w.noteReportsWith(engine.CodePartlyDone)
-	}
 	if !w.Failed() {
 		return
 	}

@@ -25,7 +25,7 @@ func ExampleExplore() {
 			w.Fatal(err)
 		}
 		move := Move{From: alice, To: bob, Amount: 30}
-		got, err := pawl.Call(w.Context(), pawl.Actor[*Transfer]("rent"), (*Transfer).Once, move)
+		got, err := pawl.Call(w.Context(), pawl.Actor[*Transfer]("rent"), (*Transfer).Nested, move)
 		if got != 30 || err != nil {
 			w.Errorf("the transfer gives %d, %v; want bob's 30", got, err)
 		}

@@ -49,6 +49,7 @@ func Run(t *testing.T, scenario func(w *World), opts ...Option) {
 // Explore tests that your code survives a crash at any step. It runs the scenario first without a failure, then with
 // one crash at each step that can fail, and then with two. With several workers, each also crashes alone. Your checks
 // must pass every time. Otherwise the test fails with a timeline, a hint, and the command that repeats that run.
+// Each restart takes one second of virtual time. The test also fails if a method stops after an effect, and holds its actor.
 //
 // Write the scenario as plain sequential code: start workers with [World.Host], make calls with [World.Context], and
 // check the results. The scenario is a client outside of the crashing process, so its calls still return, and a crash
@@ -94,7 +95,6 @@ type explorer struct {
 	reuses   bool   // an actor of the scenario gets several requests
 	kept     int    // number of the schedules run that keep instances
 	warning  string // about the first run whose handler a lost answer has skipped
-	report   string // a warning about the first run that has left a method partly done
 }
 
 func newExplorer(t *testing.T, cfg config, scenario func(*World)) *explorer {
@@ -198,9 +198,6 @@ func (e *explorer) try(s schedule) *World {
 	if e.tried[len(s.failures)]++; s.keeps {
 		e.kept++
 	}
-	if w.reports != nil && !w.Failed() && e.report == "" {
-		e.report = fmt.Sprintf("\nwarning: in the schedule '%v', %s", s, w.reports[0])
-	}
 	if text := w.skippedHandler.Load(); text != nil && e.warning == "" {
 		e.warning = fmt.Sprintf("\nwarning: in the schedule '%v', %s", s, *text)
 	}
@@ -261,7 +258,7 @@ func (e *explorer) tally() string {
 	if e.left > 0 {
 		text += fmt.Sprintf("; left %d (see Schedules and Within)", e.left)
 	}
-	return text + e.warning + e.report
+	return text + e.warning
 }
 
 // replay runs one schedule and shows its timeline, whether it fails or not.

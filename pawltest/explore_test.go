@@ -127,27 +127,16 @@ func TestMistakesAreFound(t *testing.T) {
 		scenario func(*pawltest.World)
 		says     []string
 	}{
-		"a counter with two nested calls": {counting(incrNested), []string{
-			"increment 1 gives 2",
-			"------ the process dies",
-			"Counter/c.IncrNested called Cell/c.Set twice, first with 1 and then with 2",
-			`pawl.Once("set")`,
-		}},
 		"a counter that reads and writes outside in one step": {counting(incrOutside), []string{
 			"increment 1 gives 2",
 			"the process dies, before the outcome of Counter/c.IncrOutside was recorded",
 			"begins again (attempt 2)",
 			"Counter/c.IncrOutside ran again from its beginning",
 		}},
-		"a transfer with two nested calls": {moving(moveNested), []string{
-			"alice has 40 and bob has 30, want 70 and 30",
-			"Transfer/rent.Nested called Account/alice.Add twice",
-			`pawl.Once("add")`,
-		}},
-		"a charge without a key": {paying(payNested), []string{
+		"a charge outside of an action": {paying(payNested), []string{
 			"40 was charged for an order of 20",
-			"Order/1.Pay called Card/of 1.Charge twice",
-			`pawl.Once("charge")`,
+			"------ the process dies",
+			"a retry called Card/of 1.Charge again, because Pawl saw no effect",
 		}},
 		"plain fields taken for state": {plainField, []string{
 			"the total is 5, <nil>; want 10",
@@ -179,7 +168,11 @@ func TestMistakesAreFound(t *testing.T) {
 // The correct versions pass.
 func TestCounterByTailCall(t *testing.T) { pawltest.Explore(t, counting(incrTail)) }
 
+func TestCounterByNestedCalls(t *testing.T) { pawltest.Explore(t, counting(incrNested)) }
+
 func TestCounterInSteps(t *testing.T) { pawltest.Explore(t, counting(incrSteps)) }
+
+func TestTransferByNestedCalls(t *testing.T) { pawltest.Explore(t, moving(moveNested)) }
 
 func TestTransferOnce(t *testing.T) { pawltest.Explore(t, moving(moveOnce)) }
 

@@ -102,7 +102,7 @@ func TestErrorsOfActions(t *testing.T) {
 
 func TestMistakesInFlows(t *testing.T) {
 	for want, run := range map[string]func(context.Context, *Script) (string, error){
-		`key_reused: pawltest/flow_test.go`: func(ctx context.Context, _ *Script) (string, error) {
+		`has the action "a" twice`: func(ctx context.Context, _ *Script) (string, error) {
 			_, _ = pawl.Act(ctx, "a", stepID)
 			return pawl.Act(ctx, "a", stepID)
 		},
@@ -113,7 +113,7 @@ func TestMistakesInFlows(t *testing.T) {
 			return pawl.Act(ctx, "a", func(ctx context.Context) (string, error) { return pawl.Call(ctx, script, (*Script).Note, "") })
 		},
 		`this call cannot have an Undo`: func(ctx context.Context, _ *Script) (string, error) {
-			return pawl.Call(ctx, script, (*Script).Note, "", undone)
+			return pawl.Call(pawl.Detach(ctx), script, (*Script).Note, "", undone)
 		},
 		`is sent only when the method ends`: func(ctx context.Context, _ *Script) (string, error) {
 			_ = pawl.Tell(ctx, script, (*Script).Note, "")
@@ -126,7 +126,7 @@ func TestMistakesInFlows(t *testing.T) {
 			return "", err
 		},
 		`send it inside Act`: func(ctx context.Context, _ *Script) (string, error) { return "", pawl.Answer(ctx, script, "q", "") },
-		`parked: bad_state`: func(ctx context.Context, _ *Script) (string, error) {
+		`its result cannot be recorded`: func(ctx context.Context, _ *Script) (string, error) {
 			if pawl.Attempt(ctx) == 1 {
 				_, _ = pawl.Act(ctx, "a", func(context.Context) (int, error) { return 1, nil })
 				return "", pawl.Retry(errNoFunds)

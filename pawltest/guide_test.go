@@ -124,18 +124,15 @@ func TestReminderAfterACrash(t *testing.T) {
 
 // The report of a failure has the failed check, the timeline and the schedule.
 func TestReportOfAFailure(t *testing.T) {
-	report, schedule, _ := pawltest.Find(t, increments)
+	report, schedule, _ := pawltest.Find(t, counting(incrOutside))
 	said := report + "\n" + schedule
 	for _, line := range []string{
 		"increment 1 gives 2, <nil>",
-		"Counter/c.IncrNested  calls Cell/c.Set(1)",
-		"------ the process dies, when Counter/c.IncrNested had just sent that",
+		"------ the process dies, before the outcome of Counter/c.IncrOutside was recorded",
+		"... 1s later",
 		"------ and starts again",
-		"Cell/c.Set            returns 1, and records value = 1",
-		"Counter/c.IncrNested  begins again (attempt 2)",
-		"Cell/c.Get            returns 1",
-		"Counter/c.IncrNested  calls Cell/c.Set(2)",
-		"1@sent:Counter/c.IncrNested/1.1#2",
+		"Counter/c.IncrOutside  begins again (attempt 2)",
+		"1@outcome:Counter/c.IncrOutside/1.1",
 	} {
 		if !strings.Contains(said, line) {
 			t.Errorf("the report lacks %q:\n%s", line, said)

@@ -100,24 +100,6 @@ func TestExploreFindsAFieldThatAFailedCallBackHasChanged(t *testing.T) {
 	}
 }
 
-func TestExploreAdvisesAReadOnlyCallBack(t *testing.T) {
-	report, _, _ := pawltest.Find(t, using((*Quota).Ask, 5, 16))
-	if !strings.Contains(report, "pawl.ReadOnly((*Quota).Used)") || strings.Contains(report, "pawl.Once") {
-		t.Errorf("the report:\n%s", report)
-	}
-	if report, _, _ := pawltest.Find(t, using((*Quota).Ask, 5, 16, pawl.ReadOnly((*Quota).Used))); report != "" {
-		t.Errorf("with the advice:\n%s", report)
-	}
-}
-
-func TestExploreWarnsOfAReportThatFailsNoCheck(t *testing.T) {
-	summary, failed := pawltest.Summary(t, func(w *pawltest.World) {
-		w.Host(func(app *pawl.App) {
-			pawl.Register[Quota](app)
-		})
-		_, _ = pawl.Call(w.Context(), quota, (*Quota).Ask, 5)
-	})
-	if failed || !strings.Contains(summary, "warning: in the schedule") || !strings.Contains(summary, "Pawl has left a report: a method's attempt did not succeed, but a call back to its actor had saved its writes") {
-		t.Error(summary)
-	}
+func TestACallBackThatReadsRecordsNoWrite(t *testing.T) {
+	pawltest.Explore(t, using((*Quota).Ask, 5, 16), pawltest.Failures(1))
 }

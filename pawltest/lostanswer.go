@@ -13,8 +13,8 @@ import (
 //
 // Each lost response is tested twice: the retry either runs normally, or fails with the declared error
 // "explore.refused" without running. So your checks must accept both a result and an error for which
-// pawl.OutcomeUnknown is true. The retries of undos and deferred methods never fail in this way, and an action with
-// pawl.AtMostOnce has no retry.
+// pawl.OutcomeUnknown is true. A method that returns that error is held, which fails the test, unless the action has an
+// undo. The retries of undos and deferred methods never fail in this way, and an action with pawl.AtMostOnce has no retry.
 func LostAnswers(n int) Option { return optionFunc(func(c *config) { c.lostAnswers = n }) }
 
 // beforeAnswer is the step at which an answer can be lost. Nothing else fails there, since BeforeResult follows.

@@ -30,7 +30,7 @@ func mailingOnce(workflow func(ctx context.Context, send func()) error) func(*pa
 func TestMessages(t *testing.T) {
 	golden := messages.Open(t, "pawltest")
 	for situation, scenario := range map[string]func(*pawltest.World){
-		"A method makes calls without Once":               moving(moveNested),
+		"A method fails after an effect":                  failingAfter(),
 		"A method writes to a store outside of an action": counting(incrOutside),
 		"An actor has its state in an ordinary field":     plainField,
 		"A method changes a durable slice in place":       sliceInPlace,

@@ -28,8 +28,7 @@ func cellOf(ctx context.Context, c *Counter) pawl.Ref[*Cell] {
 	return pawl.Actor[*Cell](pawl.Self(ctx, c).ID)
 }
 
-// IncrNested is wrong: a failure after Set has ended runs it again, and it reads
-// what Set wrote.
+// IncrNested is right: a retry gets the recorded results of both calls.
 func (c *Counter) IncrNested(ctx context.Context, _ pawl.None) (int, error) {
 	v, err := pawl.Call(ctx, cellOf(ctx, c), (*Cell).Get, pawl.None{})
 	if err != nil {
@@ -97,7 +96,7 @@ type Move struct {
 // Transfer moves money.
 type Transfer struct{}
 
-// Nested is wrong: a retry withdraws again.
+// Nested is right: a retry joins the calls of the attempt before.
 func (t *Transfer) Nested(ctx context.Context, m Move) (int, error) {
 	if _, err := pawl.Call(ctx, m.From, (*Account).Add, -m.Amount); err != nil {
 		return 0, err
@@ -105,7 +104,7 @@ func (t *Transfer) Nested(ctx context.Context, m Move) (int, error) {
 	return pawl.Call(ctx, m.To, (*Account).Add, m.Amount)
 }
 
-// Once is right: a retry joins the calls of the attempt before.
+// Once is Nested with names for its calls.
 func (t *Transfer) Once(ctx context.Context, m Move) (int, error) {
 	if _, err := pawl.Call(ctx, m.From, (*Account).Add, -m.Amount, pawl.Once("out")); err != nil {
 		return 0, err
@@ -144,7 +143,7 @@ func (c *Card) Charge(ctx context.Context, amount int) (string, error) {
 // Order is paid by card.
 type Order struct{ receipt pawl.Value[string] }
 
-// Pay is wrong: a retry makes another call, and that has another id.
+// Pay is wrong: Pawl sees no effect of a charge outside of an action, so a retry makes another call, which has another id.
 func (o *Order) Pay(ctx context.Context, amount int) (string, error) {
 	receipt, err := pawl.Call(ctx, cardOf(ctx, o), (*Card).Charge, amount)
 	if err != nil {

@@ -100,9 +100,10 @@ func (m *Mailer) Send(ctx context.Context, calls bool) (bool, error) {
 	}, pawl.Limit{Name: "mail", AtOnce: 4})
 }
 
-// A method that has made a call without Once continues for half of the drain's time.
+// A method rests for a drain, also if it has made a call.
 func TestDrainBeginsNoAction(t *testing.T) {
-	for calls, atDrain := range map[bool]int32{false: 4, true: 8} {
+	const atDrain = 4
+	for _, calls := range []bool{false, true} {
 		pawltest.Run(t, func(w *pawltest.World) {
 			var sent atomic.Int32
 			c := w.Host(func(app *pawl.App) { pawl.RegisterFunc(app, func(string) *Mailer { return &Mailer{&sent} }) })

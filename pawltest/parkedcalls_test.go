@@ -184,14 +184,14 @@ func TestParkedCallSucceedsOnce(t *testing.T) {
 	}
 }
 
-func TestResumedCallWithAnotherInputIsReported(t *testing.T) {
+func TestResumedCallWithAnotherInputStopsItsCaller(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		p := newParkedDeposit(w)
 		p.mustResume(p.pay)
 		p.input = "pay more"
 		p.mustResume(p.order)
 		pending := w.Pending()
-		if p.deposits != 1 || len(pending) != 1 || !strings.Contains(pending[0].Why, "a different input") {
+		if p.deposits != 1 || len(pending) != 1 || !strings.Contains(pending[0].Why, "now has another input") {
 			w.Fatalf("%d deposits; pending: %v", p.deposits, pending)
 		}
 		_ = w.Admin().Skip(w.Context(), pending[0].ID)

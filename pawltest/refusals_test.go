@@ -102,7 +102,7 @@ func (b *till) wantReportOfSecondCard(w *pawltest.World, ending string) {
 	w.Helper()
 	got := b.standing(w)
 	var reports []string
-	for in, err := range w.Admin().Invocations(w.Context(), pawl.Query{Status: pawl.StatusParked}) { // Pending omits partly_done
+	for in, err := range w.Admin().Invocations(w.Context(), pawl.Query{Status: pawl.StatusParked}) {
 		if err != nil {
 			w.Fatal(err)
 		}
@@ -129,32 +129,6 @@ func TestFailedRepetitionReportsAnUnusedEffect(t *testing.T) {
 				return "", pawl.Retry(err)
 			}
 			_, _ = pawl.Call(w.Context(), payer("a"), (*Payer).Do, "order")
-			b.wantReportOfSecondCard(w, ending)
-		})
-	}
-}
-
-// A method pays by the second card, and after a retry by the first. Then it ends without its code.
-func TestEveryEndingReportsAnUnusedEffect(t *testing.T) {
-	for _, ending := range []string{"a skip", "a cancel", "an operator's cancel"} {
-		pawltest.Run(t, func(w *pawltest.World) {
-			b, _ := newTill(w)
-			b.code["pay"] = func(ctx context.Context) (string, error) {
-				if b.changeCard(ctx); ending == "a skip" && pawl.Attempt(ctx) > 1 {
-					return "", errors.New("no mail")
-				}
-				return "", pawl.RetryAfter(errors.New("no mail"), time.Hour)
-			}
-			_ = pawl.Tell(w.Context(), payer("a"), (*Payer).Do, "pay")
-			w.Advance(90 * time.Minute)
-			switch id := w.Pending()[0].ID; ending {
-			case "a skip":
-				_ = w.Admin().Skip(w.Context(), id)
-			case "a cancel":
-				_ = pawl.Cancel(w.Context(), payer("a"), "stop")
-			default:
-				_ = w.Admin().Cancel(w.Context(), id, "stop")
-			}
 			b.wantReportOfSecondCard(w, ending)
 		})
 	}

@@ -263,9 +263,11 @@ func (w *World) goOn(r *ready) {
 		w.cancel(p)
 	case f.fault == deathAlone:
 		w.killWorker(r.on.c, p)
-		w.restart(r.on.c)
-	case fails:
-		w.crash(p)
+		w.restart(restartTime, r.on.c)
+	case f.at != "":
+		w.crash(p, restartTime)
+	case fails: // by FailNext
+		w.crash(p, 0)
 	default:
 		close(r.wake)
 	}

@@ -110,15 +110,6 @@ func onlyAnnounces(e *engine.Effects) bool {
 	return g != nil && len(e.Requests) == 0 && g.Ask == nil && g.Idle == 0 && g.Abandoned.IsZero() && (g.Undo == nil || g.Undo.Undo.When != engine.UndoDeferred)
 }
 
-// Begin implements engine.Session.
-func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (engine.Position, error) {
-	at, err := s.Session.Begin(by, under, writes)
-	if err == nil && len(writes) > 0 {
-		s.c.w.note(event{kind: sent, by: s.run(under), effects: engine.Effects{Writes: slices.Clone(writes)}, callBack: s.run(by)})
-	}
-	return at, err
-}
-
 // Finish implements engine.Session.
 func (s *session) Finish(by engine.Attempt, e *engine.Effects, o *engine.Outcome) (engine.Position, error) {
 	run := s.run(by)
@@ -142,6 +133,7 @@ func (s *session) Park(by engine.Attempt, f *engine.Failure) (engine.Position, e
 	if err == nil && run != nil {
 		s.c.w.note(event{kind: parked, by: run, text: f.Message})
 		s.c.w.failIfNotDeterministic(run, f)
+		s.c.w.failIfHeld(run, f)
 	}
 	return at, err
 }

@@ -31,7 +31,6 @@ type event struct {
 	when       time.Duration // virtual, since the run began
 	kind       kind
 	by         *attempt // nil: the client, or the world
-	callBack   *attempt // whose beginning has had the writes recorded
 	at         *place   // of a death, nil if the scenario asked for it
 	effects    engine.Effects
 	outcome    *engine.Outcome
@@ -302,7 +301,7 @@ func sends(r *engine.Request) string {
 	if r.Kind == engine.KindTell {
 		verb = "tells "
 	}
-	if r.Once {
+	if r.Once && !r.Unnamed {
 		return verb + "once " + call(r)
 	}
 	return verb + call(r)

@@ -260,7 +260,7 @@ func (w *World) Settle() {
 func (w *World) Admin() *pawl.Admin { return w.client.app.Admin() }
 
 // Pending lists the invocations that have not ended, newest first: parked and
-// delayed ones too. It leaves out the reports of methods that are partly done, which [World.Admin] lists.
+// delayed ones too.
 func (w *World) Pending() []pawl.Invocation {
 	w.Helper()
 	var list []pawl.Invocation
@@ -268,7 +268,7 @@ func (w *World) Pending() []pawl.Invocation {
 		if err != nil {
 			w.Fatalf("Pending: %v", err)
 		}
-		if !inv.Status.Over() && !isPartlyDone(&inv) {
+		if !inv.Status.Over() {
 			list = append(list, inv)
 		}
 	}

@@ -135,8 +135,8 @@ func TestFailNext(t *testing.T) {
 		if _, err := pawl.Call(w.Context(), pawl.Actor[*Transfer]("t"), (*Transfer).Nested, m); err != nil {
 			w.Error(err)
 		}
-		if b, err := pawl.Call(w.Context(), alice, (*Account).Balance, pawl.None{}); b != 40 || err != nil {
-			w.Errorf("alice has %d, %v: the failure was not where it was to be", b, err)
+		if b, err := pawl.Call(w.Context(), alice, (*Account).Balance, pawl.None{}); b != 70 || err != nil {
+			w.Errorf("alice has %d, %v", b, err)
 		}
 		if got := w.Timeline(); !strings.Contains(got, "the process dies, when Transfer/t.Nested had just sent that") {
 			w.Errorf("timeline:\n%s", got)

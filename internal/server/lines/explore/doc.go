@@ -7,8 +7,8 @@
 // rest, so a schedule is the same run each time. The engine runs in a bubble of
 // testing/synctest: its time passes only while all code of the application waits for it.
 //
-// At a death the engine is opened again from its disk, and the application abandons its
-// methods and forgets its objects. The scenario survives, and repeats its unanswered requests.
+// One second after a death the engine is opened again from its disk, and the application abandons
+// its methods and forgets its objects. The scenario survives, and repeats its unanswered requests.
 //
 // Package synctest works only in tests, so pawl embed --explore calls testing.Main. The command therefore links package testing, and
 // in return the engine needs no second clock.

@@ -34,23 +34,11 @@ func (l *life) doubts() (hints []string) {
 		case err != nil:
 			return hints // the run has its own failure
 		case in.Outcome == nil || in.Outcome.Failure == nil:
-		case in.Request.IsReport() && (in.Outcome.Failure.InDoubt() || in.Outcome.Failure.Code == engine.CodePartlyDone):
-			hints = append(hints, leftAReport+in.Outcome.Failure.Message)
+		case in.Request.IsReport() && in.Outcome.Failure.InDoubt():
+			hints = append(hints, "Pawl has left a report: "+in.Outcome.Failure.Message)
 		case engine.FlagUnconfirmed.IsOn(in.Outcome.Failure):
 			hints = append(hints, fmt.Sprintf("%v is parked: %s", in.Request.Actor, in.Why))
 		}
 	}
 	return hints
-}
-
-const leftAReport = "Pawl has left a report: "
-
-// partlyDone describes the first report of a method that is partly done, or returns "".
-func (l *life) partlyDone() string {
-	for in, err := range l.client.Session().Operator().Invocations(l.ctx, engine.Query{Status: engine.StatusParked}) {
-		if err == nil && in.Request.IsReport() && in.Outcome.Failure.Code == engine.CodePartlyDone {
-			return leftAReport + in.Outcome.Failure.Message
-		}
-	}
-	return ""
 }

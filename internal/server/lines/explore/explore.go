@@ -43,7 +43,7 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 	outbox := newOutbox(o.Outbox)
 	start := time.Now().UTC().Truncate(time.Second).Add(time.Millisecond) // never a time of a cron expression
 	report := &lines.Message{Op: "report"}
-	var warning, reportWarning sync.Once
+	var warning sync.Once
 	runs, todo := 0, []schedule{o.Schedule}
 	for ; len(todo) > 0 && runs < o.Runs && report.Error == nil; runs, todo = runs+1, todo[1:] {
 		w := &world{app: app, schedule: todo[0], start: start, rests: o.Rests, outbox: outbox, keyPrefix: dispatch.NewKeyPrefix()}
@@ -53,11 +53,6 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 			report.Error = &lines.Problem{Message: w.explain(err, runs+1)}
 		} else if text := w.mistakes.skipped.Load(); text != nil {
 			warning.Do(func() { fmt.Fprintf(os.Stderr, "pawl: warning: in the schedule %s, %s\n", w.scheduleText(), *text) })
-		}
-		if err == nil && w.partlyDone != "" {
-			reportWarning.Do(func() {
-				fmt.Fprintf(os.Stderr, "pawl: warning: in the schedule %s, %s\n", w.scheduleText(), w.partlyDone)
-			})
 		}
 		if errors.Is(err, errBlocked) { // it may never read the report
 			fmt.Fprintln(os.Stderr, report.Error.Message)

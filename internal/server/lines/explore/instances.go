@@ -19,16 +19,7 @@ type instances struct {
 	failed  map[int64]string  // the last method of each object that has failed
 	reused  bool              // an object has had several runs
 	dropped bool              // an object was dropped by the schedule
-
-	early map[int64]*lines.Message // by object: the run whose writes a call back, which has yet to begin, has had recorded
-	hints []string
-	// calledBack has the runs with such writes that have not succeeded.
-	calledBack []callBack
-}
-
-type callBack struct {
-	waiting *lines.Message
-	method  string
+	hints   []string
 }
 
 func newInstances() instances {
@@ -39,7 +30,7 @@ func newInstances() instances {
 
 // forget is called at a death, after which the numbers of the objects begin anew.
 func (in *instances) forget() {
-	in.open, in.used, in.failed, in.early = map[int64][]int64{}, map[int64]bool{}, map[int64]string{}, map[int64]*lines.Message{}
+	in.open, in.used, in.failed = map[int64][]int64{}, map[int64]bool{}, map[int64]string{}
 }
 
 const undoesOnlyState = " Pawl undoes only the changes of state: check first, and change private fields afterwards."
@@ -48,10 +39,6 @@ const undoesOnlyState = " Pawl undoes only the changes of state: check first, an
 func (in *instances) begin(m *lines.Message) {
 	if m.Obj == 0 || strings.HasPrefix(m.Method, "@") { // a workflow or an undo function has no fields
 		return
-	}
-	if waiting := in.early[m.Obj]; waiting != nil {
-		in.calledBack = append(in.calledBack, callBack{waiting, name(&m.Target)})
-		delete(in.early, m.Obj)
 	}
 	if method := in.failed[m.Obj]; method != "" {
 		in.hint(method + " failed without a write, so its actor stays in memory, with any change of a private field." + undoesOnlyState)
@@ -62,23 +49,17 @@ func (in *instances) begin(m *lines.Message) {
 
 // sent notes a message of the application about a run, which may be nil.
 func (in *instances) sent(m, run *lines.Message) {
-	if run == nil || !slices.Contains(in.open[run.Obj], m.Run) {
+	if m.Op != "end" || run == nil || !slices.Contains(in.open[run.Obj], m.Run) {
 		return
 	}
 	switch {
-	case m.Op == "changes" && len(m.Set)+len(m.Unset) > 0:
-		in.early[run.Obj] = run
-	case m.Op != "end":
 	case m.Error == nil:
-		in.calledBack = slices.DeleteFunc(in.calledBack, func(c callBack) bool { return c.waiting == run })
 	case len(in.open[run.Obj]) > 1:
 		in.hint(fmt.Sprintf("the callback %s failed, and the waiting method continues with any change of a private field.%s", name(&run.Target), undoesOnlyState))
 	default:
 		in.failed[run.Obj] = name(&run.Target)
 	}
-	if m.Op == "end" {
-		in.open[run.Obj] = slices.DeleteFunc(in.open[run.Obj], func(n int64) bool { return n == m.Run })
-	}
+	in.open[run.Obj] = slices.DeleteFunc(in.open[run.Obj], func(n int64) bool { return n == m.Run })
 }
 
 func (in *instances) hint(text string) {
@@ -89,11 +70,7 @@ func (in *instances) hint(text string) {
 
 // allHints returns the hints for a run that has failed.
 func (in *instances) allHints() (hints []string) {
-	for _, c := range in.calledBack {
-		hints = append(hints, fmt.Sprintf("%s was called back while %s waited, so Pawl recorded the changes of that method so far. They stay if the method fails, "+
-			"and count twice if it runs again. If the call back only reads, declare it as read-only; otherwise change the fields after the call.", c.method, name(&c.waiting.Target)))
-	}
-	if hints = append(slices.Compact(hints), in.hints...); in.dropped {
+	if hints = slices.Clone(in.hints); in.dropped {
 		hints = append(hints, "in this run each actor leaves memory after each method, as an idle actor does in production. Its private fields are then lost: put state into public ones.")
 	}
 	return hints

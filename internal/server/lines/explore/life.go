@@ -127,17 +127,31 @@ func rank(m *lines.Message) int64 {
 // parked returns an error if an invocation needs an operator. After a lost answer, that is the right
 // end of a tell whose outcome is unknown. An event that comes too late for its run is no fault of the code, and neither is
 // an action that a cancel or a death has left in doubt at the end of its run, or a failed run that the next run replaces.
-// An unconfirmed action is meant to wait for its settlement. A method that is partly done gives a warning, since the checks of the scenario have passed.
+// An unconfirmed action is meant to wait for its settlement.
 func (l *life) parked(answerLost bool) error {
 	for in, err := range l.client.Session().Operator().Invocations(l.ctx, engine.Query{Status: engine.StatusParked}) {
 		if err != nil {
 			return err
 		}
 		if o := in.Outcome; o != nil && o.Failure != nil && ((answerLost || in.Request.IsReport()) && o.Failure.InDoubt() ||
-			o.Failure.Code == engine.CodeUnusedEvent || o.Failure.Code == engine.CodeReplacedRun || o.Failure.Code == engine.CodePartlyDone || engine.FlagUnconfirmed.IsOn(o.Failure)) {
+			o.Failure.Code == engine.CodeUnusedEvent || o.Failure.Code == engine.CodeReplacedRun || engine.FlagUnconfirmed.IsOn(o.Failure)) {
 			continue
 		}
 		return needsOperator(&in)
+	}
+	return nil
+}
+
+// held returns an error if a method has stopped after an effect. In production its actor would wait for a fix or an operator.
+func (l *life) held() error {
+	for in, err := range l.client.Session().Operator().Invocations(l.ctx, engine.Query{Status: engine.StatusParked}) {
+		if err != nil {
+			return err
+		}
+		if r, f := in.Request, in.LastError; f.Holds() {
+			_, fixes := wording.Explain(engine.HintOn(f), f.Message)
+			return fmt.Errorf("%s has stopped: %s\n%s", wording.Call(r.Actor.Type, r.Actor.ID, r.Method), in.Why, fixes)
+		}
 	}
 	return nil
 }

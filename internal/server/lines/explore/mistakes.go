@@ -13,6 +13,7 @@ import (
 type mistakes struct {
 	first   atomic.Pointer[string]
 	skipped atomic.Pointer[string] // the first entry of dispatch.LogSkippedHandler, which may be meant
+	parks   atomic.Bool            // there is a new entry with the level of an error, which each parked invocation has
 }
 
 // Enabled implements slog.Handler.
@@ -20,6 +21,9 @@ func (*mistakes) Enabled(_ context.Context, level slog.Level) bool { return leve
 
 // Handle implements slog.Handler.
 func (m *mistakes) Handle(_ context.Context, r slog.Record) error {
+	if r.Level >= slog.LevelError {
+		m.parks.Store(true)
+	}
 	for a := range r.Attrs {
 		if a.Key == dispatch.LogMistake || a.Key == dispatch.LogParkingError {
 			m.first.CompareAndSwap(nil, new(r.Message+": "+a.Value.String()))

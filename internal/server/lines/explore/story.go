@@ -116,9 +116,6 @@ func (s *story) sent(m *lines.Message) (repeated bool) {
 	}
 	switch {
 	case isWorkflow(&m.Target): // a second start finds the run
-	case m.Op == "call" && len(s.instances.calledBack) > 0: // once would not keep the changes from counting twice
-	case m.Op == "call" && m.Name == "":
-		s.twice(m, "calls "+name(&m.Target), "", "If that call changes something, make it with once, or end the method with it: tail.")
 	case m.Op == "start" && m.Key == "":
 		s.twice(m, "starts "+name(&m.Target), "", "Give it a key, or use tell.")
 	case m.Op == "acted":
@@ -304,7 +301,7 @@ func (s *story) write(w io.Writer, failure error) {
 		fmt.Fprintf(w, "\nhint: %s\n", hint)
 	}
 	switch {
-	case len(s.hints) > 0, len(s.doubts) > 0, len(s.instances.calledBack) > 0:
+	case len(s.hints) > 0, len(s.doubts) > 0:
 	case len(s.again) > 0 && isWorkflow(s.again[0]):
 		fmt.Fprintf(w, "\nhint: %s ran again from its top. Use the network, the clock and random numbers only in act, and keep its state in local variables.\n", name(s.again[0]))
 	case len(s.again) > 0:

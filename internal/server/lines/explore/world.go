@@ -16,6 +16,8 @@ import (
 const (
 	maxSteps = 200_000                   // of one run
 	horizon  = 10 * 365 * 24 * time.Hour // of virtual time in one run
+	// restartTime passes at each death. Without it, a retry would see the clock of its first attempt.
+	restartTime = time.Second
 )
 
 // world is one run of the scenario.
@@ -42,7 +44,6 @@ type world struct {
 	alarms         map[int64]time.Time // the ends of requests to advance
 	delays         map[int64]int64     // the runs of those requests that actions have sent
 	mayHaveRows    bool                // code of the application has run since the last look at the outbox
-	partlyDone     string              // describes the first such report of a run that has passed
 	passed         bool                // the scenario has ended without an error
 }
 
@@ -69,6 +70,8 @@ func (w *world) run() error {
 		switch {
 		case w.mistakes.first.Load() != nil:
 			return errors.New(*w.mistakes.first.Load())
+		case w.mistakes.parks.Swap(false):
+			err = w.life.held()
 		case steps == maxSteps && !w.app.unbounded || time.Since(w.start) >= horizon:
 			w.story.waiting(w.parties)
 			w.story.doubts = w.life.doubts()
@@ -86,7 +89,6 @@ func (w *world) run() error {
 			err = w.relay()
 		case w.passed:
 			losses, _ := w.schedule.tally(loss, refusal)
-			w.partlyDone = w.life.partlyDone()
 			return w.parkedAtEnd(losses > 0)
 		default:
 			w.sleep()
@@ -217,6 +219,7 @@ func (w *world) die(when string) error {
 	}
 	w.disk = w.disk.Kill()
 	w.life.close()
+	time.Sleep(restartTime)
 	return w.boot("died")
 }
 
