@@ -28,6 +28,7 @@ func (attempt *Attempt) startClock() {
 		attempt.recall.clock = time.Now()
 		attempt.noteRead(clockRead, &engine.Outcome{}, attempt.recall.clock)
 	}
+	attempt.recall.start = attempt.recall.clock
 	if r := attempt.recall.reads; r != nil { // no retry forgets it
 		r.course = nil
 	}
@@ -66,6 +67,9 @@ func (attempt *Attempt) Seed() string {
 
 // Draw is Run.Draw for a method.
 func (attempt *Attempt) Draw(name string) [sha256.Size]byte {
+	if attempt.inActivate { // only some attempts run the hook, whose draws must not shift those of the method
+		name = "activate\n" + name
+	}
 	attempt.c.mu.Lock()
 	if attempt.recall.draws == nil {
 		attempt.recall.draws = map[string]int{}

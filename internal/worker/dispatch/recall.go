@@ -25,6 +25,7 @@ type recall struct {
 	trial  *trial                   // nil unless the attempt is one
 	rivals map[calledMethod][]*made // see trial.go
 	clock  time.Time
+	start  time.Time // of clock, to which it returns after Activate
 	draws  map[string]int
 
 	takesBack   *made // see takeback.go

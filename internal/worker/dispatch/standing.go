@@ -156,7 +156,11 @@ func (attempt *Attempt) unrecordedWith(writes []engine.Write) unrecorded {
 }
 
 // Activated says that the hook Activate has ended, with the instance's writes so far. Its changes are no effect of the request that has caused it.
+// Nor do its steps advance the method's clock, since only some attempts run the hook.
 func (attempt *Attempt) Activated(writes []engine.Write) {
+	attempt.c.mu.Lock()
+	attempt.recall.clock = attempt.recall.start
+	attempt.c.mu.Unlock()
 	if u := attempt.unrecordedWith(writes); len(u.writes)+u.tells+u.reminders+u.offers+u.cancels > 0 {
 		attempt.activation.Store(&u)
 	}

@@ -35,6 +35,16 @@ const (
 	takenAsSame                 // the code does not, and an operator has accepted its result for the call in its place
 )
 
+// IsTrial reports whether the attempt is a trial, in which an empty result may stand for one of any type.
+func (attempt *Attempt) IsTrial() bool {
+	if attempt.n == 1 {
+		return false
+	}
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	return attempt.recall.trial != nil
+}
+
 // meetRivals returns the record whose result a new call gets, or nil. It begins a trial if the call has rivals. Worker.mu is held, as for
 // the two functions that follow.
 func (attempt *Attempt) meetRivals(p *Wait) *made {
