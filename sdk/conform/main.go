@@ -160,6 +160,9 @@ func (p *player) expect(pattern string) error {
 	if m := parse(got); err == nil && m["op"] == "waive" { // an SDK may record facts of its own with a run
 		return p.expect(pattern)
 	}
+	if m := parse(got); err == nil && m["op"] == "activated" && m["set"] == nil && !strings.Contains(pattern, `"activated"`) { // it would begin most cases
+		return p.expect(pattern)
+	}
 	if m := parse(got); err == nil && m["op"] == "note" { // an SDK may record a value as its validator has parsed it
 		if _, err := fmt.Fprintf(p.conn, `{"op":"done","n":%v,"error":{"code":"not_found","message":"no note","pawl":true}}`+"\n", m["n"]); err != nil {
 			return err

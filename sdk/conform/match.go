@@ -36,6 +36,8 @@ func (vs variables) fill(line string) []byte {
 		m = parse(`{"obj":1,"to":["Suite","a"],"inv":"1-1","step":1,"try":1}`)
 		if given["method"] == "@workflow" {
 			maps.Copy(m, parse(`{"seed":"S","now":4000000000000,"unique_id":"a"}`))
+		} else if given["read"] == nil {
+			maps.Copy(m, parse(`{"method_seed":"S","now":4000000000000}`))
 		}
 		maps.Copy(m, given)
 		if m["obj"] == nil {

@@ -83,14 +83,23 @@ module Pawl
       now = fields
       return if now == @before
 
-      set = now.slice(*changed(now), *(now.keys - @recorded.keys))
+      set = changes(now)
       @before = now
       @recorded = @recorded.merge(set)
       set
     end
 
+    # Returns the members of a failed "end" that have the changes which are about to be undone.
+    def undone
+      now = fields
+      now == @before ? {} : { set: changes(now) }
+    rescue StandardError, SystemStackError
+      { discarded: true }
+    end
+
     private
 
+    def changes(now) = now.slice(*changed(now), *(now.keys - @recorded.keys))
     def firsts = actor.class.firsts
     def path(name) = "#{actor.class.name}.#{name}"
     def fields = firsts.keys.to_h { [_1, Values.encode(actor.instance_variable_get("@#{_1}"), path(_1))] }

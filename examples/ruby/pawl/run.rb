@@ -55,11 +55,12 @@ module Pawl
       begin
         outcome(invoke)
       rescue StandardError, ScriptError, SystemStackError
+        undone = instance.undone
         instance.load # a caller on the same object may go on
         raise
       end
     rescue StandardError, ScriptError, SystemStackError => e
-      Failure.encode(canceled ? Retry.new : e)
+      { **Failure.encode(canceled ? Retry.new : e), **undone.to_h }
     end
 
     private

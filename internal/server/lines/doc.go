@@ -22,6 +22,7 @@
 //   - An actor in the application's memory, and its unrecorded writes: instance.go, maps.go, numbers.go, logs.go.
 //   - One attempt, the effects that are recorded with its outcome, and the bound on concurrent attempts: run.go, effects.go, slots.go.
 //   - Nested calls, and calls back to the same actor: turn.go.
+//   - The clock and the random values of a method: clock.go.
 //   - Searches by index, and live readers: search.go, readers.go.
 //
 // Actions and workflows:

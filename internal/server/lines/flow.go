@@ -194,6 +194,9 @@ func (r *run) keepValue(m *Message) error {
 		return notRunning(m.Name)
 	}
 	defer a.Close()
+	if m.Now != 0 {
+		a.Ended = time.UnixMilli(m.Now)
+	}
 	err := a.End(&engine.Outcome{Value: m.Value})
 	if a.Handover != nil {
 		a.Handover.Taken(time.UnixMilli(cmp.Or(m.Now, time.Now().UnixMilli())))

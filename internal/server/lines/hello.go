@@ -19,7 +19,7 @@ import (
 type Type struct {
 	Methods  []string           `json:"methods"`
 	ReadOnly []string           `json:"readonly,omitempty"` // some of Methods
-	Fields   []string           `json:"fields,omitempty"`   // maps included
+	Fields   []string           `json:"fields,omitzero"`    // maps included; nil if the SDK cannot know that there are none
 	Logs     []string           `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
 	Indexes  []string           `json:"indexes,omitempty"`  // some of Fields
 	Limits   map[string]Limit   `json:"limits,omitempty"`   // by method
@@ -50,6 +50,12 @@ type Type struct {
 // Field returns the name under which a field is recorded. A renamed field keeps its durable field, so
 // that two versions of an application can run side by side.
 func (t *Type) Field(field string) string { return cmp.Or(t.Was[field], field) }
+
+// mayHaveFields reports whether the type has durable fields, or its objects may create some.
+func (t *Type) mayHaveFields() bool {
+	isFunction := slices.Contains(t.Methods, engine.WorkflowMethod) || slices.Contains(t.Methods, engine.UndoMethod)
+	return len(t.Fields) > 0 || t.Fields == nil && !isFunction
+}
 
 // field is the reverse of Field. It returns false for a durable field that a renamed field hides.
 func (t *Type) field(field string) (string, bool) {
@@ -162,7 +168,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	}
 	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
-	t.HasFields = len(d.Fields) > 0
+	t.HasFields = d.mayHaveFields()
 	t.Linger = d.SuspendAfter.deadline()
 	t.FormerSteps, t.Language = d.FormerSteps, l.language
 	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {

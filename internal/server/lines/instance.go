@@ -25,7 +25,7 @@ type instance struct {
 
 	// The turn of the actor guards these.
 	state map[string]json.RawMessage // not sent yet
-	ahead bool                       // the object has changes that were refused
+	stale bool                       // the fields of the object differ from the recorded ones
 
 	mu struct {
 		sync.Mutex
@@ -35,8 +35,9 @@ type instance struct {
 		logs   map[string]*logHead // by durable field
 		// Adopted has the fields that were found under their present name, and not in their durable field.
 		adopted []string
-		// rolledBack is true if the application has undone changes of its fields since the last Discard.
-		rolledBack bool
+		// undone has the changes of a method that has failed, which the object no longer has. It is partial if the application could not send them all.
+		undone          []engine.Write
+		undoneIsPartial bool
 		// Writes has returned so many of fields. Entries has the writes of entries since then.
 		taken   int
 		entries []engine.Write
@@ -84,7 +85,7 @@ func (i *instance) adopt(late map[string]json.RawMessage) {
 
 // fresh returns the recorded state if the object does not have it, and otherwise nil.
 func (i *instance) fresh(attempt *dispatch.Attempt) (map[string]json.RawMessage, error) {
-	if i.ahead {
+	if i.stale {
 		fields, err := attempt.Load(attempt)
 		if err == nil {
 			err = i.Load(fields)
@@ -94,7 +95,7 @@ func (i *instance) fresh(attempt *dispatch.Attempt) (map[string]json.RawMessage,
 		}
 	}
 	state := i.state
-	i.state, i.ahead = nil, false
+	i.state, i.stale = nil, false
 	return state, nil
 }
 
@@ -102,19 +103,37 @@ func (i *instance) fresh(attempt *dispatch.Attempt) (map[string]json.RawMessage,
 func (i *instance) change(m *Message) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.mu.rolledBack = i.mu.rolledBack || m.Discarded
+	if m.Op == "end" && m.Error != nil {
+		i.mu.undone, i.mu.undoneIsPartial = i.fieldWrites(nil, m), m.Discarded
+	} else {
+		i.mu.fields = i.fieldWrites(i.mu.fields, m)
+	}
+}
+
+// fieldWrites appends the changed fields of a message. mu is held.
+func (i *instance) fieldWrites(dst []engine.Write, m *Message) []engine.Write {
 	for name, value := range m.Set {
-		i.mu.fields = append(i.mu.fields, engine.Write{Key: engine.Key{Field: i.typ.Field(name)}, Value: value})
+		dst = append(dst, engine.Write{Key: engine.Key{Field: i.typ.Field(name)}, Value: value})
 	}
 	for _, name := range m.Unset {
-		i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Field: i.typ.Field(name)}})
+		dst = append(dst, engine.Write{Op: engine.Delete, Key: engine.Key{Field: i.typ.Field(name)}})
 	}
 	for _, name := range i.mu.adopted {
 		if _, set := m.Set[name]; set || slices.Contains(m.Unset, name) {
-			i.mu.fields = append(i.mu.fields, engine.Write{Op: engine.Delete, Key: engine.Key{Field: name}})
+			dst = append(dst, engine.Write{Op: engine.Delete, Key: engine.Key{Field: name}})
 		}
 	}
+	return dst
 }
+
+// peek returns the writes so far, with the changed fields of a message. It takes nothing, since the application sends those changes again.
+func (i *instance) peek(m *Message) []engine.Write {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	return i.entryWrites(i.logWrites(i.fieldWrites(slices.Clone(i.mu.fields), m)))
+}
+
+var errUnsentChanges = errorf(engine.ErrBadPayload, "the method has failed with a change of a field that the application cannot send")
 
 // Writes implements dispatch.Instance. Before a call comes back to the actor, it asks the
 // application for the changes of the method that waits.
@@ -126,14 +145,25 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	}
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	dst = i.logWrites(append(dst, i.mu.fields...))
-	i.mu.taken, i.mu.entries = len(i.mu.fields), nil
-	if len(i.mu.maps) > 0 {
-		for _, name := range slices.Sorted(maps.Keys(i.mu.maps)) {
-			dst = i.mu.maps[name].AppendWrites(dst, engine.Key{Field: name, InMap: true})
-		}
+	if i.mu.undoneIsPartial {
+		return nil, errUnsentChanges
 	}
-	return dst, nil
+	i.mu.taken, i.mu.entries = len(i.mu.fields), nil
+	for _, h := range i.mu.logs {
+		h.taken = h.present
+	}
+	return i.entryWrites(i.logWrites(append(append(dst, i.mu.fields...), i.mu.undone...))), nil
+}
+
+// entryWrites appends the writes of the entries of maps and logs. mu is held.
+func (i *instance) entryWrites(dst []engine.Write) []engine.Write {
+	if len(i.mu.maps) == 0 {
+		return dst
+	}
+	for _, name := range slices.Sorted(maps.Keys(i.mu.maps)) {
+		dst = i.mu.maps[name].AppendWrites(dst, engine.Key{Field: name, InMap: true})
+	}
+	return dst
 }
 
 // HasWrites implements dispatch.WriteTracker.
@@ -145,7 +175,7 @@ func (i *instance) HasWrites() bool {
 			return true
 		}
 	}
-	return i.mu.rolledBack || len(i.mu.fields)+len(i.mu.maps) > 0
+	return i.mu.undoneIsPartial || len(i.mu.fields)+len(i.mu.undone)+len(i.mu.maps) > 0
 }
 
 // Recorded implements dispatch.Instance. A method that waits for a call may have written
@@ -154,7 +184,8 @@ func (i *instance) Recorded() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	i.mu.fields = slices.Delete(i.mu.fields, 0, i.mu.taken)
-	i.mu.taken, i.mu.maps = 0, nil
+	i.stale = i.stale || len(i.mu.undone) > 0 // an operator has kept them
+	i.mu.taken, i.mu.maps, i.mu.undone = 0, nil, nil
 	for _, h := range i.mu.logs {
 		h.recorded = h.taken
 	}
@@ -163,13 +194,13 @@ func (i *instance) Recorded() {
 	}
 }
 
-// Discard implements dispatch.Instance. The application undoes the changes of a method that
-// fails, so changes are here only if its outcome was refused.
+// Discard implements dispatch.Instance. The application undoes only the changes that a failed method has made since its last flush.
 func (i *instance) Discard() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
-	i.ahead = i.ahead || len(i.mu.fields) > 0
-	i.mu.fields, i.mu.taken, i.mu.maps, i.mu.entries, i.mu.rolledBack = nil, 0, nil, nil, false
+	i.stale = i.stale || len(i.mu.fields) > 0
+	i.mu.fields, i.mu.taken, i.mu.maps, i.mu.entries = nil, 0, nil, nil
+	i.mu.undone, i.mu.undoneIsPartial = nil, false
 	for _, h := range i.mu.logs {
 		h.present, h.taken = h.recorded, h.recorded
 	}

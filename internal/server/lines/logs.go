@@ -80,7 +80,7 @@ func (i *instance) writeLog(m *Message) error {
 }
 
 // clearState takes the removal of the fields in m.Unset, and removes all logs. The object has its first values already. If the
-// removal is discarded, the object is therefore ahead, and gets the recorded state again.
+// removal is discarded, the object is therefore stale, and gets the recorded state again.
 func (i *instance) clearState(m *Message) {
 	i.change(m)
 	i.mu.Lock()
@@ -99,8 +99,7 @@ func (i *instance) logWrites(dst []engine.Write) []engine.Write {
 		return dst
 	}
 	for _, field := range slices.Sorted(maps.Keys(i.mu.logs)) {
-		h := i.mu.logs[field]
-		if h.taken = h.present; h.present != h.recorded {
+		if h := i.mu.logs[field]; h.present != h.recorded {
 			dst = append(dst, h.present.Write(field))
 		}
 	}

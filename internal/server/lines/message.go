@@ -38,9 +38,12 @@ type Message struct {
 	Fence   string          `json:"fence,omitempty"` // of a done that allows an attempt: the text of a dispatch.AttemptToken
 	Quiet   bool            `json:"quiet,omitempty"` // the value of this attempt may come in an acted without n
 
-	Now     int64  `json:"now,omitempty"`     // the recorded clock of a workflow's run, in Unix milliseconds
+	Now     int64  `json:"now,omitempty"`     // the recorded clock of a workflow's run or a method, in Unix milliseconds
 	Replays bool   `json:"replays,omitempty"` // an earlier attempt has run the code that follows
 	Seed    string `json:"seed,omitempty"`    // of the run's random values
+
+	MethodSeed string `json:"method_seed,omitempty"` // is Seed for a method
+	Arrived    int64  `json:"arrived,omitempty"`     // when the engine accepted the request of a run, in Unix milliseconds, unless that is Now
 	Body
 }
 
@@ -170,6 +173,8 @@ func (m *Message) Append(b []byte) []byte {
 		b = append(b, `,"replays":true`...)
 	}
 	text(`,"seed":`, m.Seed)
+	text(`,"method_seed":`, m.MethodSeed)
+	number(`,"arrived":`, m.Arrived)
 	return append(m.Body.append(b), '}', '\n')
 }
 

@@ -106,7 +106,7 @@ type RunOp struct {
 
 // EndOp has the member of end, with which the application ends an attempt.
 type EndOp struct {
-	Discarded  bool `json:"discarded,omitempty"`   // with an error: the application has undone changes of its fields
+	Discarded  bool `json:"discarded,omitempty"`   // with an error: fields had changes that Set and Unset lack
 	InActivate bool `json:"in_activate,omitempty"` // the error is that of the hook activate
 
 	Tail *Target `json:"tail,omitempty"`

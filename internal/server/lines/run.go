@@ -59,6 +59,7 @@ func (i *instance) Invoke(attempt *dispatch.Attempt, method *dispatch.Method, pa
 	if attempt.Run() != nil {
 		r.workflow = newWorkflowRun(r, m)
 	}
+	r.describeClock(m)
 	l.mu.Lock()
 	l.mu.runs[r.number] = r
 	l.mu.Unlock()
@@ -136,6 +137,8 @@ func (r *run) take(m *Message) error {
 	case "end", "changes":
 		r.inst.change(m)
 		r.changed(m)
+	case "activated":
+		r.attempt.Activated(r.inst.peek(m))
 	case "call", "start":
 		r.release()
 		r.post(m)
@@ -183,7 +186,7 @@ func (r *run) take(m *Message) error {
 		if m.Op == "await" || m.Under != nil {
 			r.release()
 		}
-		r.beside(func(ctx context.Context) { r.l.send(r.step(ctx, m)) })
+		r.beside(func(ctx context.Context) { r.l.send(r.endOfStep(r.step(ctx, m))) })
 	default:
 		return unknownOp(m)
 	}

@@ -99,7 +99,7 @@ func (r *run) collect(ctx context.Context, n int64) {
 			m = done(n, nil, err)
 		}
 	}
-	r.l.send(m)
+	r.l.send(r.endOfStep(m))
 }
 
 // begin records a request of the run. The requests so enter the flow in the order of their lines.
@@ -115,7 +115,11 @@ func (r *run) begin(m *Message) error {
 		id, err := r.attempt.Tell(m.labelled(r.attempt), call)
 		r.l.send(done(m.N, valued(id.String()), err))
 	case readOnly(c, &call):
-		r.answer(m, func(ctx context.Context) (*engine.Outcome, error) { return r.attempt.Read(m.labelled(ctx), call) })
+		read := r.l.failingAlone(m, func(ctx context.Context) (*engine.Outcome, error) { return r.attempt.Read(m.labelled(ctx), call) })
+		r.beside(func(ctx context.Context) {
+			o, err := read(ctx)
+			r.l.send(r.endOfStep(done(m.N, o, err)))
+		})
 	default:
 		p, err := r.attempt.Go(m.labelled(r.attempt), call)
 		if err != nil {

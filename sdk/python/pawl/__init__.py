@@ -51,7 +51,7 @@ from ._calls.undo import UndoFunction, finally_, undo, undo_function
 from ._calls.waits import Answers, First, all_of, any_of, receive, sleep, timer
 from ._calls.workflow import Workflow, unique_id, workflow, workflow_id
 from ._running.backoff import Backoff, backoff, retried
-from ._running.context import Current, Operation, around, cancelled, current, label, now, outside, with_label
+from ._running.context import Current, Operation, around, arrived, cancelled, current, label, now, outside, with_label
 from ._running.default_policy import default_policy
 from ._running.limit import Limit, limited
 from ._running.log import Log
@@ -122,6 +122,7 @@ __all__ = [
     "any_of",
     "arequest",
     "around",
+    "arrived",
     "aschedules",
     "ask",
     "ask_batch",

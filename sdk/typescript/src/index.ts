@@ -9,7 +9,7 @@ export { database, outbox, outboxCancel, outboxOffer, type Database } from './ca
 export { atMostOnce, keepStep, readStep, repeatStep, type Declaration } from './calls/declaration.js'
 export { check } from './app/check.js'
 export { rehearse, type Rehearsal, type RehearseOptions, type Verdict } from './app/rehearse.js'
-export { around, current, label, now, outside, signal, withLabel, type Current, type Hook, type Operation } from './running/context.js'
+export { around, arrived, current, label, now, outside, signal, withLabel, type Current, type Hook, type Operation } from './running/context.js'
 export { defaultPolicy } from './app/defaultpolicy.js'
 export { Expired, Failure, isRefusal, notDone, outcomeUnknown, PawlError, retry } from './wire/errors.js'
 export { count, find, type Found, type Range } from './calls/find.js'

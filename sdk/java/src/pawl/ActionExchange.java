@@ -50,7 +50,7 @@ final class ActionExchange implements AutoCloseable {
 
   /** Sends an acted for which the engine requires no answer. A workflow still waits for one, unless the place of this end is certain. */
   Message report(Message acted) {
-    if (turns == null) return run.report(acted);
+    if (turns == null) return run.report(acted.with("now", run.steady == null ? null : run.steady.advanceToPresent()));
     if (!turns.endTryIfAlone()) return request(acted);
     acted.with("key", key).with("now", run.replay.advance());
     key = null;

@@ -69,9 +69,9 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
       case "sleep" -> "end this method and schedule the next one with ref(this).later";
       case "all", "any" -> "end this method with ref(this).onAll or onAny";
       case "parallel" -> "start several calls with target(...).go()";
-      default -> "name the call with once";
+      default -> "";
     };
-    throw Misuse.refused(new PawlError("bad_method", use + " works only in a workflow, and " + run + " is a method of an actor: write a class that extends Workflow, or " + instead));
+    throw Misuse.refused(new PawlError("bad_method", use + " works only in a workflow, and " + run + " is a method of an actor: write a class that extends Workflow" + (instead.isEmpty() ? "" : ", or " + instead)));
   }
 
   /** Logs a misuse whose exception may reach nobody, and fails an exploration. */

@@ -8,6 +8,9 @@ import java.util.List;
  * <p>It matters when a {@link Workflow} rewinds past a step that has no undo. That happens in a redo (an operator repeats a run from a chosen
  * step), when a parent retries its child, and when a run continues after a {@link Pawl#cleanUp}. Without a declaration, Pawl cannot know
  * whether the step must happen again, so an operator has to decide.
+ *
+ * <p>In a method, a step with neither a declaration nor an undo is the point of no return: if the method then fails, it may stop and hold its
+ * actor. So mark each lookup with {@link #READ_STEP}.
  */
 public enum Declaration implements ActOption {
   /** The step has no effect, like a query. A redo runs it again, and a retry keeps its recorded result. */

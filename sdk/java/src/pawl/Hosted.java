@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 /** A class that this process hosts, with the factory of its objects. */
 final class Hosted extends Layout {
   final Json[] blank; // the first values of one object
+  final boolean activates; // the class has that hook
   final boolean deactivates; // the class has that hook, so each of its objects needs a thread at its end
   private final Actor.Factory factory;
 
@@ -19,8 +20,13 @@ final class Hosted extends Layout {
     super(of, field -> Unchecked.call(() -> field.get(sample) != null && factory.isService(field.get(sample))));
     this.factory = factory;
     blank = encode(sample);
-    deactivates = Stream.<Class<?>>iterate(of, c -> c != Actor.class, Class::getSuperclass)
-        .flatMap(c -> Stream.of(c.getDeclaredMethods())).anyMatch(m -> m.getName().equals("deactivate"));
+    activates = overrides(of, "activate");
+    deactivates = overrides(of, "deactivate");
+  }
+
+  private static boolean overrides(Class<?> of, String hook) {
+    return Stream.<Class<?>>iterate(of, c -> c != Actor.class, Class::getSuperclass)
+        .flatMap(c -> Stream.of(c.getDeclaredMethods())).anyMatch(m -> m.getName().equals(hook));
   }
 
   Actor make(String id) {

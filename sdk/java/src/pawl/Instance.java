@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.IntStream;
 
 /** An actor in memory. Its changes are found by comparing the fields with their recorded texts. */
 final class Instance {
@@ -107,10 +108,15 @@ final class Instance {
   private Json withUnknown(int i, Json next) {
     if (!fuller.containsKey(i)) return next;
     var cell = hosted.cells.get(i);
-    Json kept = UnknownMembers.keep(cell.path(), cell.codec(), fuller.get(i), next);
-    UnknownField.ofWrite(kept, next).ifPresent(found -> findings.putIfAbsent(cell.name(), found));
+    return UnknownMembers.keep(cell.path(), cell.codec(), fuller.get(i), next);
+  }
+
+  /** Notes a finding if such a field has been written, also with an equal object, which records nothing. */
+  private void noteWrite(int i, Json next) {
+    var cell = hosted.cells.get(i);
+    if (next.equals(texts[i]) && decoded.get(i) == cell.object(actor)) return;
+    UnknownField.ofWrite(withUnknown(i, next), next).ifPresent(found -> findings.putIfAbsent(cell.name(), found));
     decoded.put(i, cell.object(actor));
-    return kept;
   }
 
   private Json encode(int i) {
@@ -130,30 +136,50 @@ final class Instance {
     return i < 0 ? Optional.empty() : Optional.of(hosted.cells.get(i).name());
   }
 
-  /**
-   * Returns the line of a message with the changes, which count as recorded from now on. First values are recorded with
-   * the first change, or at once if they differ from object to object.
-   */
+  /** Reports whether a first value differs from object to object, and is not recorded yet. */
+  boolean hasOwnFirstValue() {
+    return !unrecorded.isEmpty() && IntStream.range(0, texts.length).anyMatch(i -> awaitsRecord(i) && !texts[i].equals(hosted.blank[i]));
+  }
+
+  private boolean awaitsRecord(int i) {
+    var cell = hosted.cells.get(i);
+    return !cell.setting() && unrecorded.contains(cell.name());
+  }
+
+  /** Returns the values to record. First values are recorded with the first change, or at once if they differ from object to object. */
+  private Message changes(Json[] now) {
+    var set = new Message();
+    if (Arrays.equals(now, texts) && (cleared || !hasOwnFirstValue())) return set;
+    for (int i = 0; i < now.length; i++) {
+      if (awaitsRecord(i) || !now[i].equals(texts[i])) set.with(hosted.cells.get(i).name(), withUnknown(i, now[i]));
+    }
+    return set;
+  }
+
+  /** Returns the line of a message with the changes, which count as recorded from now on. */
   byte[] commit(Message m) {
     refuseReplacedServices();
     Json[] now = encode();
-    var set = new Message();
-    boolean due = false;
-    for (int i = 0; i < now.length; i++) {
-      var cell = hosted.cells.get(i);
-      boolean changed = !now[i].equals(texts[i]);
-      if (!changed && decoded.containsKey(i) && decoded.get(i) != cell.object(actor)) withUnknown(i, now[i]); // a write that records nothing
-      if (!changed && (cell.setting() || !unrecorded.contains(cell.name()))) continue;
-      set.with(cell.name(), withUnknown(i, now[i]));
-      due |= changed || !cleared && !now[i].equals(hosted.blank[i]);
-    }
+    for (int i : fuller.keySet()) noteWrite(i, now[i]);
+    Message set = changes(now);
     cleared = false;
-    if (!due) return m.line();
+    if (set.members().isEmpty()) return m.line();
     byte[] line = m.with("set", set).line();
     texts = now;
     unrecorded.removeAll(set.members().keySet());
     fuller.replaceAll((i, before) -> set.get(hosted.cells.get(i).name()) instanceof Json after ? after : before);
     return line;
+  }
+
+  /** Is commit for changes that do not count as recorded. It returns nothing if they are not data. */
+  Optional<byte[]> peek(Message m) {
+    if (texts == null || incoming.get() != null) return Optional.of(m.line()); // the fields are about to be replaced
+    try {
+      Message set = changes(encode());
+      return Optional.of((set.members().isEmpty() ? m : new Message().with(m).with("set", set)).line());
+    } catch (RuntimeException | Error notData) {
+      return Optional.empty();
+    }
   }
 
   /** Throws if a method has assigned a field that holds a service, since that change would be lost. It puts the service back. */
@@ -169,14 +195,11 @@ final class Instance {
     }
   }
 
-  /** Undoes the changes since the last commit, and reports whether there were any. Unchanged fields keep their objects, which a waiting method may use. */
-  boolean rollBack() {
-    boolean changed = false;
+  /** Undoes the changes since the last commit. Unchanged fields keep their objects, which a waiting method may use. */
+  void rollBack() {
     try {
       for (int i = 0; texts != null && i < texts.length; i++) {
-        if (holds(i)) continue;
-        changed = true;
-        hosted.cells.get(i).set(actor, texts[i]);
+        if (!holds(i)) hosted.cells.get(i).set(actor, texts[i]);
       }
       decoded.replaceAll((i, before) -> hosted.cells.get(i).object(actor));
     } catch (RuntimeException | Error e) { // no method may continue with a part of the changes
@@ -185,7 +208,6 @@ final class Instance {
       state.keySet().removeAll(unrecorded);
       incoming.compareAndSet(null, state);
     }
-    return changed;
   }
 
   private boolean holds(int i) {

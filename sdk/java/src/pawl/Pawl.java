@@ -625,40 +625,49 @@ public final class Pawl {
   }
 
   /**
-   * Returns the current time in a way that is safe in a {@link Workflow}. Use it there instead of {@code Instant.now()}, which would differ in
-   * each replay.
+   * Returns the current time in a way that is safe in a {@link Workflow} or a method. Use it there instead of {@code Instant.now()}, which would
+   * differ in each replay or retry.
    *
-   * <p>In a workflow, outside of its actions, it returns the time at which the run started or its last action, call or wait ended, in whole
-   * milliseconds. Elsewhere it returns the machine's time, or the virtual time in an {@link Exploration}.
+   * <p>There it returns the time at which the run started or the request became due, or at which its last action, call or wait ended, in whole
+   * milliseconds. In an action, a read-only method or a client it returns the machine's time, or the virtual time in an {@link Exploration}.
    */
   public static Instant now() {
-    return Replay.now();
+    return Steady.now();
   }
 
   /**
-   * Returns a random number in [0, 1) that is the same in each replay of a {@link Workflow}. Use it there instead of {@code Math.random()}.
-   * Each call returns a new number. Do not use it for secrets: create those in an action.
+   * Returns the time at which the engine accepted the request that this method runs, by the engine's clock. So an auction can count a bid that
+   * arrived in time, however long the bid then waited for its turn. In a {@link Workflow} it is the time of the start. Elsewhere it throws the
+   * error {@code not_in_method}.
+   */
+  public static Instant arrived() {
+    return Steady.arrived();
+  }
+
+  /**
+   * Returns a random number in [0, 1) that is the same in each replay of a {@link Workflow}, and each attempt of a method. Use it there instead
+   * of {@code Math.random()}. Each call returns a new number. Do not use it for secrets: create those in an action.
    *
    * @param name what the number is for. Each name has its own sequence, so a release can add a use without changing the other numbers
    */
   public static double random(String name) {
-    return Replay.random(name);
+    return Steady.random(name);
   }
 
-  /** Returns a random number in [0, 1) that is the same in each replay of a workflow. See {@link #random(String)}. */
+  /** Returns a random number in [0, 1) that is the same in each replay or retry. See {@link #random(String)}. */
   public static double random() {
     return random("");
   }
 
   /**
-   * Returns a random (version 4) UUID that is the same in each replay of a {@link Workflow}. Use it there instead of
-   * {@code UUID.randomUUID()}. The name works as in {@link #random(String)}.
+   * Returns a random (version 4) UUID that is the same in each replay of a {@link Workflow}, and each attempt of a method. Use it there instead
+   * of {@code UUID.randomUUID()}, but not as a secret. The name works as in {@link #random(String)}.
    */
   public static UUID uuid(String name) {
-    return Replay.uuid(name);
+    return Steady.uuid(name);
   }
 
-  /** Returns a random UUID that is the same in each replay of a workflow. See {@link #uuid(String)}. */
+  /** Returns a random UUID that is the same in each replay or retry. See {@link #uuid(String)}. */
   public static UUID uuid() {
     return uuid("");
   }

@@ -68,8 +68,8 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   }
 
   /**
-   * Calls the method and waits for its result. If the calling method of an actor runs again after a crash, it makes the call again: use
-   * {@link #once} for a call that changes something. A {@link Workflow} makes each call only once.
+   * Calls the method and waits for its result. Pawl records the call, so a retry of the calling method or a replay of a {@link Workflow} does
+   * not repeat its effect. See {@link Target#call}.
    */
   public <I, O, X extends Exception> O call(Method1<A, I, O, X> method, I input) throws X { return target(method, input).call(); }
 
@@ -83,18 +83,18 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   public <X extends Exception> void call(Void0<A, X> method) throws X { target(method).call(); }
 
   /**
-   * Calls the method only once, even if the calling method runs again after a crash. The later attempt finds the recorded result by the name.
-   * See {@link Target#once(String)}.
+   * Calls the method, and gives that call a name, by which a retry of the calling method finds its record. See
+   * {@link Target#once(String)}.
    */
   public <I, O, X extends Exception> O once(String name, Method1<A, I, O, X> method, I input) throws X { return target(method, input).once(name); }
 
-  /** Calls the method only once, even if the calling method runs again after a crash. See {@link Target#once(String)}. */
+  /** Calls the method, and gives that call a name. See {@link Target#once(String)}. */
   public <O, X extends Exception> O once(String name, Method0<A, O, X> method) throws X { return target(method).once(name); }
 
-  /** Calls the method only once, even if the calling method runs again after a crash. See {@link Target#once(String)}. */
+  /** Calls the method, and gives that call a name. See {@link Target#once(String)}. */
   public <I, X extends Exception> void once(String name, Void1<A, I, X> method, I input) throws X { target(method, input).once(name); }
 
-  /** Calls the method only once, even if the calling method runs again after a crash. See {@link Target#once(String)}. */
+  /** Calls the method, and gives that call a name. See {@link Target#once(String)}. */
   public <X extends Exception> void once(String name, Void0<A, X> method) throws X { target(method).once(name); }
 
   /**

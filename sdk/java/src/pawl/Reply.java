@@ -25,7 +25,10 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
   /** Waits for the answer, which may have an error. */
   Message answer() {
     if (run != null && run == Context.get().workflow()) run.turns.await(done);
-    return run != null && run.instance.turn.isHeldByCurrentThread() ? getWithoutTurn() : get();
+    if (run == null || !run.instance.turn.isHeldByCurrentThread()) return get();
+    Message answer = getWithoutTurn();
+    if (run.steady != null) run.steady.advance(answer.number("now"));
+    return answer;
   }
 
   <T> T value(Codec codec, ActorMethod callee) {

@@ -21,6 +21,7 @@ final class Run implements Runnable {
   volatile Ahead ahead; // null unless the unanswered idle has come with answers
   final Turns turns; // null unless it is a workflow
   final Replay replay; // null unless it is a workflow
+  final Steady steady; // null in a read-only method
   volatile boolean over; // it has ended, or no longer counts
   volatile PawlError mistake; // it fails the method, even if that catches it
   /** Logs the exception of an action as it was thrown, by the exception that the method has received for it. */
@@ -44,7 +45,8 @@ final class Run implements Runnable {
     this.message = message;
     number = message.number("run");
     boolean isWorkflow = message.text("method").equals(Workflow.METHOD);
-    replay = isWorkflow ? new Replay(message) : null;
+    steady = Steady.of(message);
+    replay = isWorkflow ? new Replay(message, steady) : null;
     turns = isWorkflow ? new Turns(this::confirmIdle) : null;
   }
 
@@ -204,8 +206,10 @@ final class Run implements Runnable {
       Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), () -> method.invoke(instance.actor, message));
       return success(value);
     } catch (Throwable e) {
-      var end = Message.of("end").with("run", number).with("discarded", instance.rollBack() ? true : null).with("in_activate", failedInActivate ? true : null);
-      return failure(end, Errors.unwrapped(e, method), Sources.stepsOf(e));
+      var end = failure(Errors.unwrapped(e, method), Sources.stepsOf(e));
+      byte[] line = message.has("read") ? end.line() : instance.peek(end).orElseGet(() -> end.with("discarded", true).line());
+      instance.rollBack();
+      return line;
     } finally {
       instance.reportUnknown(this);
       instance.guard.leave();
@@ -215,12 +219,26 @@ final class Run implements Runnable {
   private void activate() throws Exception {
     instance.active = true; // for a call that comes back meanwhile
     try {
-      instance.actor.activate();
+      if (instance.hosted.activates) runHook();
     } catch (Throwable e) {
       instance.active = false;
       failedInActivate = true;
       throw e;
     }
+    if (instance.hosted.activates || instance.hasOwnFirstValue()) { // the engine must not take these changes for the method's own
+      var activated = Message.of("activated").with("run", number);
+      writer.add(instance.peek(activated).orElseGet(activated::line));
+    }
+  }
+
+  private void runHook() throws Exception {
+    if (steady == null || isWorkflow()) {
+      instance.actor.activate();
+      return;
+    }
+    steady.beginActivate();
+    instance.actor.activate();
+    steady.endActivate();
   }
 
   private byte[] success(Object value) {
@@ -242,7 +260,7 @@ final class Run implements Runnable {
     return m.line();
   }
 
-  private byte[] failure(Message end, Throwable e, List<Object> steps) {
+  private Message failure(Throwable e, List<Object> steps) {
     boolean noOutcome = over || e instanceof InterruptedException || e instanceof OutOfMemoryError;
     Message ending = noOutcome ? Errors.again(e) : Errors.ending(e, method);
     var error = new Message().with(ending.<Message>get("error")).with("steps", steps);
@@ -252,7 +270,7 @@ final class Run implements Runnable {
     if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own attempts
     String where = link.where(e);
     if (where == null && !message.has("dry") && !message.has("rehearsal") && !ending.has("retry") && ending.<Message>get("error").has("stack")) logBug(e);
-    return end.with(ending).with("where", where).line();
+    return Message.of("end").with("run", number).with("in_activate", failedInActivate ? true : null).with(ending).with("where", where);
   }
 
   private void logBug(Throwable e) {

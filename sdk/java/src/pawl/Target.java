@@ -47,7 +47,7 @@ public final class Target<O, X extends Exception> {
     return new Target<>(this, deadline.compareTo(shortest) < 0 ? shortest : deadline, declared, members);
   }
 
-  /** Returns a copy that declares whether a redo of the calling workflow repeats this call, tell or child. See {@link Declaration}. */
+  /** Returns a copy that declares whether a retry or a redo may repeat this call, tell or child. See {@link Declaration}. */
   public Target<O, X> declared(Declaration declaration) {
     return new Target<>(this, within, declaration, members);
   }
@@ -68,32 +68,33 @@ public final class Target<O, X extends Exception> {
   }
 
   /**
-   * Calls the method and waits for its result. If the calling method of an actor runs again after a crash, it makes the call again: use
-   * {@link #once} for a call that changes something. A {@link Workflow} makes each call only once.
+   * Calls the method and waits for its result. Pawl records the call. If the calling method of an actor runs again, a call with the same
+   * actor, method and input gets the earlier result. Only a call that changed nothing may be made again, so that a method can poll with
+   * {@link Retry}. A {@link Workflow} makes each call only once.
    */
   public O call() throws X {
     return call(message("call"));
   }
 
   /**
-   * Calls the method from a workflow, and registers an undo (compensation). Pawl runs the undo if the call succeeded, and the run later fails
-   * with a declared error or is canceled.
+   * Calls the method from a workflow or a method, and registers an undo (compensation). Pawl runs the undo if the call succeeded, and the
+   * calling invocation later fails with a declared error or is canceled.
    */
   public O callWithUndo(Target<?, ?> undo) throws X {
-    Context.inWorkflow("callWithUndo");
+    Context.running("callWithUndo");
     return call(message("call").with("undo", undoOf(Objects.requireNonNull(undo), members.get("input"))));
   }
 
   /**
-   * Calls the method only once, even if the calling method runs again after a crash. The later attempt finds the recorded result by the name.
-   * Use it in a method of an actor for each call that changes another actor.
+   * Calls the method, and gives that call a name. A retry of the calling method finds its record by the name, and not by its actor, method and
+   * input. A named call is not made again even if it changed nothing that Pawl can see.
    */
   public O once(String name) throws X {
     return once(name, null);
   }
 
   /**
-   * Calls the method only once, like {@link #once(String)}, and registers an undo (compensation). Pawl runs the undo if the call succeeded,
+   * Makes a named call, like {@link #once(String)}, and registers an undo (compensation). Pawl runs the undo if the call succeeded,
    * and the calling invocation later fails with a declared error or is canceled.
    */
   public O once(String name, Target<?, ?> undo) throws X {
@@ -108,7 +109,7 @@ public final class Target<O, X extends Exception> {
     return go(message("call"));
   }
 
-  /** Starts a call without waiting, like {@link #go()}, and makes it only once, like {@link #once(String, Target)}. The undo may be null. */
+  /** Starts a call without waiting, like {@link #go()}, with a name and an undo as in {@link #once(String, Target)}. Each may be null. */
   public Pending<O, X> go(String name, Target<?, ?> undo) {
     return go(named(name, undo));
   }
@@ -299,7 +300,7 @@ public final class Target<O, X extends Exception> {
 
   private Message named(String name, Target<?, ?> undo) {
     Context.running("once");
-    if (name.isEmpty()) throw new IllegalArgumentException("a call that is made once needs a name");
+    if ("".equals(name)) throw new IllegalArgumentException("a call that is made once needs a name");
     return message("call").with("name", name).with("undo", undoOf(undo, members.get("input")));
   }
 

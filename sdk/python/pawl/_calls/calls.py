@@ -96,7 +96,7 @@ async def stop(ids: list[str], reason: str, **members: str) -> None:
 def _once(name: str | None, target: Target, m: Message, undo: Undo | None, declared: Declaration | None) -> Message:
     run = running("once", ": elsewhere use start(method, input, key=...)")
     options = undo_members(run, undo, m, target.method.result_type) | declared_members(declared)
-    if name is None and run.is_workflow:  # the engine names the call
+    if name is None:  # the engine names the call
         return options
     return {"name": text("the name of a call made once", name), **options}
 
@@ -114,11 +114,10 @@ def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None
 
     You need it for a plain method, because `stock.reserve(2)` would block the event loop. It also takes options:
 
-    - once: names the call, so that a retry of the calling method reuses the result instead of calling again. See
-      `once`.
+    - once: names the call, so that a retry of the calling method finds its record by that name. See `once`.
     - undo: the compensation to run if the calling invocation later fails. See `undo`.
     - within: a deadline, after which Pawl cancels the call.
-    - declared: says whether the call may be repeated when a run is rewound. See `Declaration`.
+    - declared: says whether the call may be repeated, by a retry of a method or a rewound run. See `Declaration`.
     """
     target = target_of(method)
     m = target.members(input)
@@ -127,14 +126,16 @@ def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None
 
 
 @overload
-def once(name: str, method: Callable[[], R], /, *, undo: Undo | None = None, declared: Declaration | None = None) -> R: ...
+def once(name: str | None, method: Callable[[], R], /, *, undo: Undo | None = None, declared: Declaration | None = None) -> R: ...
 @overload
-def once(name: str, method: Callable[[I], R], input: I, /, undo: Undo | None = None, *, declared: Declaration | None = None) -> R: ...
-def once(name: str, method: Any, input: Any = ..., /, undo: Undo | None = None, *, declared: Declaration | None = None) -> Any:
-    """Calls a method only once, even if the calling method is retried: `once("reserve", stock.reserve, 2)`.
+def once(name: str | None, method: Callable[[I], R], input: I, /, undo: Undo | None = None, *, declared: Declaration | None = None) -> R: ...
+def once(name: str | None, method: Any, input: Any = ..., /, undo: Undo | None = None, *, declared: Declaration | None = None) -> Any:
+    """Calls a method, and gives that call a name: `once("reserve", stock.reserve, 2)`.
 
-    After a crash, a method runs again from its top and repeats its ordinary calls. With `once`, the new attempt finds
-    the earlier call by `name`, and gets its result. A workflow records every call anyway.
+    Pawl records each call of a method or a workflow. A retry of a method finds the record of this one by `name`, and
+    not by its actor, method and input. A named call is not made again even if it changed nothing that Pawl can see.
+
+    With the name None it is an ordinary call, to which plain code can so give an undo or a declaration.
     """
     target = target_of(method)
     m = target.members(() if input is ... else (input,))

@@ -14,6 +14,9 @@ class Declaration(enum.Enum):
     continues after a `clean_up`. Pawl cannot know whether a step without an undo should then happen again. So unless
     you declare it, Pawl asks an operator.
 
+    In a method, a step with neither a declaration nor an undo is the point of no return: if the method then fails, it
+    may stop and hold its actor. So mark each lookup with READ_STEP.
+
     Pass a declaration to `act`, `act_on`, `once`, `call`, `tell`, `offer` or `delegate`.
     """
 

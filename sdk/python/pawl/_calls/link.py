@@ -359,6 +359,8 @@ class Link:
                 run.replay.advance(m)
             elif "quiet" in m and run.loop and run.loop is reply.loop and self._waits.pop(m["n"], None):
                 self.workers.on_loop(run.loop, self._idle_runs[run.loop].allow_try, (reply, m))
+        elif reply and reply.run and reply.run.clock and "now" in m:
+            reply.run.clock.advance(m["now"])
         self._settle(m["n"], m)
 
     def _ask_idle(self, run: Execution, ahead: Any) -> None:

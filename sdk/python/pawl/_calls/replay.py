@@ -8,7 +8,7 @@ from types import FrameType
 from typing import Any, NoReturn
 from uuid import UUID
 
-from .._running.context import context, leave_action, replay_here
+from .._running.context import context, leave_action, replay_here, steady_here
 from .._running.misuse import misuse
 from .._running.waiting import Work, block, running_loop, tracked
 from .._wire.messages import text
@@ -25,24 +25,26 @@ def _in_workflow() -> bool:
 
 
 def _draw(name: str) -> bytes:
-    return replay.draw(name) if _in_workflow() and (replay := replay_here()) else os.urandom(16)
+    leave_action()
+    return steady.draw(name) if (steady := steady_here()) else os.urandom(16)
 
 
 def random(name: str = "") -> float:
-    """Returns a random number in [0, 1) that is the same in each replay of a workflow.
+    """Returns a random number in [0, 1) that is the same in each replay of a workflow, and each attempt of a method.
 
-    Use it in a workflow instead of Python's `random`, which would make the replay nondeterministic. Each call returns a
-    new number. Each `name` has its own sequence, so a later release can add a use without changing the other numbers.
+    Use it there instead of Python's `random`, which would change the inputs of steps. Each call returns a new number.
+    Each `name` has its own sequence, so a later release can add a use without changing the other numbers.
 
-    In an action and outside of workflows, the number comes from the operating system. Generate secrets in an action.
+    In an action, a read-only method or a client, the number comes from the operating system. Generate secrets in an
+    action.
     """
     return (int.from_bytes(_draw(name)[:8], "big") >> 11) / (1 << 53)
 
 
 def uuid(name: str = "") -> str:
-    """Returns a version 4 UUID that is the same in each replay of a workflow. Use it there instead of `uuid.uuid4()`.
+    """Returns a version 4 UUID that is the same in each replay of a workflow, and each attempt of a method.
 
-    `name` works as in `random`.
+    Use it there instead of `uuid.uuid4()`, but not as a secret. `name` works as in `random`.
     """
     return str(UUID(bytes=_draw(name)[:16], version=4))
 

@@ -295,6 +295,8 @@ class Action:
         if replay:
             result["now"] = max(replay.now, Clock.millis())
             replay.advance(result)
+        elif clock := self._run.clock:
+            result["now"] = clock.advance(Clock.millis())
         return self._run.report({"op": "acted"} | self._about | result)
 
     async def _acted(self, members: Message) -> Message:

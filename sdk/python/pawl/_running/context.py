@@ -17,6 +17,7 @@ from .._wire.messages import text
 from .misuse import misuse
 from .replay import Replay
 from .run import Run
+from .steady import Steady
 
 _EPOCH = datetime.fromtimestamp(0, timezone.utc)
 
@@ -78,6 +79,12 @@ def replay_here() -> Replay | None:
     """Returns the replay of the calling code, if that is part of a workflow and of no action."""
     c = context.get()
     return c.run.replay if c.run and not c.action else None
+
+
+def steady_here() -> Steady | None:
+    """Returns the clock and the random values of the calling code, if they are the same in each attempt."""
+    c = context.get()
+    return c.run.replay or c.run.clock if c.run and not c.action else None
 
 
 def leave_action() -> bool:
@@ -203,14 +210,25 @@ class Clock:
 
 
 def now() -> datetime:
-    """Returns the current time in UTC. Use it in a workflow instead of `datetime.now()`, which changes in each replay.
+    """Returns the current time in UTC. Unlike `datetime.now()`, it is the same in each replay or retry.
 
-    In a workflow, it is the time at which the run started, or at which its last action, call or wait ended, in whole
-    milliseconds. Every replay gets the same time. Elsewhere it is the machine's time, or the virtual time in `explore`.
+    In a workflow or a method, it is the time at which the run started or the request became due, or at which its last
+    action, call or wait ended, in whole milliseconds. In an action, a read-only method or a client it is the machine's
+    time, or the virtual time in `explore`.
     """
-    if replay := replay_here():
-        return _EPOCH + timedelta(milliseconds=replay.now)
+    if steady := steady_here():
+        return _EPOCH + timedelta(milliseconds=steady.now)
     return Clock.virtual or datetime.now(timezone.utc)
+
+
+def arrived() -> datetime:
+    """Returns the time at which the engine accepted the request that this method runs, by the engine's clock, in UTC.
+
+    So an auction can count a bid that arrived in time, however long the bid then waited for its turn. In a workflow it
+    is the time of the start. Elsewhere it raises the error `not_in_method`.
+    """
+    m = (context.get().run or running("arrived")).message
+    return _EPOCH + timedelta(milliseconds=m["arrived"] if "arrived" in m else m["now"])
 
 
 class Operation(NamedTuple):

@@ -46,7 +46,7 @@ class Execution(Run):
         self.type, self.instance = of, instance
         self.guard: Guard | None = None
         self._begun = False
-        self._left: Message = {}  # the fields of a failed end that say what the failure leaves behind
+        self._unactivated: State | None = None  # that of an object whose activate has failed
         if self.is_workflow:
             self.replay = Replay(message)
 
@@ -163,16 +163,25 @@ class Execution(Run):
         state = instance.state or State(self.type, self.message["to"][1])
         state.load(self.message.get("state", instance.recorded))
         instance.state, self.actor = state, state.actor
-        if new and "obj" in self.message:
-            self.guard = instance.guard = Guard(self.type.name, state)
-            self.guard.enter(self)
-        if new and "obj" in self.message and hasattr(self.actor, "activate"):
-            try:
-                await self.link.finish(await self._call_activate())
-            except BaseException:
-                self._roll_back()
-                instance.state, self._left["in_activate"] = None, True
-                raise
+        if not new or "obj" not in self.message:
+            return
+        self.guard = instance.guard = Guard(self.type.name, state)
+        self.guard.enter(self)
+        if has_hook := hasattr(self.actor, "activate"):
+            await self._run_hook()
+        if has_hook or state.has_own_first_value():  # the engine must not take these changes for the method's own
+            self.writer.add(self._with_changes(state, {"op": "activated", "run": self.message["run"]}, {}))
+
+    async def _run_hook(self) -> None:
+        if self.clock:
+            self.clock.in_activate = True
+        try:
+            await self.link.finish(await self._call_activate())
+        except BaseException:
+            self.instance.state, self._unactivated = None, self.instance.state
+            raise
+        if self.clock:
+            self.clock.end_activate()
 
     async def _call_activate(self) -> object:
         activate = self.actor.activate
@@ -200,12 +209,27 @@ class Execution(Run):
             return line_of(m)
         return self._state().commit(m, line_of)
 
-    def _roll_back(self) -> None:
-        if self.instance.state and self.instance.state.roll_back():
-            self._left["discarded"] = True
+    @staticmethod
+    def _with_changes(state: State, m: Message, otherwise: Message) -> bytes:
+        """Returns a line with the changes, which do not count as recorded, or with `otherwise` if they are not data."""
+        try:
+            return state.peek(m, line_of)
+        except Exception:  # noqa: BLE001 - a foreign encoder may raise anything
+            return line_of(m | otherwise)
+
+    def _failed_end(self, members: Message) -> bytes:
+        """Returns the line of an end with an error, and undoes the changes."""
+        end = {"op": "end", "run": self.message["run"], **members}
+        if self._unactivated:
+            end["in_activate"] = True
+        state = self._unactivated or self.instance.state
+        if not state or "read" in self.message:
+            return line_of(end)
+        line = self._with_changes(state, end, {"discarded": True})
+        state.roll_back()
+        return line
 
     def _failure(self, e: BaseException, steps: list[str]) -> bytes:
-        self._roll_back()
         where = self.link.where(e)
         if isinstance(e, (asyncio.CancelledError, KeyboardInterrupt, SystemExit, GeneratorExit)):
             e = Retry(f"the method was interrupted by {type(e).__name__}")  # the end of a program is no outcome
@@ -218,7 +242,7 @@ class Execution(Run):
             end["error"]["message"] = without_values(end["error"]["message"])
         if steps:
             end["error"]["steps"] = steps
-        return line_of({"op": "end", "run": self.message["run"], **end, **where, **self._left})
+        return self._failed_end(end | where)
 
     def _selects(self, e: BaseException) -> bool:
         """Reports whether the method's policy tries an exception again. An action in doubt has had its own attempts."""

@@ -1,17 +1,17 @@
 """The state of a workflow's attempt, to which the engine hands over one end at a time."""
 
-import hashlib
 from collections.abc import Callable
 from typing import Any
 
 from .._wire.messages import Message
 from .ahead import Ahead
 from .skipping import Timers
+from .steady import Steady
 
 
-class Replay:
+class Replay(Steady):
     def __init__(self, run: Message) -> None:
-        self.now: int = run["now"]  # the recorded clock, in Unix milliseconds
+        super().__init__(run["now"], run["seed"])
         self.replays: bool = run.get("replays", False)  # an earlier attempt has run the code that runs now
         self.waits: set[object] = set()  # the requests and actions whose ends the code has not got
         self.ahead = Ahead()
@@ -22,17 +22,10 @@ class Replay:
         self.wakers: dict[object, Callable[[], bool]] = {}
         self.losers: dict[Any, list[str]] = {}  # by task of losers.py: the waits whose events it received
         self.timers = Timers()
-        self._seed: str = run["seed"]
-        self._draws: dict[str, int] = {}
 
     def advance(self, m: Message) -> None:
         """Takes the clock from the message with which a step ends."""
         self.now, self.replays = m["now"], m.get("replays", False)
-
-    def draw(self, name: str) -> bytes:
-        """Returns the next random bytes with a name."""
-        n = self._draws[name] = self._draws.get(name, 0) + 1
-        return hashlib.sha256(f"{self._seed}\n{name}\n{n}".encode()).digest()
 
     def idleness(self) -> Message:
         """Returns the fields of the answer to `idle`. Code without an open step waits for something of its own."""

@@ -20,6 +20,7 @@ from .misuse import log_once, misuse
 from .open_work import OpenWork
 from .replay import Replay
 from .spinning import Refusals, wait_for_ever
+from .steady import MethodClock
 from .waivers import Waivers
 from .workers import Workers
 
@@ -89,6 +90,7 @@ class Run:
         self.blocked_on = 0  # the number of that thread's last request, in a workflow
         self.owes_idle = False  # the engine has asked while that thread was busy
         self.replay: Replay | None = None  # of a workflow
+        self.clock = MethodClock(message) if "method_seed" in message else None  # of a method that is not read-only
         self._tails: list[TailCall] = []
 
     @property

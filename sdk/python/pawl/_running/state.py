@@ -206,41 +206,55 @@ class State:
     def changed(self) -> list[str]:
         return [name for name, text in self._encode_all().items() if text != self._texts[name]]
 
-    def commit(self, m: Message, line_of: Callable[[Message, str], bytes]) -> bytes:
-        """Returns the line of a message with the changes; afterwards they count as recorded.
+    def has_own_first_value(self) -> bool:
+        """Reports whether a first value differs from object to object, and is not recorded yet."""
+        return any(self._texts[name] != self._type.blank[name] for name in self._unrecorded)
 
-        First values are recorded with the first change, or at once if they differ from object to object.
-        """
+    def commit(self, m: Message, line_of: Callable[[Message, str], bytes]) -> bytes:
+        """Returns the line of a message with the changes; afterwards they count as recorded."""
         texts = self._encode_all()
         for name, old in self._unknown.items():
             if texts[name] == self._texts[name] and self._values[name] is not self._decoded[name]:
                 self._note(name, old.finding_of_write(old.recorded, old.known))
             self._decoded[name] = self._values[name]
-        cleared, self._cleared = self._cleared, False
-        if texts == self._texts and (cleared or all(texts[name] == self._type.blank[name] for name in self._unrecorded)):
+        changes, unknown = self._changes(texts)
+        self._cleared = False
+        if not changes:
             return line_of(m, "")
-        changes: list[str] = []
-        unknown = dict(self._unknown)
-        for name, text in texts.items():
-            if text != self._texts[name] or name in self._unrecorded:
-                if name in unknown:
-                    known = from_text(text)
-                    unknown[name] = unknown[name]._replace(recorded=unknown[name].kept_in(known), known=known)
-                    text = text_of(unknown[name].recorded)
-                    self._note(name, unknown[name].finding_of_write(unknown[name].recorded, known))
-                plain, _, marks = text.partition("\n")
-                changes.append(f'"{name}":{plain}')
-                if marks:
-                    m = m | {"marks": m.get("marks", {}) | {f".{name}": marks}}
-        line = line_of(m, f',"set":{{{",".join(changes)}}}')
-        self._texts, self._unknown = texts, unknown
+        for name, kept in unknown.items():
+            self._note(name, kept.finding_of_write(kept.recorded, kept.known))
+        line = line_of(*_with_changes(m, changes))
+        self._texts = texts
+        self._unknown |= unknown
         self._unrecorded.clear()
         return line
 
-    def roll_back(self) -> bool:
-        """Undoes the changes since the last commit, and reports whether there were any."""
-        changed = bool(strays := self._strays())
-        for name in strays:
+    def peek(self, m: Message, line_of: Callable[[Message, str], bytes]) -> bytes:
+        """Is `commit` for changes that do not count as recorded."""
+        changes, _ = self._changes(self._encode_all())
+        return line_of(*_with_changes(m, changes)) if changes else line_of(m, "")
+
+    def _changes(self, texts: dict[str, str]) -> tuple[dict[str, str], dict[str, Unknown]]:
+        """Returns the texts to record, and those of their values that keep parts which their types lack.
+
+        First values are recorded with the first change, or at once if they differ from object to object.
+        """
+        changes: dict[str, str] = {}
+        unknown: dict[str, Unknown] = {}
+        if texts == self._texts and (self._cleared or not self._unrecorded or not self.has_own_first_value()):
+            return changes, unknown
+        for name, text in texts.items():
+            if text != self._texts[name] or name in self._unrecorded:
+                if old := self._unknown.get(name):
+                    known = from_text(text)
+                    unknown[name] = old._replace(recorded=old.kept_in(known), known=known)
+                    text = text_of(unknown[name].recorded)
+                changes[name] = text
+        return changes, unknown
+
+    def roll_back(self) -> None:
+        """Undoes the changes since the last commit."""
+        for name in self._strays():
             del self._values[name]
         for name, text in self._texts.items():
             try:
@@ -248,7 +262,17 @@ class State:
                     continue
             except Exception:
                 pass  # it holds something that is not data
-            self._values[name], changed = self._type.fields[name].decode(from_text(text)), True
+            self._values[name] = self._type.fields[name].decode(from_text(text))
             if name in self._decoded:
                 self._decoded[name] = self._values[name]
-        return changed
+
+
+def _with_changes(m: Message, changes: dict[str, str]) -> tuple[Message, str]:
+    """Returns a message with the marks of some texts, and its encoded field `set`."""
+    members: list[str] = []
+    for name, text in changes.items():
+        plain, _, marks = text.partition("\n")
+        members.append(f'"{name}":{plain}')
+        if marks:
+            m = m | {"marks": m.get("marks", {}) | {f".{name}": marks}}
+    return m, f',"set":{{{",".join(members)}}}'

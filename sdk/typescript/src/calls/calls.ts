@@ -120,23 +120,23 @@ export function undoOf(run: Run, option?: Undo, bound = false): Target | undefin
 }
 
 /**
- * Calls another actor only once, even if a crash makes the calling method run again: `await once('take', stock.take, 2)`.
+ * Calls another actor, and gives that call a name: `await once('take', stock.take, 2)`. The last argument may be an `undo` or a declaration.
  *
- * A plain call in a method is repeated when that method is retried. `once` records the result under `name`, and a retry gets the recorded
- * result. The last argument may be an `undo`.
+ * Pawl records each call of a method. A retry of the method finds the record of this one by `name`, and not by its actor, method and input.
+ * A named call is not made again even if it changed nothing that Pawl can see.
  */
 export function once<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [option?: Undo | Declaration]>): Promise<Awaited<O>>
 /**
- * In a workflow: calls an actor, with an undo or a redo declaration: `await once(stock.take, 2, undo(stock.put, 2))`. It needs no name,
- * because a workflow never repeats a call in a replay.
+ * Makes an ordinary call from a workflow or a method, with an undo or a declaration: `await once(stock.take, 2, undo(stock.put, 2))`.
+ *
+ * A retry of a method makes a call with `readStep` or `repeatStep` again.
  */
 export function once<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [option?: Undo | Declaration]>): Promise<Awaited<O>>
 export function once(...args: unknown[]): Promise<unknown> {
   const run = running('once', ': elsewhere use start(method, input, { key })')
-  const unnamed = run.inWorkflow && typeof args[0] === 'function'
+  const unnamed = typeof args[0] === 'function'
   const [name, method, input, option] = (unnamed ? [undefined, ...args] : args) as [string, Fn, unknown, (Undo | Declaration)?]
   const members = option instanceof Declaration ? { declared: declaredOf(option) } : { undo: undoOf(run, option) }
-  if (typeof name === 'function') throw new TypeError('in a method of an actor, once needs a name first: write once(name, method, input)')
   return call({ op: 'call', ...targetOf(method, input), name: unnamed ? undefined : text('the name of a call', name), ...members })
 }
 

@@ -9,6 +9,9 @@ import type { Fields } from '../wire/messages.js'
  *
  * It matters when a run rewinds past the step: in a redo, when a parent retries its child, or when a run continues after a `cleanUp`.
  * Without a declaration Pawl cannot know whether repeating the step is safe, so an operator has to decide.
+ *
+ * In a method, a step with neither a declaration nor an undo is the point of no return: if the method then fails, it may stop and hold its
+ * actor. So mark each lookup with `readStep`.
  */
 export class Declaration {
   constructor(readonly word: 'read' | 'repeat' | 'keep' | 'callback') {}

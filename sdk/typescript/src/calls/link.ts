@@ -258,6 +258,7 @@ export class Link implements Receiver, Host {
     if (wait.run && m.error?.pawl && m.error.code === 'key_reused') logOnce('error', m.error.message) // a misuse, such as two actions with one name
     if (m.state) (wait.run as Execution | undefined)?.instance.state?.load(m.state)
     wait.run?.replay?.answered(m)
+    wait.run?.clock?.advance(m.now)
     wait.resolve(m)
     this.#hold()
   }

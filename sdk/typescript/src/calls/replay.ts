@@ -1,7 +1,7 @@
-// The values that are the same in each replay of a workflow.
+// The values that are the same in each replay of a workflow, and each attempt of a method.
 
 import { randomBytes } from 'node:crypto'
-import { callingWorkflow, context } from '../running/context.js'
+import { callingWorkflow, context, steadyValues } from '../running/context.js'
 import { fractionOf, uuidOf } from '../running/draws.js'
 import { misuse } from '../running/misuse.js'
 import type { Replay } from '../running/replay.js'
@@ -11,20 +11,21 @@ import { request } from './request.js'
 
 const callingReplay = (): Replay | undefined => callingWorkflow()?.replay
 
-const draw = (name: string): Buffer => callingReplay()?.draw(name) ?? randomBytes(16)
+const draw = (name: string): Buffer => steadyValues()?.draw(name) ?? randomBytes(16)
 
 /**
- * Returns a random number in [0, 1) that is the same in each replay of a workflow. Each call returns a new number.
+ * Returns a random number in [0, 1) that is the same in each replay of a workflow, and each attempt of a method. Each call returns a new
+ * number.
  *
  * Each `name` has its own sequence, so a release can add a call with a new name without changing the other numbers. The numbers are derived
- * from the run's identity, so generate secrets in an action instead. In an action and outside of workflows, you get an ordinary random
- * number.
+ * from the invocation's identity, so generate secrets in an action instead. In an action, a read-only method or a client, you get an
+ * ordinary random number.
  */
 export const random = (name = ''): number => fractionOf(draw(name))
 
 /**
- * Returns a version 4 UUID that is the same in each replay of a workflow. Each `name` has its own sequence, as in `random`. Do not use it
- * as a secret.
+ * Returns a version 4 UUID that is the same in each replay of a workflow, and each attempt of a method. Each `name` has its own sequence,
+ * as in `random`. Do not use it as a secret.
  */
 export function uuid(name = ''): string {
   return uuidOf(draw(name))

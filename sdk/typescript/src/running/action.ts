@@ -11,7 +11,7 @@ import { errorOf, Failure, InDoubt, inDoubt, inherits, madeFrom, meaningOf, Pawl
 import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
-import { context, countsLate, hooked, interruptionOf, unrepeated, type Try } from './context.js'
+import { clock, context, countsLate, hooked, interruptionOf, unrepeated, type Try } from './context.js'
 import { abandoned, endingOf, isUnexplained, notBegun, parking, recordedAs, type Ending } from './ending.js'
 import { verdictOn } from './finding.js'
 import { parsedRecord, parsedResult } from './parsing.js'
@@ -53,7 +53,8 @@ export class Action {
       // The engine orders the ends of a workflow's steps, unless no other code of the run can have continued since the message `act`.
       const alone = !replay || (run.requests.length === requestsIfAlone && !replay.hasTimer && !replay.validating)
       if (reply.quiet && alone && !members['error']) {
-        reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now: replay?.endQuietly(unrepeated(() => Date.now())) }, run)
+        const now = replay ? replay.endQuietly(unrepeated(() => Date.now())) : run.clock?.advance(clock.virtual ? Date.parse(clock.virtual) : Date.now())
+        reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now }, run)
         break
       }
       if (reply.finishes && run.inWorkflow && run.returned && !members['error']) members['unused'] = 'unawaited'

@@ -197,13 +197,30 @@ export function withLabel<T>(name: string, value: string, code: () => T): T {
 /** @internal The time of an exploration. */
 export const clock: { virtual?: string } = {}
 
+/** @internal Returns the clock and the random values of the calling code, if they are the same in each attempt. */
+export function steadyValues(): Run['replay' | 'clock'] {
+  const c = context.getStore()
+  return c?.action ? undefined : (c?.run?.replay ?? c?.run?.clock)
+}
+
 /**
- * Returns the current time in a way that is safe to replay. In a workflow, it is the time at which the run started or its last action, call
- * or wait ended. So it is the same in each replay, and does not advance between steps.
+ * Returns the current time in a way that is safe to replay or retry. In a workflow or a method, it is the time at which the run started or
+ * the request became due, or at which its last action, call or wait ended. So it is the same in each attempt, and does not advance between
+ * steps.
  *
- * In actions and everywhere else, it is the machine's time, or the virtual time in `explore`.
+ * In actions, read-only methods and clients, it is the machine's time, or the virtual time in `explore`.
  */
-export const now = (): Date => new Date(callingWorkflow()?.replay?.now ?? clock.virtual ?? Date.now())
+export const now = (): Date => new Date(steadyValues()?.now ?? clock.virtual ?? Date.now())
+
+/**
+ * Returns the time at which the engine accepted the request that this method runs, by the engine's clock. So an auction can count a bid that
+ * arrived in time, however long the bid then waited for its turn. In a workflow it is the time of the start. Elsewhere it throws
+ * `not_in_method`.
+ */
+export function arrived(): Date {
+  const { message } = context.getStore()?.run ?? running('arrived')
+  return new Date(message.arrived ?? message.now!)
+}
 
 /** What a hook of `around` is wrapping. `actor` is `Type/id`, and `name` is the name of the method or the action. */
 export interface Operation {

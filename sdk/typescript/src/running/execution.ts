@@ -79,17 +79,35 @@ export class Execution extends Run {
     if (!instance.state && m.obj) (this.guard = instance.guard = new Guard(state)).enter(this)
     this.#state = state
     this.actor = state.object
-    const activate = !instance.state && m.obj && (this.actor['activate'] as Fn | undefined)
+    const isNew = !instance.state && !!m.obj
+    const activate = isNew && (this.actor['activate'] as Fn | undefined)
     instance.state = state
-    if (!activate) return this.#validate()
+    if (!activate) return isNew && state.hasOwnFirstValue() ? this.#activated() : this.#validate()
+    if (this.clock) this.clock.inActivate = true
     return (async () => activate.call(this.actor))().then(
-      () => this.#validate(),
+      () => this.#activated(),
       e => {
         instance.state = undefined
         this.#failedInActivate = true
         throw e
       },
     )
+  }
+
+  /** Tells the engine which changes are not the method's own, and continues with the method. */
+  #activated(): unknown {
+    this.clock?.endActivate()
+    if (this.link.counts(this)) this.#sendWithChanges({ op: 'activated', run: this.message.run })
+    return this.#validate()
+  }
+
+  /** Sends a message with the changes, which do not count as recorded. If they are not data, it sends `otherwise` in their place. */
+  #sendWithChanges(m: Fields, otherwise?: Fields): void {
+    try {
+      this.#state!.peek(m, changes => this.link.send(m, changes))
+    } catch {
+      this.link.send({ ...m, ...otherwise })
+    }
   }
 
   #validate(): unknown {
@@ -178,7 +196,6 @@ export class Execution extends Run {
     this.reach('failed')
     if (this.#waitsFor(work => work.action, () => this.#fail(thrown))) return this.interrupt(new PawlError('ended', `${this.name} has failed`))
     const e = meaningOf(thrown)
-    const left = { discarded: this.#state?.rollBack() || undefined, in_activate: this.#failedInActivate || undefined }
     const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own attempts
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
     noteFailure(this, e)
@@ -186,7 +203,11 @@ export class Execution extends Run {
     if (!again && !this.over && !this.message.dry && !this.message.rehearsal && !this.link.where) this.#logBug(e)
     const problem = problemOf(e)
     if (this.message.replays && problem.code === 'bad_payload') problem.message = withoutValues(problem.message)
-    this.link.send({ op: 'end', run: this.message.run, error: { ...problem, steps: stepsOf(thrown) }, where: this.link.where?.(e), ...again, ...left })
+    const error = { ...problem, steps: stepsOf(thrown) }
+    const end = { op: 'end', run: this.message.run, error, where: this.link.where?.(e), ...again, in_activate: this.#failedInActivate || undefined }
+    if (this.#state && !this.message.read) this.#sendWithChanges(end, { discarded: true })
+    else this.link.send(end)
+    this.#state?.rollBack()
     this.link.ended(this)
   }
 

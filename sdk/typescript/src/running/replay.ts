@@ -1,11 +1,11 @@
 // The state that an attempt of a workflow needs for a replay. The engine matches and orders the steps.
 
 import { AsyncResource, executionAsyncResource } from 'node:async_hooks'
-import { createHash } from 'node:crypto'
 import type { Fields, Message } from '../wire/messages.js'
 import { arrivals } from '../wire/transport.js'
 import { Ahead } from './ahead.js'
 import type { Losers } from './losers.js'
+import { Draws } from './steady.js'
 
 /** A Timeout or an Immediate. Only `_destroyed` shows its end: a destroy hook would slow down every promise of the process. */
 export interface Timer {
@@ -31,7 +31,7 @@ export class Replay {
   losers?: Losers
   readonly ahead = new Ahead()
   readonly #seed: string
-  #draws?: Map<string, number>
+  #draws?: Draws
   #timers?: Timer[]
   #sweepAt = firstSweep
   #wokenAt = 0 // of arrivals
@@ -86,9 +86,7 @@ export class Replay {
 
   /** @internal Returns the next 32 random bytes with a name. */
   draw(name: string): Buffer {
-    const n = ((this.#draws ??= new Map()).get(name) ?? 0) + 1
-    this.#draws.set(name, n)
-    return createHash('sha256').update(`${this.#seed}\n${name}\n${n}`).digest()
+    return (this.#draws ??= new Draws(this.#seed)).next(name)
   }
 
   addTimer(timer: Timer): void {

@@ -8,6 +8,7 @@ import { undoMethod, workflowMethod, type Fields, type Fn, type Labels, type Mes
 import { misuse } from './misuse.js'
 import { Places } from './place.js'
 import { Replay } from './replay.js'
+import { MethodClock } from './steady.js'
 import { ifUnhandled } from './unhandled.js'
 import { Waivers } from './waivers.js'
 
@@ -95,6 +96,8 @@ export const runsOfActors = new WeakMap<object, readonly Run[]>()
 export abstract class Run {
   /** Undefined in a method. */
   readonly replay: Replay | undefined
+  /** Undefined in a workflow, and in a read-only method. */
+  readonly clock: MethodClock | undefined
   readonly requests: number[] = []
   over = false // it has ended, or no longer counts
   ended = false
@@ -123,6 +126,7 @@ export abstract class Run {
 
   constructor(readonly link: Host, readonly type: Signature, readonly message: Message) {
     this.replay = message.seed === undefined ? undefined : new Replay(message)
+    this.clock = message.method_seed === undefined ? undefined : new MethodClock(message)
   }
 
   /** Ends the attempt of a workflow. Its promises never settle, so none of its code runs, and the garbage collector takes them. */

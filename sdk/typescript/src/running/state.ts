@@ -37,6 +37,21 @@ interface Field {
   recorded: boolean
 }
 
+type Change = [name: string, field: Field, text: string | undefined]
+
+/** Returns the encoded fields `set` and `unset` of the message m, to which it adds their marks. */
+function membersOf(changes: Change[], m: Fields): string {
+  let set = ''
+  let unset = ''
+  for (const [name, , text] of changes) {
+    const [json, marks] = text === undefined ? [] : partsOf(text)
+    if (json === undefined) unset += `,${JSON.stringify(name)}`
+    else set += `,${JSON.stringify(name)}:${json}`
+    if (marks) addMarks(m, `.${name}`, marks)
+  }
+  return (set && `,"set":{${set.slice(1)}}`) + (unset && `,"unset":[${unset.slice(1)}]`)
+}
+
 const advice = '. If the field is not state, make it private with #'
 
 export class State {
@@ -110,12 +125,31 @@ export class State {
     return undefined
   }
 
-  /**
-   * Passes the changes to send, as fields of the message m; afterwards they count as recorded. First
-   * values are recorded with the first change, or at once if they differ from object to object.
-   */
+  /** Reports whether a first value differs from object to object, and is not recorded yet. */
+  hasOwnFirstValue(): boolean {
+    for (const [name, { recorded, first }] of this.#fields) if (!recorded && first !== this.blank!.#fields.get(name)?.first) return true
+    return false
+  }
+
+  /** Passes the changes to send, as fields of the message m. Afterwards they count as recorded. */
   commit(m: Fields, send: (members: string) => void): void {
-    const changes: [string, Field, string | undefined][] = []
+    const changes = this.#changes()
+    this.#cleared = false
+    send(membersOf(changes, m))
+    for (const [, field, text] of changes) {
+      field.text = text
+      field.recorded = true
+    }
+  }
+
+  /** Is `commit` for changes that do not count as recorded. */
+  peek(m: Fields, send: (members: string) => void): void {
+    send(membersOf(this.#changes(), m))
+  }
+
+  /** First values are recorded with the first change, or at once if they differ from object to object. */
+  #changes(): Change[] {
+    const changes: Change[] = []
     let due = false
     for (const [name, field] of this.#all()) {
       const text = this.#encode(name, field)
@@ -123,26 +157,11 @@ export class State {
       due ||= text !== field.text || (!this.#cleared && text !== this.blank!.#fields.get(name)?.first)
       changes.push([name, field, text])
     }
-    this.#cleared = false
-    if (!due) return send('')
-    let set = ''
-    let unset = ''
-    for (const [name, , text] of changes) {
-      const [json, marks] = text === undefined ? [] : partsOf(text)
-      if (json === undefined) unset += `,${JSON.stringify(name)}`
-      else set += `,${JSON.stringify(name)}:${json}`
-      if (marks) addMarks(m, `.${name}`, marks)
-    }
-    send((set && `,"set":{${set.slice(1)}}`) + (unset && `,"unset":[${unset.slice(1)}]`))
-    for (const [, field, text] of changes) {
-      field.text = text
-      field.recorded = true
-    }
+    return due ? changes : []
   }
 
-  /** Undoes the changes since the last commit, and reports whether there were any. */
-  rollBack(): boolean {
-    let changed = false
+  /** Undoes the changes since the last commit. */
+  rollBack(): void {
     for (const [name, field] of this.#all()) {
       try {
         if (this.#encode(name, field) === field.text) continue
@@ -150,8 +169,6 @@ export class State {
         // It holds something that is not data.
       }
       this.#assign(name, field, valueOf(field.text))
-      changed = true
     }
-    return changed
   }
 }

@@ -90,7 +90,7 @@ export interface Message extends Target {
   began?: boolean // the start created a run
   run_token?: string // names the run that the start created or found
   unique_id?: string // of a run
-  guess?: boolean // a dry pass has no result for this new step
+  guess?: boolean // a dry pass or a trial has no result for this new step
   other?: boolean // with guess: the placeholder is that of the second pass
   dry?: boolean // the run is a dry pass of this worker
   from_newer?: boolean // a newer release has started the run, or has recorded the undo
@@ -108,6 +108,8 @@ export interface Message extends Target {
   at?: string
   due?: string
   seed?: string // of the random values of a workflow's run
+  method_seed?: string // likewise for a method
+  arrived?: number // in Unix milliseconds; absent if it equals now
   waived?: string[] // see Waivers
   accepts?: boolean
   now?: number // the recorded clock, in Unix milliseconds
