@@ -3,6 +3,7 @@
 package sdk
 
 import (
+	"cmp"
 	"io"
 	"maps"
 	"net/http"
@@ -26,10 +27,11 @@ type ledger struct {
 	keys    map[string]bool // the keys that are booked
 	entries map[string]int  // the number of entries, by the path of their POST without the first slash
 	losing  map[string]bool // the paths whose requests are lost, each with whether a request has come
+	status  map[string]int  // the paths that are booked, and then answered with an error
 }
 
 func newLedger(t *testing.T) *ledger {
-	l := &ledger{t: t, changed: make(chan struct{}), keys: map[string]bool{}, entries: map[string]int{}, losing: map[string]bool{}}
+	l := &ledger{t: t, changed: make(chan struct{}), keys: map[string]bool{}, entries: map[string]int{}, losing: map[string]bool{}, status: map[string]int{}}
 	server := httptest.NewServer(l)
 	t.Cleanup(func() {
 		server.CloseClientConnections() // a lost request waits for its client's end
@@ -41,15 +43,17 @@ func newLedger(t *testing.T) *ledger {
 
 func (l *ledger) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	_, _ = io.Copy(io.Discard, r.Body) // the server notices a closed connection only after the body
-	if lost := l.book(strings.TrimPrefix(r.URL.Path, "/"), r.Header.Get("Idempotency-Key")); lost {
+	status, lost := l.book(strings.TrimPrefix(r.URL.Path, "/"), r.Header.Get("Idempotency-Key"))
+	if lost {
 		<-r.Context().Done()
 		return
 	}
 	w.Header().Set("Content-Type", "application/json")
+	w.WriteHeader(status)
 	_, _ = io.WriteString(w, "{}")
 }
 
-func (l *ledger) book(path, key string) (lost bool) {
+func (l *ledger) book(path, key string) (status int, lost bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	if _, lost = l.losing[path]; lost {
@@ -60,7 +64,19 @@ func (l *ledger) book(path, key string) (lost bool) {
 	}
 	close(l.changed)
 	l.changed = make(chan struct{})
-	return lost
+	return cmp.Or(l.status[path], http.StatusOK), lost
+}
+
+// answer gives the requests for a path a status, although they are booked, until the returned function is called.
+func (l *ledger) answer(path string, status int) (stop func()) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.status[path] = status
+	return func() {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		delete(l.status, path)
+	}
 }
 
 // lose leaves the requests for a path unbooked and unanswered, until the returned function is called.
