@@ -81,3 +81,18 @@ func (attempt *Attempt) afterCallBacks(end ending) ending {
 	}
 	return end
 }
+
+// keepOnHold leaves a held call back in its actor's line, unless an operator has acted on it already.
+func (c *Worker) keepOnHold(e *entry) (next *entry, stays bool) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if e.next != nil || e.overruling.Load() != nil {
+		return nil, false
+	}
+	e.phase = onHold
+	e.inv.Store(nil)
+	e.actor.stale.Store(true)
+	e.actor.box.yield(e)
+	c.wakeDrain()
+	return c.take(e.actor), true
+}

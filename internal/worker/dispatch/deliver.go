@@ -118,6 +118,11 @@ func (c *Worker) takesPlace(e *entry) bool {
 			old.next, e.phase = e, behind
 			return true
 		}
+		if old.phase == onHold {
+			e.actor.box.line.Replace(old, e)
+			c.schedule(e.actor)
+			return true
+		}
 		if old.phase == postponing {
 			e.delay = old.delay
 			e.d.Attempts = max(e.d.Attempts, old.d.Attempts)
@@ -240,6 +245,11 @@ func (c *Worker) Cancel(r *engine.Request, o *engine.Outcome, begun bool) {
 	defer c.mu.Unlock()
 	e := c.find(r)
 	if e == nil || !begun && (e.claimed() || e.d.Attempts > 0) {
+		return
+	}
+	if e.phase == onHold {
+		c.leaveLine(e)
+		c.schedule(e.actor)
 		return
 	}
 	e.overruling.Store(o)

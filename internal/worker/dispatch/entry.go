@@ -71,6 +71,7 @@ const (
 	waiting    phase = iota // it is in the line, and nobody has claimed it
 	behind                  // it is the next of another entry, and has not taken that place yet
 	postponing              // the engine is being asked to deliver it anew, so it must not begin
+	onHold                  // it is a held call back, which keeps the methods below it waiting until the engine delivers it anew
 	left                    // it is out of the line
 
 	// A goroutine has claimed an entry in one of the following phases.

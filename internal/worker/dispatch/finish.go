@@ -365,6 +365,11 @@ func (c *Worker) unable(e *entry, f *engine.Failure, behind *past) *entry {
 			attempt.traceKind(trace.Gone)
 		}
 	}
+	if err == nil && f.Holds() && e.under != nil {
+		if next, stays := c.keepOnHold(e); stays {
+			return next
+		}
+	}
 	return c.leave(e, true)
 }
 

@@ -54,7 +54,7 @@ func (m *mailbox) next(may func(*entry) bool) (e *entry, resumed bool) {
 		}
 		open = open || h.started()
 		h.under = innermost
-		if h.await == 0 && !h.delayed() && h.phase != postponing && may(h) {
+		if h.await == 0 && !h.delayed() && h.phase != postponing && h.phase != onHold && may(h) {
 			begin = h
 		}
 	}

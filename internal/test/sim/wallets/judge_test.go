@@ -74,6 +74,9 @@ func (l *life) judge(tally map[string]int) error {
 
 func (l *life) judgePayment(x payment, debited, paid []string) {
 	outcome, isKnown := l.outcomes.Load(x.Name)
+	if x.Sending == byRun && x.Interruption == operatorCancel { // that cancel replaces the outcome of a run whose call has ended well
+		isKnown = false
+	}
 	want := 0
 	if outcome == nil && slices.Contains(x.Verbs, debit) {
 		want = 1

@@ -210,7 +210,7 @@ func (l *life) open() (list []pawl.Invocation) {
 
 // operate resumes or skips the parked work, until only reports are left. The engines have no common signal for that.
 func (l *life) operate() {
-	const patience = 1000
+	const patience = 300
 	for round, quiet := 0, 0; quiet < 2; round++ { // a list may miss an invocation that moves meanwhile
 		l.wait(10)
 		open := l.open()

@@ -88,12 +88,12 @@ func pick[T any](r *rand.Rand, choices ...T) T { return choices[r.IntN(len(choic
 func randomProgram(seed uint64) program {
 	r := rand.New(rand.NewPCG(seed, 1))
 	p := program{Group: fmt.Sprint("g", seed), Outage: pick(r, 0, 0, 30)}
-	for i := range 3 {
+	for i := range 4 {
 		p.Wallets = append(p.Wallets, fmt.Sprint(p.Group, ":w", i))
 	}
 	isCareful := r.IntN(3) == 0
 	for i := range 4 + r.IntN(8) {
-		x := p.randomPayment(r, fmt.Sprint(p.Group, ":p", i), pick(r, p.Wallets[:2]...), isCareful)
+		x := p.randomPayment(r, fmt.Sprint(p.Group, ":p", i), []string{pick(r, p.Wallets[:3]...)}, isCareful)
 		x.Sending, x.Interruption, x.Delay = pick(r, byCall, byCall, byTell, byRun), pick(r, nothing, cancel, operatorCancel, deadline), r.IntN(60)
 		switch r.IntN(12) {
 		case 0:
@@ -107,9 +107,11 @@ func randomProgram(seed uint64) program {
 }
 
 // randomPayment returns a payment that debits once and pays once, if it succeeds. A careful payment follows the guide: it does not fail
-// after an effect that stands, and it calls only later wallets, so that no calls form a cycle.
-func (p *program) randomPayment(r *rand.Rand, name, payer string, isCareful bool) payment {
-	payees := slices.DeleteFunc(slices.Clone(p.Wallets), func(id string) bool { return id == payer || isCareful && id < payer })
+// after an effect that stands, and it calls only later wallets, so that no calls form a cycle. The last of the payers pays, and the others
+// wait for it with unrecorded debits, so none of them may be its payee.
+func (p *program) randomPayment(r *rand.Rand, name string, payers []string, isCareful bool) payment {
+	payer := payers[len(payers)-1]
+	payees := slices.DeleteFunc(slices.Clone(p.Wallets), func(id string) bool { return slices.Contains(payers, id) || isCareful && id < payer })
 	x := payment{Name: name, Payer: payer, Payee: pick(r, payees...), Sending: byPassing}
 	some := func(choices ...verb) (list []verb) {
 		for range r.IntN(3) {
@@ -138,8 +140,8 @@ func (p *program) randomPayment(r *rand.Rand, name, payer string, isCareful bool
 		x.Verbs = slices.Concat(fee, before, []verb{way}, slices.DeleteFunc(after, func(v verb) bool { return v == decline }), debits)
 	default:
 		x.Verbs = slices.Concat(fee, debits, before, []verb{way}, after)
-		if !isCareful && way != undoableWire && r.IntN(3) == 0 {
-			x.Verbs, x.Next = append(x.Verbs, passOn), new(p.randomPayment(r, name+"+", x.Payee, false))
+		if !isCareful && way != undoableWire && len(payers) < 3 && r.IntN(3) == 0 {
+			x.Verbs, x.Next = append(x.Verbs, passOn), new(p.randomPayment(r, name+"+", append(payers, x.Payee), false))
 		}
 	}
 	return x

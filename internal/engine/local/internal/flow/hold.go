@@ -67,6 +67,9 @@ func (f *Flow) endHeld(p *Pending, x *record.Ending, at engine.Position) {
 	f.takeUp(p)
 	p.Status, p.End, a.holder = InFlow, nil, nil
 	f.tally(p, InFlow, 1)
+	if a.Worker != nil && !a.Worker.Gone { // it keeps a held call back in its line
+		a.Worker.Handler.Cancel(p.Request, x.Outcome, true)
+	}
 	f.ApplyOutcome(p, x, at)
 	f.DeliverLine(a)
 	f.TellPause(a)

@@ -73,6 +73,7 @@ func (f *Flow) cancelListed(m *Member, a engine.Actor, q engine.ListedRequest) {
 			m.Handler.Cancel(p.Request, p.Ending, true)
 		}
 	case p != nil && q.Postponing: // its next delivery replaces it
+	case f.Requests[q.ID] != nil && f.Requests[q.ID].HoldsActor(): // likewise
 	default:
 		r := &engine.Request{Frame: engine.Frame{ID: q.ID, Actor: a}, Step: q.Step}
 		m.Handler.Cancel(r, LeftFlow, true)
