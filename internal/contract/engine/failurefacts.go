@@ -37,7 +37,7 @@ const (
 	FlagOldAnswer
 	// FlagMayNeedResume is on the reason to park a run that has recorded a value which fixed code cannot produce again: see [Hint].
 	FlagMayNeedResume
-	// FlagWritesKept is on the error of a method whose writes an operator has kept. No retry makes that call again.
+	// FlagWritesKept is on the error of a method whose writes an operator has kept. A repetition of that call runs no code, and gets this error.
 	FlagWritesKept
 )
 

@@ -29,12 +29,21 @@ type StepFacts struct {
 	Unnamed bool    `cbor:",omitempty"` // see Request.Unnamed
 	// IsUndone is true if Progress.TakeBack has sent the step's undo, and IsUndo is true for the call of that undo.
 	IsUndone, IsUndo bool `cbor:",omitempty"`
-	// KeptWrites is true for a call whose error has FlagWritesKept.
-	KeptWrites bool `cbor:",omitempty"`
+}
+
+// InputOfRead is Result.Input for an action that only reads. Such an action may have any input, so the field is free to say that.
+const InputOfRead = 1
+
+// ActionFacts returns what the name and the Result.Input of an action say of it.
+func ActionFacts(name string, input uint64) *StepFacts {
+	if input == InputOfRead {
+		return &StepFacts{Name: name, Residue: LeftNothing}
+	}
+	return &StepFacts{Name: name, Input: input}
 }
 
 // IsFinal reports whether no retry renews the step. The facts may be nil.
-func (s *StepFacts) IsFinal() bool { return s != nil && (s.IsUndone || s.IsUndo || s.KeptWrites) }
+func (s *StepFacts) IsFinal() bool { return s != nil && (s.IsUndone || s.IsUndo) }
 
 // ReadName is the name of the note with the result of a method's call that has had no effect.
 const ReadName = "@read"

@@ -60,7 +60,7 @@ var spellings = map[string]*Spelling{
 
 // neutral is for a client that states no language, or one that this release does not know.
 var neutral = &Spelling{
-	Patched: "a patch", RepeatStep: "a repeat declaration", KeepStep: "a keep declaration", CleanUp: "a clean-up block", Offer: "offer", UnlessEnded: "unless_ended",
+	Patched: "a patch", ReadStep: "a read declaration", RepeatStep: "a repeat declaration", KeepStep: "a keep declaration", CleanUp: "a clean-up block", Offer: "offer", UnlessEnded: "unless_ended",
 	Declare:     "make it a declared error",
 	ObeyTimeout: "give the call a timeout of its own",
 	Now:         "Pawl's clock", Random: "Pawl's random values", HoldsForKey: "holds_for_key",

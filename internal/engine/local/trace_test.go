@@ -33,6 +33,9 @@ func everyOp(w *world) {
 	first := call(client, "A", "1")
 	w.send(client, engine.Attempt{}, first)
 	pa.delivery(t, first.ID, 1)
+	if _, err := a.Send(attempt(first, 1), &engine.Effects{Progress: &engine.Progress{Results: []engine.Result{{ID: engine.LabelNoteID(1), Note: engine.NoteRead, Outcome: *value("{}")}}}}); err != nil {
+		t.Fatal(err)
+	}
 	inner := nested(a, first, "A", "1")
 	w.send(a, attempt(first, 1), inner, nested(a, first, "B", "1"))
 	if _, err := a.Begin(attempt(inner, 1), attempt(first, 1), []engine.Write{put("n", "1"), {Op: engine.Delete, Key: engine.Key{Field: "o"}}, {Op: engine.Clear, Key: engine.Key{Field: "m", InMap: true}}}); err != nil {

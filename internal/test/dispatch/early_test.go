@@ -86,7 +86,7 @@ func TestFlushesOfACall(t *testing.T) {
 		{"ctp", "quick:0 quick:0 quick:0 plain:1 answer:2", "quick:1 quick:1 quick:2 plain:2 answer:3"},
 		{"eup", "quick:0 quick:0 quick:0 quick:0 plain:1 answer:2", "quick:1 quick:1 quick:1 quick:1 plain:1 answer:2"},
 		{"T", "quick:0 plain:1 answer:2", "quick:1 plain:2 answer:3"},
-		{"a", "quick:0 action:1 answer:2", "quick:1 action:1 answer:2"},
+		{"a", "quick:0 action:1 answer:2", "quick:1 action:2 answer:3"},
 	} {
 		for want, opts := range map[string][]pawl.TypeOption{c.with: {pawl.ActionsOnly()}, c.without: nil} {
 			synctest.Test(t, func(t *testing.T) {

@@ -99,15 +99,14 @@ func TestARepeatedCallFindsTheValueOfItsPost(t *testing.T) {
 	})
 }
 
-func TestAtMostOnceIsRefusedBelowAPlainCall(t *testing.T) {
+func TestACallWithoutANameMayPostAtMostOnce(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
 		startAsTaught(w, o, func(context.Context, int) (string, error) { return "", nil })
-		if _, err := pawl.Call(w.Context(), aHerald, (*herald).Relay, 0); !errors.Is(err, pawl.ErrBadMethod) || pawl.OutcomeUnknown(err) {
-			w.Errorf("the call gives %v", err)
+		if receipt, err := pawl.Call(w.Context(), aHerald, (*herald).Relay, 0); receipt != "receipt" || err != nil {
+			w.Errorf("the call gives %q, %v", receipt, err)
 		}
-		w.Advance(time.Hour)
-		o.want(w)
+		o.want(w, "post")
 	})
 }
 

@@ -82,7 +82,8 @@ func (t *Talk) Race(ctx context.Context, _ pawl.None) (string, error) {
 		return "", err
 	}
 	_, err := loser.Wait(ctx)
-	return fmt.Sprint(errors.Is(err, pawl.ErrCanceled) && strings.Contains(err.Error(), "lost")), nil
+	// After a crash before the cancel, the next attempt waits for the call, which then ends by its deadline.
+	return fmt.Sprint(errors.Is(err, pawl.ErrCanceled) && (strings.Contains(err.Error(), "lost") || pawl.Attempt(ctx) > 1)), nil
 }
 
 func hostTalk(w *pawltest.World) context.Context {

@@ -31,7 +31,7 @@ func (g *Guestbook) Do(ctx context.Context, words string) (string, error) {
 		case "fail":
 			err = pawl.Final(errors.New("no"))
 		case "act":
-			_, err = pawl.Act(ctx, "clear", func(ctx context.Context) (int, error) { pawl.ClearState(ctx); return 0, nil })
+			_, err = pawl.Act(ctx, "clear", func(ctx context.Context) (int, error) { pawl.ClearState(ctx); return 0, nil }, pawl.ReadStep)
 		default:
 			g.owner.Set(ctx, word)
 			g.visits.Set(ctx, word, int(g.lines.Append(ctx, word)))

@@ -20,6 +20,7 @@ func init() { pawl.RegisterError("purse.declined", errPurseDeclined) }
 type purse struct {
 	*purses
 	balance pawl.Value[int]
+	visits  pawl.Value[int]
 	cached  int
 }
 
@@ -31,6 +32,12 @@ type purses struct {
 	deactivate func()
 	scripts    map[string]func(context.Context, *purse) error
 	seen       []string
+	register   func(*pawl.App)
+
+	wires    map[string]int              // the cents of each key that stands at the bank
+	bank     func(context.Context) error // answers a wire that has landed
+	price    int
+	isMended bool
 }
 
 func (p *purse) Activate(ctx context.Context) error {
@@ -68,19 +75,25 @@ func (p *purse) add(ctx context.Context, cents int) {
 
 var annsPurse, bobsPurse = pawl.Actor[*purse]("ann"), pawl.Actor[*purse]("bob")
 
-const purseOrder pawl.Workflow[string, int] = "purse-order"
+const (
+	purseOrder  pawl.Workflow[string, int] = "purse-order"
+	purseRefund pawl.UndoFunc[int, int]    = "purse-refund"
+)
 
 func withPurses(t *testing.T, scenario func(w *purses), opts ...pawl.TypeOption) {
 	t.Helper()
 	pawltest.Run(t, func(world *pawltest.World) {
 		w := &purses{World: world, scripts: map[string]func(context.Context, *purse) error{}}
-		w.host = w.Host(func(app *pawl.App) {
-			pawl.RegisterFunc(app, func(string) *purse { return &purse{purses: w} }, append(opts, pawl.ReadOnly((*purse).Peek))...)
+		w.wires, w.bank = map[string]int{}, func(context.Context) error { return nil }
+		w.register = func(app *pawl.App) {
+			pawl.RegisterUndo(app, purseRefund, func(_ context.Context, _ int, key string, _ *int) error { delete(w.wires, key); return nil })
+			pawl.RegisterFunc(app, func(string) *purse { return &purse{purses: w} }, append(opts, pawl.ReadOnly((*purse).Peek), pawl.ReadOnly((*purse).Quote))...)
 			pawl.RegisterWorkflow(app, purseOrder, func(ctx context.Context, script string) (int, error) {
 				n, err := pawl.Call(ctx, annsPurse, (*purse).Do, script)
 				return n, pawl.RetryAfter(err, time.Minute)
 			})
-		})
+		}
+		w.host = w.Host(w.register)
 		scenario(w)
 	}, pawltest.KeepInstances())
 }

@@ -58,12 +58,12 @@ func (d *Diary) Speak(ctx context.Context, _ pawl.None) (pawl.None, error) {
 
 // Hurry has one action with a value beside one whose first attempt times out.
 func (d *Diary) Hurry(ctx context.Context, _ pawl.None) (string, error) {
-	_, err := pawl.Act(ctx, "first", func(ctx context.Context) (int, error) { d.lines.Preview(ctx, "kept"); return 0, nil })
+	_, err := pawl.Act(ctx, "first", func(ctx context.Context) (int, error) { d.lines.Preview(ctx, "kept"); return 0, nil }, pawl.ReadStep)
 	if err != nil {
 		return "", err
 	}
 	return pawl.Act(ctx, "speak", func(ctx context.Context) (string, error) { return d.speak(ctx, d.lines.Preview) },
-		pawl.Backoff{First: time.Minute, Max: time.Minute, Timeout: time.Hour})
+		pawl.Backoff{First: time.Minute, Max: time.Minute, Timeout: time.Hour}, pawl.ReadStep)
 }
 
 func (d *Diary) Blurt(ctx context.Context, _ pawl.None) (pawl.None, error) {

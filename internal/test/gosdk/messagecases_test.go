@@ -81,7 +81,7 @@ var mistakesOfMethods = map[string]func(context.Context, *Till) error{
 		_, _ = pawl.Act(ctx, "count", func(ctx context.Context) (int, error) {
 			err = errorOrPanic(func() error { return onlyError(t.Add(ctx, 1)) })
 			return 0, nil
-		})
+		}, pawl.ReadStep)
 		return errors.New(err.Error())
 	},
 	"a tail call is not returned": func(ctx context.Context, _ *Till) error {
@@ -94,8 +94,8 @@ var mistakesOfMethods = map[string]func(context.Context, *Till) error{
 	"a call has a delay": func(ctx context.Context, _ *Till) error {
 		return onlyError(pawl.Call(ctx, barTill, (*Till).Add, 1, pawl.After(time.Hour)))
 	},
-	"a call has an undo without Once": func(ctx context.Context, _ *Till) error {
-		return onlyError(pawl.Call(ctx, barTill, (*Till).Add, 1, pawl.Undo(barTill, (*Till).Add, -1)))
+	"a detached call has an undo": func(ctx context.Context, _ *Till) error {
+		return onlyError(pawl.Call(pawl.Detach(ctx), barTill, (*Till).Add, 1, pawl.Undo(barTill, (*Till).Add, -1)))
 	},
 	"Answer is called outside of an action": func(ctx context.Context, _ *Till) error {
 		return pawl.Answer(ctx, mistakenOrder.Ref("1"), "paid", 1)

@@ -18,9 +18,8 @@ func (*echo) Back(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return pawl.Call(ctx, pawl.Actor[*fields]("a"), (*fields).Run, pawl.None{})
 }
 
-// TestReentry: the inner method sees and keeps values that were written before the
-// re-entry. It does not see values that were only changed in place, nor does the outer
-// method see those of the inner, and the failure of one does not undo the other.
+// A call back sees the writes of the method that waits for it. It may write only while that method has no writes, so that each of the two
+// stays whole. Neither sees a value that the other has only changed in place.
 func TestReentry(t *testing.T) {
 	var outer, inner func(ctx context.Context, c *fields) error
 	depth := 0
@@ -64,16 +63,6 @@ func TestReentry(t *testing.T) {
 	}
 	must(t, call())
 
-	outer = func(ctx context.Context, c *fields) error {
-		kept := c.tags.Get(ctx)
-		kept[0] = "outer"
-		c.n.Set(ctx, 2)
-		must(t, back(ctx))
-		if n, tags := c.n.Get(ctx), c.tags.Get(ctx); n != 3 || tags[0] != "a" {
-			t.Errorf("outer, after: %d %v", n, tags)
-		}
-		return errSold // the writes before the re-entry stay recorded
-	}
 	inner = func(ctx context.Context, c *fields) error {
 		kept := c.tags.Get(ctx)
 		if kept[0] != "a" {
@@ -83,26 +72,30 @@ func TestReentry(t *testing.T) {
 		c.n.Update(ctx, func(n int64) int64 { return n + 1 })
 		return nil
 	}
-	if err := call(); !errors.Is(err, errSold) {
-		t.Fatal(err)
-	}
-
 	outer = func(ctx context.Context, c *fields) error {
-		if n, tags := c.n.Get(ctx), c.tags.Get(ctx); n != 3 || tags[0] != "a" {
-			t.Errorf("next run: %d %v", n, tags)
-		}
-		c.n.Set(ctx, 10)
-		if err := back(ctx); !errors.Is(err, errSold) {
-			t.Errorf("inner: %v", err)
-		}
-		if n := c.n.Get(ctx); n != 10 {
-			t.Errorf("the failure of the inner method undid the outer's write: %d", n)
+		c.tags.Get(ctx)[0] = "outer"
+		must(t, back(ctx))
+		if n, tags := c.n.Get(ctx), c.tags.Get(ctx); n != 2 || tags[0] != "a" {
+			t.Errorf("outer, after: %d %v", n, tags)
 		}
 		return nil
 	}
-	inner = func(ctx context.Context, c *fields) error {
-		c.n.Set(ctx, 99)
-		return errSold
+	must(t, call())
+
+	outer = func(ctx context.Context, c *fields) error {
+		c.n.Set(ctx, 10)
+		_ = back(ctx)
+		return nil
+	}
+	if err := call(); !errors.Is(err, pawl.ErrBadMethod) {
+		t.Fatalf("a call back that writes beside the outer method gives %v", err)
+	}
+
+	outer = func(ctx context.Context, c *fields) error {
+		if n := c.n.Get(ctx); n != 2 {
+			t.Errorf("a write of the failed method has stayed: %d", n)
+		}
+		return nil
 	}
 	must(t, call())
 }

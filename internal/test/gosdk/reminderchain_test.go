@@ -105,12 +105,12 @@ func TestAFixedReleaseResumesAChainOfReminders(t *testing.T) {
 			w.Advance(day)
 			worse.Drain()
 		}, 3},
-
-		"a returned error": {func(context.Context) error { return errors.New("no quota") }, nothing, 0},
-		"a call that would be repeated": {func(ctx context.Context) error {
+		"a call before the bug": {func(ctx context.Context) error {
 			_, err := pawl.Call(ctx, pawl.Actor[*meter]("other"), (*meter).Ticks, pawl.None{})
 			panic(err)
-		}, nothing, 0},
+		}, nothing, 3},
+
+		"a returned error": {func(context.Context) error { return errors.New("no quota") }, nothing, 0},
 		"removed by a method": {panics, func(w *pawltest.World) {
 			callMeter(w, (*meter).Stop, pawl.None{})
 			w.Crash()
@@ -193,7 +193,7 @@ func TestAChainWaitsForTheEndOfARollback(t *testing.T) {
 func TestAFiringWithAnActionIsResumedOnlyIfNothingHasPassedIt(t *testing.T) {
 	t.Parallel()
 	undo := pawl.Undo(theMeter, (*meter).Ticks, pawl.None{})
-	for _, opts := range [][]pawl.ActOption{nil, {undo}} {
+	for _, opts := range [][]pawl.ActOption{{pawl.KeepStep}, {undo}} {
 		for isPassed, ticks := range map[bool]int{false: 3, true: 0} {
 			pawltest.Run(t, func(w *pawltest.World) {
 				var attempts atomic.Int32
@@ -209,6 +209,23 @@ func TestAFiringWithAnActionIsResumedOnlyIfNothingHasPassedIt(t *testing.T) {
 			})
 		}
 	}
+}
+
+func TestAFiringWithABugAfterAnEffectHoldsItsActorUntilTheFix(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		var attempts atomic.Int32
+		bad := breakChain(w, "v1", meterRelease(bills(&attempts, panics)))
+		behind := pawl.Go(w.Context(), theMeter, (*meter).Ticks, pawl.None{})
+		bad.Drain()
+		deploy(w, "v2", meterRelease(bills(&attempts, works)))
+		if ticks, err := behind.Wait(w.Context()); ticks != 1 || err != nil {
+			w.Errorf("the request behind the firing sees %d ticks, %v", ticks, err)
+		}
+		if wantTicks(w, 3); attempts.Load() != 3 {
+			w.Errorf("3 ticks have billed %d times", attempts.Load())
+		}
+	})
 }
 
 func TestARequestAheadOfTheResumedFiringRemovesIt(t *testing.T) {

@@ -145,7 +145,7 @@ func TestARunThatOnlyTheCanaryFitsReturnsOnce(t *testing.T) {
 	})
 }
 
-func TestAMethodThatWouldRepeatACallStays(t *testing.T) {
+func TestAMethodMovesBackWithoutRepeatingItsCall(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
 		clerk := pawl.Actor[*releaseClerk]("a")
@@ -163,7 +163,9 @@ func TestAMethodThatWouldRepeatACallStays(t *testing.T) {
 		if got, err := pawl.Call(w.Context(), clerk, (*releaseClerk).Look, 0); got.Calls != 1 {
 			w.Errorf("the clerk has had %d calls, %v; want 1", got.Calls, err)
 		}
-		wantNoError(w, w.Admin().Cancel(w.Context(), call.ID(), "the test ends"))
+		if version, err := call.Wait(w.Context()); version != "v1" || err != nil {
+			w.Errorf("the method gives %q, %v", version, err)
+		}
 	})
 }
 

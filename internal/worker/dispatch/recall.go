@@ -280,7 +280,6 @@ func (h *history) callEnded(resp *engine.Response, facts *engine.StepFacts) {
 		s = *facts
 	}
 	s.Residue, s.HasUndo = min(s.Residue, resp.Residue), s.HasUndo && f == nil
-	s.KeptWrites = f != nil && engine.FlagWritesKept.IsOn(f)
 	if f.IsFor(engine.ReasonOrphaned) {
 		h.note(engine.Made{ID: resp.ID.Again(), Facts: &s})
 		return

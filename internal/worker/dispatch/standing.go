@@ -104,6 +104,9 @@ func (attempt *Attempt) markLasting(results []engine.Result) {
 	for i := range results {
 		if facts := g.named[results[i].ID.Hi]; facts != nil {
 			results[i].Lasts, results[i].Input = facts.Lasts && attempt.e.actor.typ.HasFields, facts.Input
+			if facts.Residue == engine.LeftNothing {
+				results[i].Input = engine.InputOfRead
+			}
 		}
 	}
 }

@@ -1,7 +1,7 @@
 package enginetest
 
 import (
-	"strconv"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -12,8 +12,10 @@ import (
 var callees = []test{
 	{"an action in doubt keeps its key when its call is made again, unless its undo has taken it back", func(w *World) {
 		keys := map[string]string{}
+		var calls atomic.Int32
 		w.On("B.say", sayArg)
 		w.On("B.pay", func(s *Scene) dispatch.Result {
+			isFirst := calls.Add(1) == 1
 			for _, name := range []string{"bare", "undone", "refused"} {
 				var undo *dispatch.Call
 				if name == "undone" {
@@ -30,7 +32,7 @@ var callees = []test{
 				if same {
 					s.Say("same key of %s", name)
 				}
-				if name == "refused" || s.arg != "1" {
+				if name == "refused" || !isFirst {
 					decline(a)
 				} else {
 					a.Backoff.Attempts = 1
@@ -41,7 +43,7 @@ var callees = []test{
 			return failure("no")
 		})
 		w.On("A.main", func(s *Scene) dispatch.Result {
-			if got := s.CallOnce("pay", "B/b", "pay", strconv.Itoa(s.attempt.Number())); s.attempt.Number() == 3 {
+			if got := s.CallOnce("pay", "B/b", "pay", ""); s.attempt.Number() == 3 {
 				return value(got)
 			}
 			return retry(time.Duration(2-s.attempt.Number()) * time.Hour)

@@ -60,7 +60,7 @@ var drains = []test{
 		})
 		w.Times("at first", 1)
 	}},
-	{"a method that would repeat a call stays, and ends on the draining component", func(w *World) {
+	{"a method that has made a call moves, and does not repeat the call", func(w *World) {
 		w.On("B.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			s.Call("B/b", "say", "called")
@@ -73,7 +73,7 @@ var drains = []test{
 		w.Node("A", "B")
 		w.drainsWith(old, func() {
 			w.Open("first")
-			w.gives(w.Wait(main), "node1")
+			w.gives(w.Wait(main), "node2")
 			w.Open("slow")
 		})
 		w.Times("called", 1)

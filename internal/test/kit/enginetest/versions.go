@@ -142,7 +142,7 @@ var versions = []test{
 		if err := old.Close(w.ctx); err != nil {
 			w.Fatal(err)
 		}
-		if got := w.Wait(p); got != "11" {
+		if got := w.Wait(p); got != "1" {
 			w.Errorf("got %q", got)
 		}
 		w.Before("new 1 on node4", "begin 2 on node4")

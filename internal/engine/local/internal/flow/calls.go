@@ -56,7 +56,7 @@ func (k *Kept) isUndone() bool { return k.failed() && k.Outcome.Failure.IsFor(en
 
 // isFinal is engine.StepFacts.IsFinal.
 func (k *Kept) isFinal() bool {
-	return k.isUndone() || k.callee != nil && (k.callee.isUndo || k.failed() && engine.FlagWritesKept.IsOn(k.Outcome.Failure))
+	return k.isUndone() || k.callee != nil && k.callee.isUndo
 }
 
 // factsOf returns engine.Made.Facts for an entry of the method p. Undos has the steps with an undo.
@@ -64,10 +64,10 @@ func (k *Kept) factsOf(undos map[engine.ID]bool) *engine.StepFacts {
 	if k.kind != keptAction && k.kind != keptCall && k.name != engine.ReadName {
 		return nil
 	}
-	s := &engine.StepFacts{Name: k.name, Input: k.input, Lasts: k.lasts, HasUndo: undos[k.ID], IsUndone: k.isUndone()}
+	s := engine.ActionFacts(k.name, k.input)
+	s.Lasts, s.HasUndo, s.IsUndone = k.lasts, undos[k.ID], k.isUndone()
 	if c := k.callee; c != nil {
 		s.Name, s.Callee, s.Residue, s.Unnamed, s.IsUndo = c.method, c.actor, c.residue, c.unnamed, c.isUndo
-		s.KeptWrites = k.failed() && engine.FlagWritesKept.IsOn(k.Outcome.Failure)
 	}
 	return s
 }

@@ -244,7 +244,11 @@ func (p *Pending) made() (list []engine.Made) {
 			case !x.call && x.atMostOnce:
 				list = append(list, x.madeAtMostOnce())
 			case !x.call:
-				list = append(list, engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress(), Since: p.inheritedUse(&x), KeyLife: x.keyLife})
+				m := engine.Made{ID: x.next(), Doubt: x.state == keyStands || x.state != keySpent && p.wasCut(), Saved: x.progress(), Since: p.inheritedUse(&x), KeyLife: x.keyLife}
+				if x.state == keyStands && x.input != 0 { // the key is valid for only that input
+					m.Facts = engine.ActionFacts(x.name, x.input)
+				}
+				list = append(list, m)
 			case x.state == keyStands && !x.noEffect && x.result == nil: // else the call only takes that result
 				effects = binary.LittleEndian.AppendUint64(effects, x.key.Hi)
 			}

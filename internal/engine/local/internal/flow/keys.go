@@ -53,7 +53,7 @@ type keyFact struct {
 	parked  engine.ID
 	resumed bool
 	rejoins bool            // see rejoin.go
-	input   uint64          // inputDigest of the parked call
+	input   uint64          // inputDigest of the parked call, or engine.Result.Input of an action
 	result  *engine.Outcome // of a resumed call that has succeeded or was settled, until a stand-in has taken it
 }
 
@@ -78,7 +78,7 @@ func (x *keyFact) next() engine.ID {
 }
 
 func (k *Kept) fact() keyFact {
-	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved, since: k.since, keyLife: k.keyLife, atMostOnce: k.atMostOnce}
+	x := keyFact{key: k.ID, name: k.name, doubt: k.mayHaveHappened(), saved: k.saved, since: k.since, keyLife: k.keyLife, atMostOnce: k.atMostOnce, input: k.input}
 	if k.atMostOnce && k.succeeded() {
 		x.saved = k.Outcome.Value
 	}
@@ -281,7 +281,9 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 		if failure == nil {
 			fact.state, fact.noEffect = keyStands, x.Residue() == engine.LeftNothing && p.Request.Depth > 1
 		} else {
-			fact.calls = p.standingCalls()
+			if fact.calls = p.standingCalls(); p.acceptance() == engine.AcceptWrites && failure.Flags&engine.FlagWritesKept != 0 {
+				fact.result = x.Outcome // a repetition would write again
+			}
 			fact.deferred = slices.ContainsFunc(undone, func(u *engine.Request) bool { return u.Undo.When == engine.UndoDeferred })
 			if fact.link = p.lastLink(undone); fact.link != nil {
 				p.keepEarlierLinks(fact.below)

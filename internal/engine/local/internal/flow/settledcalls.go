@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
@@ -29,7 +30,7 @@ func (f *Flow) awaitingRun(call *Pending) *Pending {
 // forgetTakenError lets the next repetition run again, after the stand-in p has given its caller the error of a settled call.
 func (f *Flow) forgetTakenError(p *Pending, x *record.Ending) {
 	fact := p.earlier()
-	if fact == nil || fact.result == nil || fact.result.Failure == nil {
+	if fact == nil || fact.result == nil || fact.result.Failure == nil || fact.result.Failure.Flags&engine.FlagWritesKept != 0 {
 		return
 	}
 	// A stand-in runs no code, so any other error of it is one of Pawl, such as a cancel.
