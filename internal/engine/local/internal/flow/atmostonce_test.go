@@ -14,7 +14,8 @@ func TestADeliveryHasTheMarkOfAStep(t *testing.T) {
 		{ID: engine.ID{Hi: 1}, kind: keptAction, doubt: true, atMostOnce: true},
 		{ID: engine.ID{Hi: 2}, kind: keptAction, failing: &setback{attempts: 3}},
 	}}
-	want := []engine.Made{{ID: engine.ID{Hi: 1}, Doubt: true, AtMostOnce: true}, {ID: engine.ID{Hi: 2}, Attempts: 3}}
+	facts := &engine.StepFacts{}
+	want := []engine.Made{{ID: engine.ID{Hi: 1}, Doubt: true, AtMostOnce: true, Facts: facts}, {ID: engine.ID{Hi: 2}, Attempts: 3, Facts: facts}}
 	if got := p.made(); !reflect.DeepEqual(got, want) {
 		t.Errorf("the component gets %+v, want %+v", got, want)
 	}
