@@ -235,12 +235,12 @@ func (f frame) concludeTrial() {
 		return
 	}
 	for i := range f.entries {
-		if e := &f.entries[i]; e.isRival && e.at == 0 {
+		e := &f.entries[i]
+		if e.isRival && e.at == 0 {
 			f.differ(e)
 			return
-		} else if e.isRival {
-			e.isStillMade = true
 		}
+		e.isStillMade = e.isStillMade || e.isRival
 	}
 	f.rest()
 }
