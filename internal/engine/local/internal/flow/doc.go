@@ -74,7 +74,7 @@
 //   - From a record to its ops, and the ops for requests and outcomes: replay.go, apply.go, effects.go, drafts.go.
 //   - Calls, their callers, and cycles among them: callees.go, deadlock.go.
 //   - Keeping each hold of the mutex short: batches.go, late.go, lateline.go, latetells.go, walk.go.
-//   - The check of the invariants: valid.go.
+//   - The check of the invariants: valid.go. The scenarios in testdata show the rules for methods.
 //
 // Which worker runs an actor:
 //   - Placing actors, and the actors that no worker can host: placement.go, missing.go, builds.go.
