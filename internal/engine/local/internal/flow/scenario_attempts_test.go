@@ -120,7 +120,7 @@ func declared(code string) *engine.Failure {
 // failure returns an error of Pawl, or else a declared one.
 func failure(word string) *engine.Failure {
 	switch word {
-	case "canceled", "deadlock":
+	case "canceled", "deadlock", "parked":
 		return engine.Fail(engine.Code(word), word)
 	case "orphaned":
 		return engine.Fail(engine.ErrCanceled, word).For(engine.ReasonOrphaned)

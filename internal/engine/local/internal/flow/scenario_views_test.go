@@ -68,6 +68,10 @@ func (s *scene) describeRecord(list []engine.Made) (text string) {
 			text += "\n  accepted: " + cmp.Or(string(m.Result.Value), "nothing")
 			continue
 		}
+		if m.ID == engine.StandsIn {
+			text += "\n  no code may run"
+			continue
+		}
 		x := cmp.Or(m.Facts, &engine.StepFacts{})
 		isCall, hasEnded := x.Callee != engine.Actor{}, m.Result != nil || !m.When.IsZero()
 		var f facts
@@ -79,7 +83,6 @@ func (s *scene) describeRecord(list []engine.Made) (text string) {
 		f.add(x.IsUndone, "undone")
 		f.add(isCall && (hasEnded || x.Residue != engine.LeftNothing), "left %s", residues[x.Residue])
 		f.add(x.HasUndo, "has an undo")
-		f.add(x.KeptWrites, "kept its writes")
 		text += "\n  " + s.nameOf(m.ID) + ": " + f.String()
 	}
 	return text
