@@ -106,7 +106,7 @@ class Type implements Hosted {
       readonly: of.readOnly,
       limits: of.limits && limitsOf(of.limits),
       backoff: of.retried && backoffsOf(of.retried),
-      fields: fields.length > 0 ? fields.filter(name => !logs.includes(name)) : undefined, // an empty list would deny that a method can create a field
+      fields: fields.filter(name => !logs.includes(name)),
       logs: logs.length > 0 ? logs : undefined,
       indexes: of.indexes,
       was: of.was && Object.fromEntries(Object.entries(of.was).filter(([name]) => !paths.some(([path]) => path === name))),

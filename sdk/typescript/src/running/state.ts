@@ -56,10 +56,12 @@ const advice = '. If the field is not state, make it private with #'
 
 export class State {
   readonly #fields = new Map<string, Field>()
+  readonly #declaresFields: boolean
   #cleared = false // by the present method, which must not record the new first values unless it changes a field
 
   /** Blank is the state of another new object of the class. */
   constructor(readonly type: string, readonly object: Fields, readonly blank?: State, was?: Record<string, string>) {
+    this.#declaresFields = Object.keys(object).some(name => name !== 'id')
     for (const [name, value] of Object.entries(object)) {
       const names = was && FormerNames.of(name, was, object)
       if (value instanceof Entries || value instanceof LogField) {
@@ -157,7 +159,14 @@ export class State {
       due ||= text !== field.text || (!this.#cleared && text !== this.blank!.#fields.get(name)?.first)
       changes.push([name, field, text])
     }
+    if (due) this.#requireDeclaredField(changes[0]![0])
     return due ? changes : []
+  }
+
+  /** The engine protects state only in a type that has fields, and knows only the declared ones. */
+  #requireDeclaredField(changed: string): void {
+    if (this.blank!.#declaresFields) return
+    throw new PawlError('bad_payload', `${this.type}.${changed} is assigned, but the class declares no field: give it a first value in the class, such as ${changed} = null${advice}`)
   }
 
   /** Undoes the changes since the last commit. */
