@@ -88,6 +88,6 @@ func TestNoActionBeginsAfterRefusedQuietValue(t *testing.T) {
 			t.Errorf("the next action gets %+v, want %s", next, engine.ErrTooLarge)
 		}
 		a.ends(run)
-		w.fails(p, engine.ErrParked)
+		w.fails(p, engine.ErrOutcomeUnknown) // it is held, since a type without a list of fields may have some
 	})
 }

@@ -67,7 +67,7 @@ class CancelTest {
       Instant began = now();
       var turn = CHAT.target(Chat::send, "ask").within(Duration.ofMinutes(5)).start();
       assertTrue(assertThrows(PawlError.class, turn::result).getMessage().contains("deadline"));
-      assertEquals(List.of(Duration.ofMinutes(5), "canceled"), List.of(Duration.between(began, now()), CHAT.call(Chat::show)));
+      assertEquals(List.of(5L, "canceled"), List.of(Duration.between(began, now()).toMinutes(), CHAT.call(Chat::show))); // a restart takes a second
     });
   }
 }

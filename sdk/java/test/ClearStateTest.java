@@ -23,7 +23,7 @@ class ClearStateTest {
           case "" -> {}
           case "clear" -> clearState();
           case "fail" -> throw new Failure("no");
-          case "act" -> act("clear", key -> clearState());
+          case "act" -> actOn("clear", (String _, String _) -> clearState(), word, null, Declaration.READ_STEP);
           case "back" -> assertThrows(Failure.class, () -> ref(this).call(Guestbook::perform, "clear fail"));
           default -> {
             visits.put(owner = word, 1);

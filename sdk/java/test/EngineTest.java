@@ -130,12 +130,12 @@ class EngineTest {
 
   @Test
   void callsComeBackOnlyWhileTheMethodWaits() throws Exception {
-    assertEquals(100L, inside("hub", box -> {
+    assertEquals(50L, inside("hub", box -> {
       var calls = new ArrayList<Pending<Object, Exception>>();
       for (int i = 1; i <= 50; i++) {
         calls.add(inside("spoke " + i, spoke -> box("hub").call(Box::push, 0)).go());
         Thread.sleep(1);
-        assertEquals(i, box.push(i));
+        assertEquals(List.of(), box.items);
       }
       for (var call : calls) call.result();
       return box.items.size();

@@ -20,7 +20,7 @@ class ExplorationTest {
   }
 
   static class Order extends Actor {
-    public void careless() { STOCK.call(Stock::take, 1); }
+    public void careless() { STOCK.start(Stock::take, 1).result(); }
     public void charge() { act("charge", BANK::add); }
     public void refund() { BANK.removeIf(undoneId()::equals); }
     public void stuck() { ask("ok", Boolean.class, null, null).await(); }
@@ -44,9 +44,9 @@ class ExplorationTest {
   }
 
   @Test
-  void aRepeatedCallIsFoundWithItsLine() {
+  void aRepeatedStartIsFoundWithItsLine() {
     for (var exploration : List.of(shop(), shop().schedule(2))) {
-      fails("process dies.*hint: ExplorationTest.java:\\d+: Order/o.careless calls.*schedule \\[2]", exploration, () -> {
+      fails("process dies.*hint: ExplorationTest.java:\\d+: Order/o.careless starts.*schedule \\[2]", exploration, () -> {
         ORDER.call(Order::careless);
         assertEquals(2, STOCK.call(Stock::take, 0));
       });

@@ -1,15 +1,12 @@
 import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Pawl.*;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import pawl.*;
 
@@ -62,18 +59,8 @@ class FailedMethodsTest {
 
     public int pay(String declaration) {
       if (!declaration.equals("no write")) balance -= 100;
-      act("wire", Boolean.class, key -> true, null, Map.of("read", Declaration.READ_STEP, "repeat", Declaration.REPEAT_STEP).getOrDefault(declaration, Declaration.KEEP_STEP));
+      act("wire", Boolean.class, key -> true, null, Map.<String, ActOption>of("read", Declaration.READ_STEP, "repeat", Declaration.REPEAT_STEP).getOrDefault(declaration, new Backoff()));
       throw new OverLimit();
-    }
-
-    public int withdraw() {
-      balance -= 100;
-      return ref(Wallet.class, "bob").target(Wallet::deposit).tail();
-    }
-
-    public int deposit() {
-      act("notify", Boolean.class, key -> { throw new IOException("no answer"); }, null, Declaration.READ_STEP);
-      return balance += 100;
     }
 
     public int buy(String method) {
@@ -113,20 +100,9 @@ class FailedMethodsTest {
     });
   }
 
-  static String fails(String pattern, int failures, Runnable scenario) {
+  static void fails(String pattern, int failures, Runnable scenario) {
     String text = assertThrows(AssertionError.class, () -> play(failures, scenario)).getMessage();
     assertTrue(text.matches("(?s).*" + pattern + ".*"), text);
-    return text;
-  }
-
-  /** Returns the reports that a scenario leaves. They fail no exploration, and are among the hints of one that fails. */
-  static String reportsOf(Runnable scenario) {
-    play(0, scenario);
-    String text = fails("the end", 0, () -> {
-      scenario.run();
-      fail("the end");
-    });
-    return Pattern.compile("Pawl has left a report: (.*)").matcher(text).results().map(found -> found.group(1)).collect(Collectors.joining());
   }
 
   @Test
@@ -183,45 +159,27 @@ class FailedMethodsTest {
     });
   }
 
-  static String reportsOfPayment(String declaration) {
-    return reportsOf(() -> {
+  static Runnable payment(String declaration) {
+    return () -> {
       ANN.call(Wallet::show);
       assertThrows(OverLimit.class, () -> ANN.call(Wallet::pay, declaration));
-    });
+    };
   }
 
   @Test
-  void anActionWhoseMethodDiscardsWritesIsReported() {
-    String report = reportsOfPayment("keep");
-    assertTrue(report.matches(".*failed after an effect, so Pawl discarded its writes: .*status 400.*the action \"wire\" took effect.*"), report);
-    for (String declaration : List.of("read", "repeat", "no write")) assertEquals("", reportsOfPayment(declaration), declaration);
+  void exploreFailsOnAMethodThatWouldDiscardItsWritesAfterAnEffect() {
+    fails("status 400.*holds its actor, because the action \"wire\" took effect", 0, payment("none"));
+    for (String declaration : List.of("read", "repeat", "no write")) play(0, payment(declaration));
   }
 
   @Test
-  void aChainThatACancelStopsBetweenTwoActorsIsReported() {
-    String report = reportsOf(() -> {
-      var transfer = ANN.target(Wallet::withdraw).start();
-      Exploration.advance(Duration.ofSeconds(1));
-      transfer.cancel("stop");
-      assertEquals("canceled", assertThrows(PawlError.class, transfer::result).code());
-    });
-    assertTrue(report.contains("its step on Wallet/ann took effect, but its step on Wallet/bob failed"), report);
-  }
-
-  @Test
-  void writesThatACallBackHasHadRecordedAreReported() {
-    String report = reportsOf(() -> assertThrows(OverLimit.class, () -> ANN.call(Wallet::buy, "show")));
-    assertTrue(report.contains("the call back to show saved the writes on Wallet/ann"), report);
-    assertEquals("", reportsOf(() -> assertThrows(OverLimit.class, () -> ANN.call(Wallet::buy, "peek"))));
-  }
-
-  @Test
-  void exploreAdvisesAReadOnlyCallBack() {
-    String text = fails("hint: .*Wallet/ann.address was called back.*read-only", 1, () -> {
+  void aCallBackThatOnlyReadsLeavesTheWritesOfTheWaitingMethodUnrecorded() {
+    play(1, () -> {
+      assertThrows(OverLimit.class, () -> ANN.call(Wallet::buy, "show"));
+      assertThrows(OverLimit.class, () -> ANN.call(Wallet::buy, "peek"));
       ANN.call(Wallet::buy, "address");
       assertEquals(4900, ANN.call(Wallet::show));
     });
-    assertFalse(text.contains("with once"), text);
   }
 
   @Test

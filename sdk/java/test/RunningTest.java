@@ -117,10 +117,10 @@ class RunningTest {
   }
 
   @Test
-  void anActionThatChangesAFieldIsParked() {
+  void anActionThatChangesAFieldHoldsItsActor() {
     Script pushing = self -> act("a", Boolean.class, key -> self.push(1));
     var error = assertThrows(PawlError.class, inside("acting", pushing)::call);
-    assertTrue(error.code().equals("parked") && error.getMessage().contains("the action \"a\" changes Case.items"), error::toString);
+    assertTrue(error.code().equals("outcome_unknown") && error.getMessage().contains("the action \"a\" changes Case.items"), error::toString);
     assertEquals(List.of(), of("acting").call(Case::peek));
     failsAnExploration("changes Case.items", inside("acting", self -> assertThrows(PawlError.class, () -> pushing.run(self)).code())::call);
   }

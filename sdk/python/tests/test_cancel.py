@@ -78,10 +78,11 @@ class CancelTest(unittest.TestCase):
         def scenario():
             began = pawl.now()
             turn = pawl.start(chat.send, "ask", within=300)
-            self.assertEqual(turn.status().deadline - began, timedelta(minutes=5))
+            self.assertEqual((turn.status().deadline - began) // timedelta(minutes=1), 5)
             with self.assertRaisesRegex(pawl.PawlError, "deadline"):
                 turn.result()
-            self.assertEqual((pawl.now() - began, chat.show()), (timedelta(minutes=5), "False canceled"))
+            minutes = (pawl.now() - began) // timedelta(minutes=1)  # a restart takes a second
+            self.assertEqual((minutes, chat.show()), (5, "False canceled"))
 
         explore([Chat], scenario, failures=1)
 

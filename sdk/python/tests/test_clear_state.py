@@ -25,7 +25,7 @@ class Guestbook(pawl.Actor, was={"owner": "host"}):
                 case "fail":
                     raise pawl.Failure("no")
                 case "act":
-                    pawl.act(self, "clear", lambda key: pawl.clear_state())
+                    pawl.act(self, "clear", lambda key: pawl.clear_state(), pawl.READ_STEP)
                 case "back":
                     with contextlib.suppress(pawl.Failure):
                         Guestbook.ref(self.id).do("clear fail")

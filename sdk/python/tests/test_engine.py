@@ -126,8 +126,12 @@ class Engine(unittest.TestCase):
         self.assertEqual(sorted(sum(got, [])), list(range(1, 161)))
 
     def test_calls_come_back_deeper_than_the_limit_of_runs(self):
+        route = ["ping", "pong"] * 10
+
         def bounce(box):
-            return box.push(1) if len(box.items) == 10 else box.push(1) and inside("ping" if box.id == "pong" else "pong", bounce)
+            if route:
+                inside(route.pop(), bounce)
+            return box.push(1)
 
         self.assertEqual(inside("ping", bounce), 11)
 
@@ -197,7 +201,7 @@ class Engine(unittest.TestCase):
             (lambda _: pawl.later(datetime(2030, 1, 1), b.swap), "has no time zone"),
         ]:
             with self.subTest(says), self.assertRaisesRegex(pawl.Failure, says):
-                inside("wrong", script)
+                inside(f"wrong {len(scripts)}", script)  # a mistake after an effect holds its actor
 
         class Db(pawl.Actor):
             pool: socket.socket

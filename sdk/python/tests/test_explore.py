@@ -18,7 +18,7 @@ class Stock(pawl.Actor):
 
 class Order(pawl.Actor):
     def careless(self):
-        stock.take(1)
+        pawl.start(stock.take, 1).result()
 
     def charge(self):
         pawl.act(self, "charge", bank.append)
@@ -44,12 +44,12 @@ classes, order, stock = [Order, Stock], Order.ref("o"), Stock.ref("s")
 
 
 class Explore(unittest.TestCase):
-    def test_a_repeated_call_is_found_with_its_line(self):
+    def test_a_repeated_start_is_found_with_its_line(self):
         def scenario():
             order.careless()
             assert stock.take(0) == 2
 
-        says = rf"(?s)process dies.*hint: \S*test_explore.py:{Order.careless.__code__.co_firstlineno + 1}: Order/o.careless calls.*schedule \[2\]"
+        says = rf"(?s)process dies.*hint: \S*test_explore.py:{Order.careless.__code__.co_firstlineno + 1}: Order/o.careless starts.*schedule \[2\]"
         self.assertRaisesRegex(AssertionError, says, explore, classes, scenario)
         self.assertRaisesRegex(AssertionError, says, explore, classes, scenario, schedule=[2])
 
@@ -77,7 +77,7 @@ class Explore(unittest.TestCase):
         class Report(pawl.Actor):
             @pawl.limited(pawl.Limit("reports", rate=1, per=timedelta(hours=1)))
             def write(self):
-                bank.append(pawl.now())
+                pawl.act(self, "write", lambda key: bank.append(pawl.now()))
 
         def scenario():
             bank.clear()

@@ -1,6 +1,5 @@
 """What a method that fails leaves behind, in memory and in the books."""
 
-import re
 import time
 from contextlib import suppress
 from datetime import timedelta
@@ -63,14 +62,6 @@ class Wallet(pawl.Actor):
         )
         raise OverLimit("status 400")
 
-    def withdraw(self) -> None:
-        self.balance -= 100
-        return pawl.tail(Wallet.ref("bob").deposit)
-
-    def deposit(self) -> None:
-        pawl.act(self, "notify", lambda key: unavailable(), pawl.READ_STEP)
-        self.balance += 100
-
     def buy(self, method: str) -> int:
         self.balance -= 100
         Shop.ref("s").ask(method)
@@ -95,10 +86,6 @@ class Wallet(pawl.Actor):
         return self.balance
 
 
-def unavailable():
-    raise ConnectionError
-
-
 class Shop(pawl.Actor):
     def ask(self, method: str) -> None:
         with suppress(OverLimit):
@@ -121,13 +108,6 @@ class FailedMethods(Program):
         with self.assertRaises(AssertionError) as raised:
             self.play(scenario, failures)
         return str(raised.exception)
-
-    def reports_of(self, scenario):
-        """Returns the reports that a scenario leaves. They fail no exploration, and are among the hints of one that fails."""
-        self.play(scenario)
-        text = self.failure_of(lambda: (scenario(), self.fail("the end")))
-        self.assertIn("the end", text)
-        return " ".join(re.findall("Pawl has left a report: (.*)", text))
 
     def test_the_writes_of_activate_go_with_their_object(self):
         for show in (self.ann.show, self.ann.show_on_loop):
@@ -181,38 +161,22 @@ class FailedMethods(Program):
             text, "(?s)run 2, without any death.*hint: in this run each actor leaves memory after each method"
         )
 
-    def test_an_action_whose_method_discards_writes_is_reported(self):
+    def test_explore_fails_on_a_method_that_would_discard_its_writes_after_an_effect(self):
         def pay(declaration):
-            return self.reports_of(lambda: (self.ann.show(), self.assertRaises(OverLimit, self.ann.pay, declaration)))
+            return lambda: (self.ann.show(), self.assertRaises(OverLimit, self.ann.pay, declaration))
 
-        self.assertRegex(
-            pay(""),
-            'failed after an effect, so Pawl discarded its writes: .*status 400.*the action "wire" took effect',
-        )
-        self.assertEqual([pay("read"), pay("repeat"), pay("no write")], ["", "", ""])
+        self.assertRegex(self.failure_of(pay("")), 'status 400.*holds its actor, because the action "wire" took effect')
+        for declaration in ("read", "repeat", "no write"):
+            self.play(pay(declaration))
 
-    def test_a_chain_that_a_cancel_stops_between_two_actors_is_reported(self):
+    def test_a_call_back_that_only_reads_leaves_the_writes_of_the_waiting_method_unrecorded(self):
         def scenario():
-            transfer = pawl.start(self.ann.withdraw)
-            advance("1s")
-            transfer.cancel("stop")
-            self.assertRaisesRegex(pawl.PawlError, "stop", transfer.result)
+            self.assertRaises(OverLimit, self.ann.buy, "show")
+            self.assertRaises(OverLimit, self.ann.buy, "peek")
+            self.ann.buy("address")
+            self.assertEqual(self.ann.show(), 4900)
 
-        self.assertIn(
-            "its step on Wallet/ann took effect, but its step on Wallet/bob failed", self.reports_of(scenario)
-        )
-
-    def test_writes_that_a_call_back_has_had_recorded_are_reported(self):
-        def buy(method):
-            return self.reports_of(lambda: self.assertRaises(OverLimit, self.ann.buy, method))
-
-        self.assertIn("the call back to show saved the writes on Wallet/ann", buy("show"))
-        self.assertEqual(buy("peek"), "")
-
-    def test_explore_advises_a_read_only_call_back(self):
-        text = self.failure_of(lambda: self.assertEqual((self.ann.buy("address"), self.ann.show()), (0, 4900)), 1)
-        self.assertRegex(text, "(?s)hint: .*Wallet/ann.address was called back.*read-only")
-        self.assertNotIn("with once", text)
+        self.play(scenario, 1)
 
     def test_tells_wait_in_their_order_for_an_activate_that_fails(self):
         def scenario():

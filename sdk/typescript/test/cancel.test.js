@@ -48,5 +48,5 @@ test('a cancel by actor ends the wait for an answer', () => explore([Chat], asyn
 test('so does a deadline', () => explore([Chat], async () => {
   const began = now()
   await assert.rejects((await start(chat.send, 'ask', { within: '5m' })).result(), /deadline/)
-  assert.deepEqual([now() - began, await chat.show()], [300_000, 'canceled'])
+  assert.deepEqual([Math.floor((now() - began) / 60_000), await chat.show()], [5, 'canceled']) // a restart takes a second
 }, { failures: 1 }))

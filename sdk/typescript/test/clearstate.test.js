@@ -20,7 +20,7 @@ class Guestbook extends pawl.Actor {
     for (const word of words.match(/\S+/g) ?? []) {
       if (word === 'clear') pawl.clearState()
       else if (word === 'fail') throw new pawl.Failure('no')
-      else if (word === 'act') await pawl.act(this, 'clear', () => pawl.clearState())
+      else if (word === 'act') await pawl.act(this, 'clear', () => pawl.clearState(), pawl.readStep)
       else if (word === 'back') await assert.rejects(Guestbook.ref(this.id).do('clear fail'), /no/)
       else this.#sign(word)
     }

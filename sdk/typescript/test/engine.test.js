@@ -101,9 +101,8 @@ test('calls side by side come back, and those that fail leave nothing', async ()
     if (n % 2) throw new pawl.Failure('odd')
   }))
   await inside('hub', async box => {
-    const calls = [0, 1, 2, 3, 4, 5].map(back)
+    await Promise.allSettled([0, 1, 2, 3, 4, 5].map(back))
     box.list.push(9)
-    await Promise.allSettled(calls)
   })
   assert.deepEqual((await Box.ref('hub').peek()).sort(), [0, 2, 4, 9])
 })
@@ -183,9 +182,9 @@ test('mistakes say what to do', async () => {
     [box => box.push(box.list), /contains itself/],
     [box => box.push(b), /is a Reference/],
     [() => pawl.tail(b.push(1)), /without calling it/],
-    [box => pawl.act(box, 'a', () => 1).then(() => pawl.act(box, 'a', () => 1)), { code: 'key_reused' }],
+    [box => pawl.act(box, 'a', () => 1).then(() => pawl.act(box, 'a', () => 1)), /has the action "a" twice/],
     [() => pawl.schedule('s', '15m', b.push), /not a cron expression/],
-  ]) await assert.rejects(inside('wrong', script), says)
+  ]) await assert.rejects(inside(`wrong ${scripts.length}`, script), says) // a mistake after an effect holds its actor
   assert.throws(() => pawl.tell(b.push, 1), /elsewhere use await start/)
   assert.throws(() => Box.ref(7), /must be a string/)
   await assert.rejects(b.nothing(), { code: 'no_method' })

@@ -17,7 +17,7 @@ const stock = Stock.ref('s')
 
 class Order extends Actor {
   async careless() {
-    await stock.take(1) // the mistake
+    await (await start(stock.take, 1)).result() // the mistake
   }
   async place() {
     await Promise.all([once('take', stock.take, 1, undo(stock.take, -1)), act(this, 'charge', key => void bank.add(key), undo(this.refund))])
@@ -52,11 +52,11 @@ class Order extends Actor {
 const classes = [Order, Stock]
 const order = Order.ref('o')
 
-test('a call that is repeated is found, with its line and its schedule', async () => {
+test('a start that is repeated is found, with its line and its schedule', async () => {
   const scenario = async () => assert.equal(await order.careless().then(() => stock.take(0)), 2)
   const line = readFileSync(new URL(import.meta.url), 'utf8').split('\n').findIndex(l => l.endsWith('// the mistake')) + 1
   const { message } = await explore(classes, scenario).catch(e => e)
-  assert.match(message, new RegExp(`the process dies.*begins again.*hint: \\S*explore.test.js:${line}: Order/o.careless calls Stock/s.take again`, 's'))
+  assert.match(message, new RegExp(`the process dies.*begins again.*hint: \\S*explore.test.js:${line}: Order/o.careless starts Stock/s.take again`, 's'))
   const again = await explore(classes, scenario, { schedule: JSON.parse(/\[.*\]$/.exec(message)[0]) }).catch(e => e)
   assert.equal(again.message.replace(/run \d+/, ''), message.replace(/run \d+/, ''))
 })

@@ -46,14 +46,6 @@ class Wallet extends pawl.Actor {
     await pawl.act(this, 'wire', () => {}, ...({ read: [pawl.readStep], repeat: [pawl.repeatStep] }[declaration] ?? []))
     throw new Declined('status 400')
   }
-  withdraw() {
-    this.balance -= 100
-    return pawl.tail(Wallet.ref('bob').deposit)
-  }
-  async deposit() {
-    await pawl.act(this, 'notify', () => Promise.reject(new Error('status 503')), pawl.readStep)
-    this.balance += 100
-  }
   async buy(method) {
     this.balance -= 100
     await Shop.ref('s').ask(method)
@@ -80,14 +72,6 @@ function play(scenario, failures = 0) {
     ;[seen, downUntil] = [[], 0]
     return scenario()
   }, { failures })
-}
-
-/** Returns the reports that a scenario leaves. They fail no exploration, and are among the hints of one that fails. */
-async function reportsOf(scenario) {
-  await play(scenario)
-  const { message } = await play(() => scenario().then(() => assert.fail('the end'))).then(assert.fail, e => e)
-  assert.match(message, /the end/)
-  return message.match(/(?<=Pawl has left a report: ).*/g) ?? []
 }
 
 test('the writes of activate go with their object, and its deactivate ends before the next activate', () => play(async () => {
@@ -128,34 +112,24 @@ test('explore also drops each actor after each method', () => assert.rejects(pla
   assert.deepEqual(seen, ['activate'])
 }, 1), /run 2, without any death[^]*hint: in this run each actor leaves memory after each method/))
 
-test('an action whose method discards writes is reported', async () => {
-  const pay = declaration => reportsOf(() => ann.show().then(() => declined(ann.pay(declaration))))
-  assert.match((await pay()).join(), /failed after an effect, so Pawl discarded its writes: .*status 400.*the action "wire" took effect/)
-  for (const declaration of ['read', 'repeat', 'no write']) assert.deepEqual(await pay(declaration), [], declaration)
+test('explore fails on a method that would discard its writes after an effect', async () => {
+  const pay = declaration => play(() => ann.show().then(() => declined(ann.pay(declaration))))
+  await assert.rejects(pay(), /status 400.*holds its actor, because the action "wire" took effect/)
+  for (const declaration of ['read', 'repeat', 'no write']) await pay(declaration)
 })
 
-test('a chain that a cancel stops between two actors is reported', async () => {
-  const reports = await reportsOf(async () => {
-    const transfer = await pawl.start(ann.withdraw)
-    await advance('1s')
-    await transfer.cancel('stop')
-    await assert.rejects(transfer.result(), { code: 'canceled' })
-  })
-  assert.match(reports.join(), /its step on Wallet\/ann took effect, but its step on Wallet\/bob failed/)
-})
+test('a call back that only reads leaves the writes of the waiting method unrecorded', () => play(async () => {
+  await declined(ann.buy('show'))
+  await declined(ann.buy('peek'))
+  await ann.buy('address')
+  assert.equal(await ann.show(), 4900)
+}, 1))
 
-test('writes that a call back has had recorded are reported, unless that call is read-only', async () => {
-  assert.match((await reportsOf(() => declined(ann.buy('show')))).join(), /the call back to show saved the writes on Wallet\/ann/)
-  assert.deepEqual(await reportsOf(() => declined(ann.buy('peek'))), [])
-})
-
-test('explore advises a read-only call back, and not once', async () => {
-  const { message } = await play(async () => {
-    await ann.buy('address')
-    assert.equal(await ann.show(), 4900)
-  }, 1).then(assert.fail, e => e)
-  assert.match(message, /hint: .*Wallet\/ann.address was called back[^]*read-only/)
-  assert.doesNotMatch(message, /with once/)
+test('a class that declares no field cannot create one', () => {
+  class Profile extends pawl.Actor {
+    rename(name) { this.name = name }
+  }
+  return explore([Profile], () => assert.rejects(Profile.ref('p').rename('ann'), /Profile.name is assigned, but the class declares no field/), { failures: 0 })
 })
 
 test('tells wait in their order for an activate that fails for three seconds', () => play(async () => {

@@ -146,7 +146,7 @@ test('a method whose action is parked keeps none of its changes, and goes on aft
   }
   await deploy('v1', () => {}, {}, Till)
   const sale = await pawl.start(Till.ref('a').sell)
-  await assert.rejects(sale.result(), { code: 'parked' })
+  await assert.rejects(sale.result(), { code: 'outcome_unknown', message: /holds its actor/ })
   spawnSync(process.env.PAWL_BIN, ['invocations', 'resume', sale.id, '--engine', dir])
   assert.deepEqual([await sale.result(), effects], [1, Array(11).fill('try')])
   assert.doesNotMatch(lines.join(), /was changed/)

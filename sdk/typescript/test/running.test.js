@@ -59,7 +59,7 @@ test('a method ends only after its calls, and the code that awaits them', async 
 })
 
 test('a busy method names the place of a missing await from its second mistake on', async () => {
-  const forgets = box => void act(box, 'forgotten', () => 1)
+  const forgets = box => void act(box, 'forgotten', () => 1, pawl.readStep)
   await inside('busy', box => Promise.all(Array.from({ length: 1001 }, (_, i) => act(box, `a${i}`, () => i))))
   await assert.rejects(inside('busy', forgets), error => /does not await the action "forgotten"/.test(error.message) && !/running.test.js/.test(error.message))
   await assert.rejects(inside('busy', forgets), /does not await the action "forgotten".*running.test.js:\d+/)

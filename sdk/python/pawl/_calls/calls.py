@@ -332,6 +332,9 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     it. The id of a run is its idempotency key: if a run with that id exists, you get that run, and your input is
     ignored. `began` tells you which happened.
 
+    In a method, a start is sent at once. It stands if the method then fails, and a retry repeats it unless it has a key
+    or starts a workflow. So move money with a call or a tell.
+
     - key: an idempotency key, for methods only. Starts with the same key on the same actor are one invocation.
     - after: a delay or a time before which the invocation does not run.
     - within: a deadline, counted from the end of that delay. When it passes, Pawl cancels the invocation.
