@@ -25,7 +25,7 @@ func (p *Purse) PayOut(ctx context.Context, cents int) (pawl.None, error) {
 }
 
 func (p *Purse) SendReceipt(ctx context.Context, cents int) (string, error) {
-	return pawl.ActOn(ctx, "mail", mailReceipt, cents)
+	return pawl.ActOn(ctx, "mail", mailReceipt, cents, pawl.KeepStep)
 }
 
 // end of snippet

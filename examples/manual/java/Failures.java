@@ -18,7 +18,7 @@ class Purse extends Actor {
   }
 
   public void sendReceipt(int amount) {
-    actOn("mail", Partners::mailReceipt, amount);
+    actOn("mail", Partners::mailReceipt, amount, Declaration.KEEP_STEP);
   }
 }
 // end of snippet

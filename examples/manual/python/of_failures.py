@@ -25,7 +25,7 @@ class Purse(pawl.Actor):
         pawl.tell(self.send_receipt, cents)
 
     def send_receipt(self, cents: int) -> None:
-        pawl.act_on(self, "mail", mail_receipt, cents)
+        pawl.act_on(self, "mail", mail_receipt, cents, pawl.KEEP_STEP)
 
 
 # end of snippet

@@ -1,6 +1,6 @@
 // The snippet of the guide on methods that fail.
 
-import { actOn, Actor, Failure, tell } from 'pawl'
+import { actOn, Actor, Failure, keepStep, tell } from 'pawl'
 import { play, saying } from './partners.js'
 
 const wireMoney = saying('wire')
@@ -19,7 +19,7 @@ class Purse extends Actor {
   }
 
   async sendReceipt(cents: number): Promise<void> {
-    await actOn(this, 'mail', mailReceipt, cents)
+    await actOn(this, 'mail', mailReceipt, cents, keepStep)
   }
 }
 // end of snippet
