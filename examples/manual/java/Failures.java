@@ -18,7 +18,7 @@ class Purse extends Actor {
   }
 
   public void sendReceipt(int amount) {
-    actOn("mail", Partners::mailReceipt, amount, Declaration.KEEP_STEP);
+    actOn("mail", Partners::mailReceipt, amount, null, Declaration.KEEP_STEP); // null: no undo
   }
 }
 // end of snippet
