@@ -16,8 +16,7 @@ import (
 //
 // That record costs no commit of its own, since an action waits for the commit of the attempt's earlier records anyway.
 // Only an attempt that has recorded nothing yet saves the commit, and begins its actions unannounced, unless their effects would stand (hold.go).
-// Its first record
-// names these, and says that all further ones are announced (engine.Effects.Announces). A crash before that record
+// Its first record names these, and says that all further ones are announced (engine.Effects.Announces). A crash before that record
 // leaves all actions of the step in doubt (engine.Delivery.Cut). So whatever has to wait makes that record first.
 
 // The stages of Attempt.announcing.
