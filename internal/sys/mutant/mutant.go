@@ -142,7 +142,6 @@ const (
 	CancelStopsChain    // a cancel ends a chain of tail calls between two actors
 	ReadsForgotten      // the retry of a method reads again what an effect has used
 	NoTrial             // a call in another order counts as one with another input
-	HeldThroughRelease  // no release runs a held method again
 	ActivationImpatient // the first undeclared error of Activate parks the request
 
 	// StepsRunLate lets a replay begin new steps, and end, before it has come to its records. The programs of sim/careless refute it.

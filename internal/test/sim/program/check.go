@@ -151,7 +151,7 @@ func (c *checker) readJournal(a engine.Actor) error {
 // stamp takes a line of a log: no step is there twice.
 func (c *checker) stamp(a engine.Actor, s *stamp, early string) {
 	at, twice := c.where[s.Key]
-	if twice && !c.exempt(calledBack, s.Key, c.p.loose(s.Script)) {
+	if twice {
 		c.wrong("step %s (script %d) counts twice: on %v and on %v", s.Key, s.Script, at, a)
 	}
 	c.stamps[s.Key], c.where[s.Key] = s, a
@@ -231,13 +231,6 @@ func (c *checker) mayFail(v *invocation, script int) bool {
 	return c.p.stepFails(script) || c.isOverruled(script) || !c.p.Ordered // the last for a deadlock
 }
 
-// wasOverruledAtItsEnd reports whether a call back may have recorded the stamp of a step that an operator has then canceled. Such a step
-// has not completed, so its tells are discarded.
-func (c *checker) wasOverruledAtItsEnd(key string, s *stamp) bool {
-	id, _, _ := strings.Cut(key, "/")
-	return c.p.loose(s.Script) && c.isOverruled(s.Script) && !c.done[id]
-}
-
 // step checks the stamp of a completed step against its callees, its tells and the next
 // step.
 func (c *checker) step(key string, s *stamp) {
@@ -246,9 +239,7 @@ func (c *checker) step(key string, s *stamp) {
 		c.answered(who, x.Script, x.Value, x.Failed)
 	}
 	for _, t := range s.Told {
-		if c.stamps[t.ID+"/1"] != nil || !c.exempt(calledBack, key, c.wasOverruledAtItsEnd(key, s)) {
-			c.ran(who, t, 1)
-		}
+		c.ran(who, t, 1)
 	}
 	for _, script := range s.Set {
 		least, most := 1, 1

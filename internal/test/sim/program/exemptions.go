@@ -16,7 +16,6 @@ const (
 	resumedAlone      Exemption = "resumed alone"
 	deferredLater     Exemption = "deferred later"
 	cancelOnItsWay    Exemption = "cancel on its way"
-	calledBack        Exemption = "called back"
 	purgedState       Exemption = "purged"
 	ranAhead          Exemption = "ran ahead"
 	redoneInOtherCode Exemption = "redone in other code"
@@ -30,7 +29,7 @@ const (
 
 var exemptions = []Exemption{
 	cutOffInDoubt, cutOffBegins, cutOffForgets, lateCall, forcedInDoubt, inheritedKey, undoneDoubt, resumedAlone,
-	deferredLater, cancelOnItsWay, calledBack, purgedState, ranAhead, redoneInOtherCode, redoneLockInDoubt,
+	deferredLater, cancelOnItsWay, purgedState, ranAhead, redoneInOtherCode, redoneLockInDoubt,
 	redonePastKept, redoneReport, refusedRepetition, lostEarlyBegin, untracedRestore,
 }
 

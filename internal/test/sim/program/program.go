@@ -331,9 +331,9 @@ func (s *Script) tails() bool { return s.End == Tail || s.End == Release || s.jo
 
 func (s *Script) joins() bool { return s.End == All || s.End == Any }
 
-// loose reports whether a step's own writes may be recorded ahead of its
-// outcome: it is held at its end by a call that calls back to its actor.
-func (p *Program) loose(script int) bool {
+// endsBeforeCallBack reports whether a script leaves a call out that calls back to its actor. The instances here have the rule of the sidecar, by
+// which a call back records the writes so far. So the step waits for that call before it writes its stamp.
+func (p *Program) endsBeforeCallBack(script int) bool {
 	s, out := &p.Scripts[script], false
 	for _, a := range s.Acts {
 		switch a.Verb {

@@ -42,7 +42,7 @@ func (w *world) begins(r *run) {
 			w.failLocked("%s begins, and %s, which is nested in it, has not ended", r.text(), o.text())
 		}
 	}
-	if strings.Contains(r.inst.get(fieldLog), `{"key":"`+r.stamp.Key+`"`) && !w.exempt(calledBack, r.stamp.Key, w.p.loose(r.stamp.Script)) {
+	if strings.Contains(r.inst.get(fieldLog), `{"key":"`+r.stamp.Key+`"`) {
 		w.failLocked("%s begins after its outcome", r.text())
 	}
 	w.running[r], w.begun = struct{}{}, append(w.begun, r)

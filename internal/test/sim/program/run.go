@@ -91,6 +91,11 @@ func (r *run) do() dispatch.Result {
 	case Panic:
 		panic(scripted("panicked " + r.stamp.Key))
 	}
+	if r.w.p.endsBeforeCallBack(r.stamp.Script) {
+		if res := r.join(); res != nil {
+			return *res
+		}
+	}
 	if r.attempt.Run() != nil { // the dispatcher loads no state for a workflow, and the stamp joins those of earlier steps
 		fields, err := r.attempt.Load(r.attempt)
 		if err = errors.Join(err, r.inst.Load(fields)); err != nil {

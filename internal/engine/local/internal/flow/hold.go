@@ -8,7 +8,6 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
 // A method that cannot end after an effect is held (docs/internals/books.md, rule 6). It is parked, but stays the holder of its actor and
@@ -109,7 +108,7 @@ func (p *Pending) stayOfHeld(stay []engine.ID) []engine.ID {
 
 // mayContinueHeld reports whether a release is up that has not tried the held method p, and can get its actor. A settlement needs a person.
 func (f *Flow) mayContinueHeld(p *Pending) bool {
-	if p.End.Outcome.Failure.AwaitsSettlement() || mutant.Is(mutant.HeldThroughRelease) {
+	if p.End.Outcome.Failure.AwaitsSettlement() {
 		return false
 	}
 	hosts, m := untriedHosts(f.hostsFor(p), p), p.Actor.Worker
