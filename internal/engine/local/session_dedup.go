@@ -303,8 +303,9 @@ func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger ui
 	}
 	switch {
 	case r.Kind == engine.KindTell:
-	case p.HoldsActor() && sender == nil:
-		k.answers = append(k.answers, p.EarlyAnswer(p, p.At))
+	case sender == nil && p.HeldBelow() != nil:
+		held := p.HeldBelow()
+		k.answers = append(k.answers, held.EarlyAnswer(p, held.At))
 	case p.Status == flow.Parked && !p.HoldsActor():
 		k.answer(r, &engine.Outcome{Failure: engine.Parked(p.Request, p.End.Outcome.Failure)}, p.At)
 	case p.Status == flow.Failed:

@@ -68,8 +68,8 @@ var callees = []protected{
 		withSecond(on(bob, "Pay", do(wire).of(1), do(debit), calls(on(alice, "Add", do(credit))).of(2))), nil},
 }
 
-// faultsOfTheCode has the programs that the code does not protect yet.
-var faultsOfTheCode = []protected{
+// interruptions has the programs in which a retry, a trial or a loop ends halfway.
+var interruptions = []protected{
 	{"a retry of a silent wire", alone(calm.withSilence(), reads(price), do(wire).orElse(retries), do(debit)).right(), refutes{RetryForgetsOpenInput: stops}},
 	{"a retry of a silent closure", alone(calm.withSilence(), reads(price), do(wire).asClosure().orElse(retries), do(debit)).right(), refutes{RetryForgetsOpenInput: created}},
 	{"a retry before a recorded wire", alone(calm.withFluke(), reads(price), do(hiccup), do(wire), do(debit)).right(), refutes{EarlyEndForgetsInput: stops}},

@@ -37,7 +37,7 @@ func TestRetriesRememberTheirCalls(t *testing.T) { check(t, recalls) }
 
 func TestCallees(t *testing.T) { check(t, callees) }
 
-func TestFaultsOfTheCode(t *testing.T) { check(t, faultsOfTheCode) }
+func TestInterruptions(t *testing.T) { check(t, interruptions) }
 
 func check(t *testing.T, programs []protected) {
 	t.Parallel()
@@ -64,16 +64,6 @@ func violates(t *testing.T, p *Program, want string, mutants ...model.Mutant) {
 	}
 }
 
-// The methods that could end half done need none of the repairs that the code lacks.
-func TestFaultsOfTheCodeSpareTheCommonCases(t *testing.T) {
-	t.Parallel()
-	for _, p := range halfDone {
-		if _, err := Explore(p.program, RetryForgetsOpenInput, EarlyEndForgetsInput, CancelDecidesTrial, EachRoundTakesCancel); err != nil {
-			t.Errorf("%s: %v", p.name, err)
-		}
-	}
-}
-
 func TestLimitsOfTheRules(t *testing.T) {
 	t.Parallel()
 	for _, p := range unprotected {
@@ -87,7 +77,7 @@ func TestEachMutantIsRefuted(t *testing.T) {
 	if len(declared) == 0 {
 		t.Fatalf("found no mutants: %v", err)
 	}
-	all := slices.Concat(halfDone, rightPrograms, recalls, callees, faultsOfTheCode)
+	all := slices.Concat(halfDone, rightPrograms, recalls, callees, interruptions)
 	for _, m := range declared {
 		if !slices.ContainsFunc(all, func(p protected) bool { return p.refutes[model.Mutant(m[1])] != "" }) {
 			t.Errorf("no program refutes %s", m[1])

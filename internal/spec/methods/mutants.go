@@ -55,7 +55,7 @@ const (
 	CycleBrokenAnyhow  model.Mutant = "cycle-broken-anyhow"  // a cycle is broken at any call
 )
 
-// The mutants that the code still has. TestFaultsOfTheCode shows the harm of each.
+// The mutants of the rules for what meets a retry, a trial or a loop halfway.
 const (
 	RetryForgetsOpenInput model.Mutant = "retry-forgets-open-input"  // a retry forgets the reads before a last effect that has failed
 	EarlyEndForgetsInput  model.Mutant = "early-end-forgets-input"   // an attempt that ends before a recorded effect forgets the reads before that

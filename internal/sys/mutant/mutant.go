@@ -180,7 +180,7 @@ var names = [end]string{
 
 	"undo-overtakes", "overtakes-unseen", "late-value-dropped", "losers-overlap", "repeats-reported",
 
-	"calls-forgotten", "never-held", "cancel-after-effect", "cancel-stops-chain", "reads-forgotten", "no-trial", "held-through-release",
+	"calls-forgotten", "never-held", "cancel-after-effect", "cancel-stops-chain", "reads-forgotten", "no-trial",
 	"activation-impatient",
 
 	"steps-run-late",

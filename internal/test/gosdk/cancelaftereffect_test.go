@@ -147,3 +147,32 @@ func hangsForEver(ctx context.Context, _ *purse) error {
 }
 
 func (*purse) Ended(context.Context, pawl.Result[pawl.None]) (int, error) { return 0, nil }
+
+// The second attempt pays in another order, and a cancel ends it before it has come to the recorded call.
+func TestACancelDoesNotMakeAnotherOrderADifference(t *testing.T) {
+	withPurses(t, func(w *purses) {
+		order, payment := []int{1, 2}, (*pawl.Future[int])(nil)
+		payment = w.start(func(ctx context.Context, p *purse) error {
+			for _, cents := range order {
+				if _, err := pawl.Call(ctx, bobsPurse, (*purse).Add, cents); err != nil {
+					return err
+				}
+				if p.add(ctx, -cents); !w.isMended {
+					return hangs(ctx, p)
+				}
+				if pawl.Attempt(ctx) == 2 {
+					w.must(payment.Cancel(w.Context(), "too late"))
+					<-time.After(time.Second)
+					return pawl.ErrCanceled
+				}
+			}
+			return nil
+		})
+		w.Advance(time.Minute)
+		w.isMended, order = true, []int{2, 1}
+		w.Crash()
+		_, err := payment.Wait(w.Context())
+		w.must(err)
+		w.wantBooks(-3, 3, 0)
+	})
+}

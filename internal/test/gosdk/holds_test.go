@@ -276,3 +276,16 @@ func TestACycleIsBrokenWhereNoEffectStands(t *testing.T) {
 		}
 	})
 }
+
+func TestAClientThatRepeatsItsKeyHearsOfAHeldCallee(t *testing.T) {
+	withPurses(t, func(w *purses) {
+		w.scripts["forward"] = inTurn(wires(), mails, adds(-100))
+		for range 2 {
+			_, err := w.start(calls(bobsPurse, "forward"), pawl.Key("k")).Wait(w.Context())
+			if err == nil || !strings.Contains(err.Error(), "purse/bob.Do has stopped") {
+				w.Errorf("the client gets %v", err)
+			}
+		}
+		w.must(w.Admin().Skip(w.Context(), w.held("status 400")))
+	})
+}

@@ -1,6 +1,7 @@
 package gosdk
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -283,6 +284,40 @@ func TestACallBackLeavesTheWaitingMethodWhole(t *testing.T) {
 				w.wantBalance(x.ann)
 				w.wantReports()
 			})
+		})
+	}
+}
+
+func TestARetryKeepsThePriceOfAWireThatMayStand(t *testing.T) {
+	for _, retriesBeforeWire := range []bool{false, true} {
+		withPurses(t, func(w *purses) {
+			attempts := 0
+			w.price = 90
+			payment := w.start(func(ctx context.Context, p *purse) error {
+				attempts++
+				price, err := pawl.Call(ctx, bobsPurse, (*purse).Price, "")
+				if w.price = 60; err != nil || retriesBeforeWire && attempts == 2 {
+					return pawl.Retry(errors.Join(err, errBusy))
+				}
+				_, err = pawl.Act(ctx, "wire", func(ctx context.Context) (int, error) {
+					w.wires[pawl.StepID(ctx)] = cmp.Or(w.wires[pawl.StepID(ctx)], price)
+					if !retriesBeforeWire && attempts == 1 {
+						return 0, context.DeadlineExceeded
+					}
+					return 0, nil
+				}, pawl.Backoff{Attempts: 1})
+				if err != nil {
+					return pawl.Retry(err)
+				}
+				p.add(ctx, -price)
+				return untilMended(hangs)(ctx, p)
+			})
+			w.Advance(time.Minute)
+			w.isMended = true
+			w.Crash()
+			_, err := payment.Wait(w.Context())
+			w.must(err)
+			w.wantBooks(-90, 0, 90)
 		})
 	}
 }

@@ -149,9 +149,14 @@ func (c *Worker) outlastCancel(attempt *Attempt) *entry {
 	if attempt.confirm() != nil {
 		return c.undone(attempt)
 	}
+	attempt.dropCancel()
+	return c.again(attempt, &Retry{Cause: errOutlastsCancel, keepsPlace: true})
+}
+
+// dropCancel lets no cancel hold for the later attempts of the step.
+func (attempt *Attempt) dropCancel() {
 	_ = attempt.note(engine.Progress{OutlastsCancel: true}) // if it is refused, so is the beginning of the next attempt
 	attempt.e.outlastsCancel.Store(true)
-	return c.again(attempt, &Retry{Cause: errOutlastsCancel, keepsPlace: true})
 }
 
 // mostListed bounds engine.Hold.Effects.

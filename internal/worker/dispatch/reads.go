@@ -118,8 +118,8 @@ func (attempt *Attempt) saveReads() {
 	g.unsure, r.unsaved = append(g.unsure, r.unsaved...), r.unsaved[:0]
 }
 
-// forgetReads lets the next attempt read again what no effect has followed. If the code has asked for that attempt, and no other step has
-// followed its last effect, it waits for a change of an earlier result, so all reads are forgotten.
+// forgetReads lets the next attempt read again what no effect has followed. If the code has asked for that attempt, and its last step is an
+// effect that has succeeded, it waits for a change of an earlier result, so all reads are forgotten.
 func (attempt *Attempt) forgetReads(isAsked bool) {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
@@ -127,14 +127,19 @@ func (attempt *Attempt) forgetReads(isAsked bool) {
 	if r == nil {
 		return
 	}
-	last := -1
+	for _, m := range h {
+		if m.unreached && m.hasHappened() { // its input may come from any read
+			return
+		}
+	}
+	last, isMadeAgain := -1, false
 	for i, point := range attempt.way {
 		if m := h.find(point.id); m != nil && m.hasHappened() {
-			last = i
+			last, isMadeAgain = i, m.Failed || m.mayHaveHappened()
 		}
 	}
 	isBehind := func(x readPoint) bool { return x.at > last }
-	forgetsAll, hasChanged := isAsked && last == len(attempt.way)-1 && !slices.ContainsFunc(r.course, isBehind), false
+	forgetsAll, hasChanged := isAsked && !isMadeAgain && last == len(attempt.way)-1 && !slices.ContainsFunc(r.course, isBehind), false
 	for _, x := range r.course {
 		if m := h[x.name]; m != nil && m.isRead() && (forgetsAll || isBehind(x)) {
 			m.isForgotten, hasChanged = true, true

@@ -123,14 +123,18 @@ func (attempt *Attempt) refuseInTrial(e *engine.Effects) error {
 
 // concludeTrial is called when the code of an attempt has returned. If that was a trial, the attempt rests, whatever the code has made of its results.
 func (attempt *Attempt) concludeTrial() {
-	if attempt.n == 1 {
-		return
+	if attempt.n > 1 && attempt.judgeRivals() {
+		attempt.dropCancel()
 	}
+}
+
+// judgeRivals returns true if a cancel has ended the trial before it had an answer.
+func (attempt *Attempt) judgeRivals() (isCutShort bool) {
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
 	t, g := attempt.recall.trial, attempt.progress.Load()
 	if t == nil {
-		return
+		return false
 	}
 	attempt.recall.trial, attempt.recall.reads, g.fault, g.rests = nil, nil, nil, true
 	attempt.close(errRests)
@@ -142,8 +146,11 @@ func (attempt *Attempt) concludeTrial() {
 			m.rival = takenAsSame
 		case m.Facts.HasUndo:
 			attempt.recall.takesBack = cmp.Or(attempt.recall.takesBack, m)
+		case attempt.e.canceled() != nil: // the code might still have come to the rival
+			isCutShort = true
 		default:
 			g.fault = cmp.Or(g.fault, attempt.difference(m, "now has another input"))
 		}
 	}
+	return isCutShort
 }

@@ -14,6 +14,7 @@ import (
 	"os"
 	"path/filepath"
 	"reflect"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -33,6 +34,9 @@ type spoken struct {
 func emptyMessages() []any {
 	return []any{&wire.Hello{}, &wire.Welcome{}, &wire.Refusal{}, &wire.Fenced{}, &wire.Call{}, &wire.Reply{}, &wire.Event{}, &wire.Listing{}}
 }
+
+// ignoredFields are sent only by older workers. Without NoEffect a call counts as an effect, which is safe. The others served only a report.
+var ignoredFields = regexp.MustCompile(`\.(NoEffect|Progress\.(WroteNothing|LastingCall\.(Hi|Lo)))$`)
 
 // TestGoldenMessages requires that the frames of each release mean the same to this build.
 // New fields and ops do not change the result.
@@ -55,7 +59,7 @@ func TestGoldenMessages(t *testing.T) {
 		}
 		now := meaning(t, then.Frames)
 		for name, was := range then.Meaning {
-			if now[name] != was {
+			if now[name] != was && !ignoredFields.MatchString(name) {
 				t.Errorf("%s: %s was %q, and is %q", file, name, was, now[name])
 			}
 		}

@@ -16,7 +16,7 @@ var plainProgress = []*engine.Progress{
 		{Name: "charge", Outcome: engine.Outcome{Value: make([]byte, 1000)}},
 		{Name: "ship", Next: time.Unix(1e9, 1).UTC(), Doubt: true},
 		{Name: "pay", Doubt: true, KeyLife: -1},
-		{Name: "book", Doubt: true, KeyLife: time.Hour, Lasts: true, Input: 7, Ended: time.Unix(5, 6)},
+		{Name: "book", Doubt: true, KeyLife: time.Hour, Lasts: true, Input: 7, Ended: time.Unix(5, 6).UTC()},
 		{Name: "nap", Note: engine.NoteSleep},
 	}},
 	{Results: []engine.Result{{}}, Ask: &engine.Ask{}},

@@ -52,6 +52,19 @@ func (p *Pending) answerClients(at engine.Position) {
 	}
 }
 
+// HeldBelow returns the held method for which the clients of p wait, or nil. That may be p itself.
+func (p *Pending) HeldBelow() *Pending {
+	if p.HoldsActor() {
+		return p
+	}
+	for c := p.Child; c != nil && !p.Request.IsRun(); c = c.Older {
+		if held := c.HeldBelow(); held != nil {
+			return held
+		}
+	}
+	return nil
+}
+
 // EarlyAnswer returns the response for the clients of root, which is the held method p or waits for it.
 func (p *Pending) EarlyAnswer(root *Pending, at engine.Position) engine.Response {
 	r := p.Request

@@ -23,7 +23,7 @@ type links struct {
 	residue engine.Residue // of the ended steps
 	changed engine.Actor   // the actor of the last ended step with engine.Effects.Commits; zero for none
 	left    engine.Actor   // the last such actor that the chain has left; zero for none
-	visited []uint64       // the last ended steps from the first effect on, by stepDigest, so that a loop is known
+	visited []uint64       // the last ended steps of this round, from the first effect on, by stepDigest, so that a loop is known
 
 	// The actor and the method of the first step of a method's call.
 	firstActor  engine.Actor
@@ -132,9 +132,13 @@ func (f *Flow) closeLink(p *Pending, t *engine.Request) {
 			}
 		})
 	}
+	// Only the step with which a round begins takes a cancel, so the other steps of a loop over several actors must count as new again.
+	if step, now := stepDigest(t.Actor, t.Method), p.links(); now.left != (engine.Actor{}) && len(now.visited) > 1 && slices.Contains(now.visited, step) {
+		p.changeLinks(func(l *links) { l.visited = []uint64{step} })
+	}
 }
 
-// fieldLinks is the field of a row for the links. Its fields 1 to 5 are reserved: format 47 stored an edition and the facts for a report there.
+// fieldLinks is the field of a row for the links. Its fields 1 to 5 are reserved: format 47 stored the facts for a report there.
 const fieldLinks = 90
 
 func (x *links) encode(w *record.Encoder) {
