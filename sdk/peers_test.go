@@ -54,7 +54,7 @@ func (*Go) PassOn(ctx context.Context, route []string) (pawl.None, error) {
 			lingers <- true
 			<-ctx.Done()
 			return pawl.None{}, ctx.Err()
-		})
+		}, pawl.ReadStep) // after an effect the callers would outlast the cancel
 	}
 	if len(route) > 0 {
 		rest, _ := json.Marshal(route[1:])

@@ -44,7 +44,7 @@ class Cart extends Actor {
   total = 0
   items = pawl.map()
   pay() { return act('charge', () => charge(2500)) }
-  async add() { await act(this, 'price', () => { this.total = 2500 }) }
+  async add() { await act(this, 'price', () => { this.total = 2500 }, pawl.readStep) }
   remind() { return sleep('pause', '1d') }
   checkOut() { tail(this.pay) }
   async change() {
