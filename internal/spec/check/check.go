@@ -101,7 +101,7 @@ type Checker struct {
 	debts      map[spec.ID][]debt       // the undos of each invocation
 	decided    map[spec.ID]bool         // invocations whose outcome an operator has set
 	outcomes   map[spec.ID]outcome      // final outcomes, and the answers for parked invocations
-	held       map[spec.ID]bool         // the held methods
+	held       map[spec.ID]bool         // true for a held method, and false once it is resumed
 	cleansUp   map[spec.ID]bool         // an operator has canceled it: a run then begins again after a failure, to clean up
 	reopened   map[spec.ID]bool         // those that were reopened
 	reopenable map[spec.ID]failedTell   // the tells that have ended with an error, and may be reopened

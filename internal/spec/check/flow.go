@@ -88,13 +88,19 @@ func (c *Checker) progress(e *trace.Event) error {
 	if failed {
 		c.forgive(a.ID, e.Callee)
 	}
-	if e.Session == 0 && (c.isParked(a.ID) || c.resumed[a.ID] != nil && c.s.Live(a.ID) == nil) {
+	if e.Session == 0 && c.maySettle(a.ID) {
 		return c.s.Settle(a.ID, i, valueOf(e), failed)
 	}
 	if kept := c.s.Outcome(i); kept != nil && kept.Return != a.ID && (c.resumed[a.ID] != nil || c.resumed[kept.Return] != nil || c.isParked(kept.Return)) {
 		return nil // a parked or resumed call made once shares the keys that are not spent with its repetition
 	}
 	return c.s.Result(a, i, valueOf(e), failed)
+}
+
+// maySettle reports whether an invocation is parked or held, or waits for an attempt after its resume.
+func (c *Checker) maySettle(id spec.ID) bool {
+	_, wasHeld := c.held[id]
+	return c.isParked(id) || (wasHeld || c.resumed[id] != nil) && c.s.Live(id) == nil
 }
 
 func (c *Checker) isParked(id spec.ID) bool {

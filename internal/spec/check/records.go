@@ -354,7 +354,7 @@ func (c *Checker) hold(id spec.ID) error {
 func (c *Checker) resume(e *trace.Event) error {
 	id := spec.ID(e.ID)
 	if c.held[id] {
-		take(c, c.held, id)
+		put(c, c.held, id, false)
 		put(c, c.rests, id, e.At)
 		c.reclaim(c.s.Request(id))
 		return nil
