@@ -6,9 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
-	"regexp"
 	"slices"
-	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -26,10 +24,9 @@ type days struct {
 
 // end is what the world sees after those days.
 type end struct {
-	Result     string
-	Ledger     []string
-	PartlyDone []string // the reports of clerks that give up after a payment, as they also do on a calm day
-	States     [clerks]string
+	Result string
+	Ledger []string
+	States [clerks]string
 }
 
 // life is one run of a program.
@@ -128,10 +125,6 @@ func (l *life) release(way int, overlap time.Duration) {
 	old.Kill()
 }
 
-// ownWords matches the text that the comparison of twins removes from a report, since it differs between two runs of one program:
-// the ids of invocations, the keys of actions, and the operator's comment on a settled refusal.
-var ownWords = regexp.MustCompile(`(Invocation|key) [\w-]+|: by the ledger`)
-
 // observe waits until only parked invocations are left that nobody repairs, and notes the end.
 func (l *life) observe() {
 	goesOn := func(x pawl.Invocation) bool { return l.hasOperator || x.Status != pawl.StatusParked }
@@ -142,12 +135,6 @@ func (l *life) observe() {
 	for _, x := range l.Pending() {
 		l.open = append(l.open, fmt.Sprintf("%s/%s is %s: %s", x.Type, x.Actor, x.Status, x.Why))
 	}
-	for x := range l.Admin().Invocations(l.Context(), pawl.Query{Status: pawl.StatusParked}) {
-		if strings.HasPrefix(x.Why, "partly_done") {
-			l.end.PartlyDone = append(l.end.PartlyDone, x.Actor+" "+ownWords.ReplaceAllString(x.Why, ""))
-		}
-	}
-	slices.Sort(l.end.PartlyDone)
 	ctx, cancel := context.WithTimeout(l.Context(), time.Minute)
 	defer cancel()
 	story, err := order.Attach(ctx, "ann").Wait(ctx)

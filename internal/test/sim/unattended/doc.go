@@ -2,8 +2,8 @@
 // Here a stop is a failure.
 //
 // A random program, written with the public Go API, runs on a calm day, and its twin on bad days. Both must have the same result, the
-// same state of their actors, and the same entries in the ledger of their provider, and must leave nothing open. A method that gives up after
-// a payment is reported as partly done also on a calm day, so the twins must have the same such reports.
+// same state of their actors, and the same entries in the ledger of their provider, and must leave nothing open. The methods follow
+// docs/guides/failing-methods.md: one that returns an error gives each payment an undo or the mark KeepStep. So only trouble holds an actor.
 //
 //	TestUnattended  crashes, lost answers, late requests, outages and bugs for up to 20 hours, a corrected release, and no operator
 //	TestSettled     the same for up to 5 days. The provider forgets its keys after a day, and stores some errors under their keys. An

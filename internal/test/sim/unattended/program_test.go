@@ -1,6 +1,9 @@
 package unattended
 
-import "math/rand/v2"
+import (
+	"math/rand/v2"
+	"slices"
+)
 
 type verb string
 
@@ -24,6 +27,7 @@ type step struct {
 	Verb     verb
 	Declined bool // by the provider
 	HasUndo  bool
+	Stays    bool // the payment has the mark KeepStep
 	HasBug   bool // in the first release the action, or else its undo, panics
 	Catches  bool
 	Blocks   []block // the body, the branches, or the handler of a declined payment
@@ -87,5 +91,28 @@ func (g *generator) step(v verb, at place) step {
 	for range blocks {
 		s.Blocks = append(s.Blocks, g.block(inner))
 	}
+	if (v == call || v == delegate) && s.Blocks[0].refuses() {
+		s.Blocks[0].keepPayments()
+	}
 	return s
+}
+
+// refuses reports whether the block of a method ends with an error.
+func (b block) refuses() bool {
+	return slices.ContainsFunc(b, func(s step) bool {
+		if s.Blocks != nil { // a tail call, or the handler of a declined payment
+			return s.Blocks[0].refuses()
+		}
+		return s.Verb == giveUp || s.Declined && !s.Catches
+	})
+}
+
+// keepPayments marks the payments without an undo, since an error after an unmarked one would hold the actor.
+func (b block) keepPayments() {
+	for i, s := range b {
+		b[i].Stays = s.Verb == pay && !s.HasUndo
+		for _, inner := range s.Blocks {
+			inner.keepPayments()
+		}
+	}
 }

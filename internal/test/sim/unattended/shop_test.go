@@ -108,6 +108,9 @@ func (s *shop) step(ctx context.Context, x step) (string, error) {
 		if x.HasUndo {
 			return pawl.ActOn(ctx, name, s.send, p, refund.Undo())
 		}
+		if x.Stays {
+			return pawl.ActOn(ctx, name, s.send, p, pawl.KeepStep)
+		}
 		return pawl.ActOn(ctx, name, s.send, p)
 	case read:
 		return pawl.ActOn(ctx, name, s.send, p, pawl.ReadStep)
