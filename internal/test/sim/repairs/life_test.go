@@ -158,7 +158,7 @@ func (l *life) judgeEffects(b block, isDone, ofOrder bool) {
 		switch n := l.partner.count(x.name()); x.Verb {
 		case debit:
 			var debits int
-			_ = new(sim.Nonces).Unmarshal(pawltest.State(l.World, pawl.Actor[*clerk](x.name()))["Debits"], &debits) // without a debit the durable field is absent
+			_ = new(sim.Nonces).Unmarshal(pawltest.State(l.World, pawl.Actor[*account](x.name()))["Debits"], &debits) // without a debit the durable field is absent
 			l.expect(debits == 1 || debits == 0 && !isDone, "%s has happened %d times", x.name(), debits)
 		case fallBack:
 			first, second := x.cards()

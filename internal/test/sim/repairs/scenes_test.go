@@ -40,7 +40,7 @@ func TestAdvice(t *testing.T) {
 		"it belongs to a delegate":     {"resume", block{charge, around(delegate, 8, "", around(call, 9, "", paying, ship))}},
 		"it belongs to a child":        {"resume", block{charge, around(child, 8, "", around(call, 9, "", paying, ship))}},
 		"it needs a server":            {"resume", block{around(server, 8, "", around(call, 9, "", ship))}},
-		"a link lacks Once":            {"choose", block{charge, around(call, 8, "", around(call, 9, withoutOnce, ship))}},
+		"a link lacks Once":            {"resume", block{charge, around(call, 8, "", around(call, 9, withoutOnce, ship))}},
 		"a step follows its error":     {"choose", block{charge, around(call, 8, logs, paying, ship)}},
 		"the order gives up":           {"redo", block{charge, around(call, 8, givesUp, paying, ship)}},
 		"a batch meets a bug":          {"", block{counted, typo}}, // the corrected release continues the run

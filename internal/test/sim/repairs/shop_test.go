@@ -40,21 +40,22 @@ func (s *shop) register(app *pawl.App) {
 	pawl.DefaultPolicy(app, pawl.Backoff{Attempts: 2})
 	pawl.RegisterWorkflow(app, order, s.invoke)
 	pawl.RegisterFunc(app, func(string) *clerk { return &clerk{shop: s} })
+	pawl.RegisterFunc(app, func(string) *account { return new(account) })
 	pawl.RegisterUndo(app, refund, func(_ context.Context, r request, key string, _ *pawl.None) error {
 		s.partner.refund(key, r)
 		return nil
 	})
 }
 
-type clerk struct {
-	shop   *shop
-	Debits pawl.Value[int]
-}
+// clerk has no durable fields, so a method that fails after an effect is parked, and its caller gets the error.
+type clerk struct{ shop *shop }
 
 func (c *clerk) Work(ctx context.Context, t task) (pawl.None, error) { return c.shop.invoke(ctx, t) }
 
-func (c *clerk) Debit(ctx context.Context, _ pawl.None) (pawl.None, error) {
-	c.Debits.Set(ctx, c.Debits.Get(ctx)+1)
+type account struct{ Debits pawl.Value[int] }
+
+func (a *account) Debit(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	a.Debits.Set(ctx, a.Debits.Get(ctx)+1)
 	return pawl.None{}, nil
 }
 
@@ -117,7 +118,7 @@ func (s *shop) step(ctx context.Context, x step, t task) (err error) {
 	case fallBack:
 		return s.fallBack(ctx, x, t.Server)
 	case debit:
-		_, err = pawl.Call(ctx, pawl.Actor[*clerk](x.name()), (*clerk).Debit, pawl.None{}, s.callOptions(x, t)...)
+		_, err = pawl.Call(ctx, pawl.Actor[*account](x.name()), (*account).Debit, pawl.None{}, s.callOptions(x, t)...)
 	case call, tail, delegate:
 		return s.callClerk(ctx, x, t, inner)
 	case child:
