@@ -17,8 +17,9 @@ import (
 // The op is a resume that names the caller.
 
 // markRejoining marks the parked calls below the renewed calls of p. The row is touched already.
+// A held method continues its calls whoever waits for it: its undos have not run, so a repeated call would do its work twice.
 func (f *Flow) markRejoining(p *Pending) {
-	if p.ownKeys() == nil || !f.continuesCalls(p) {
+	if p.ownKeys() == nil || !p.links().wasHeld && !f.continuesCalls(p) {
 		return
 	}
 	marks := map[engine.ID]bool{}
