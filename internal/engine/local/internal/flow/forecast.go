@@ -120,7 +120,7 @@ func (f *forecaster) steps(p *Pending) (list []engine.RedoStep) {
 				d.Fate, d.Below = f.renewal(child.Pending)
 			}
 		case k == nil:
-		case k.again && k.Outcome.Failure.IsFor(engine.ReasonUndone):
+		case (k.again || k.isFinal() && !p.Request.IsRun()) && k.Outcome.Failure.IsFor(engine.ReasonUndone): // a method repeats it without a renewal
 			d.Fate, d.Below = engine.RedoWasUndone, f.anew(p, s)
 		case k.again && k.kind == keptCall:
 			f.call(&d, p.callFact(k.ID))
