@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"reflect"
 
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -172,6 +173,9 @@ func (c *Value[T]) touched() bool {
 	}
 	var was T
 	if c.is(hasRec) && valuecodec.Decode(c.inst.t.Codec, c.rec(), &was) != nil {
+		return false
+	}
+	if reflect.DeepEqual(was, c.v) { // a codec that encrypts gives equal values different bytes
 		return false
 	}
 	// Another version may have encoded the recorded value differently, so encode it again.
