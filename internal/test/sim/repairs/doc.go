@@ -9,6 +9,10 @@
 //   - No offered command is refused, each ends the stop for which it was offered, and the order comes to its end.
 //   - No effect stands twice, no work is done without its server and firewall, and nothing is left behind.
 //
+// The methods of those programs run on a clerk, which has no durable fields, so their callers get the error of a parked callee. In TestHeldMethods
+// they run on a bookkeeper, which has one (held_test.go). A method that fails after an effect is then held, and the operator resumes or
+// settles it. In the end the books must have each mail that has arrived.
+//
 // TestApprovals has programs in which an agent's loop leads to an approval and a payment (desk_test.go). After a careless
 // release it follows each sequence of offered commands to the end of the run. The sum that is paid must have been approved, and a release
 // that keeps the sum must not cost a further stop.

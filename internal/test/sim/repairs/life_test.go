@@ -44,6 +44,8 @@ type setting struct {
 	program block
 	words   *phrasing // nil for ownWords
 	detours []string  // the offers that the operator follows instead of the advised act
+
+	keepsBooks bool // see shop
 }
 
 func (s setting) String() string {
@@ -61,7 +63,7 @@ func (s setting) live(t *testing.T, repair func(*life)) *life {
 	t.Helper()
 	words := cmp.Or(s.words, ownWords)
 	l := &life{program: s.program, detours: s.detours, random: rand.New(rand.NewPCG(s.seed, 2))}
-	l.shop = shop{partner: newPartner(words), words: words}
+	l.shop = shop{partner: newPartner(words), words: words, keepsBooks: s.keepsBooks}
 	if s.seed%5 == 2 {
 		l.codec = new(sim.Nonces)
 	}
@@ -151,6 +153,9 @@ func (l *life) judge(want engine.Status) {
 		l.expect(false, "%v is left parked: %s", left.Request.Actor, left.Why)
 	}
 	l.judgeEffects(l.program, want == engine.StatusDone, true)
+	if l.keepsBooks {
+		l.judgeBooks(l.program, "")
+	}
 }
 
 func (l *life) judgeEffects(b block, isDone, ofOrder bool) {

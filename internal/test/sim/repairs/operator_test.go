@@ -45,6 +45,10 @@ func (l *life) repairOne() {
 	for _, in := range l.parked() {
 		l.declaresOnce = l.declaresOnce || strings.Contains(in.Why, "Declare the call")
 	}
+	if held := l.held(); len(held) > 0 {
+		l.repairHeld(new(oneOf(l.random, held...)))
+		return
+	}
 	l.redoTooEarly()
 	for l.mend(); !maps.Equal(l.mended, l.partner.mend()); { // a release lets a patient run continue to its next trouble
 		l.mend()
@@ -122,13 +126,17 @@ func (l *life) settle(in *engine.Info) {
 	doubt := in.Doubts[slices.IndexFunc(in.Doubts, func(d engine.Doubt) bool {
 		return plan != nil && slices.Contains(plan.InDoubt, engine.StepName(d.Step)) || plan == nil && d.Step == aging.Step
 	})]
+	l.settleDoubt(in.Request.ID, doubt)
+}
+
+func (l *life) settleDoubt(id engine.ID, doubt engine.Doubt) {
 	s := engine.Settlement{Step: doubt.Step, Seen: doubt.Seen}
 	if l.partner.standing[doubt.Key] != "" {
 		s.Outcome = &engine.Outcome{Value: []byte("{}")}
 	} else {
 		l.announceSteps([]engine.RedoStep{{Name: doubt.Step, Fate: engine.RedoAgain}})
 	}
-	l.must(l.operator().Settle(context.Background(), in.Request.ID, s))
+	l.must(l.operator().Settle(context.Background(), id, s))
 }
 
 func (l *life) planResume(id engine.ID) *engine.RedoPlan {

@@ -26,6 +26,7 @@ type partner struct {
 	standing map[string]string // the effects by their keys
 	servers  map[string]bool   // the living servers, and whether each has its firewall
 
+	isRefused   map[string]bool // the effects whose last answer was a refusal
 	met, mended map[string]bool // the troubles and the bugs
 
 	repeats, undos map[string]int  // that plans have announced
@@ -36,7 +37,7 @@ type partner struct {
 
 func newPartner(words *phrasing) *partner {
 	return &partner{
-		words: words, corrected: map[string]bool{},
+		words: words, corrected: map[string]bool{}, isRefused: map[string]bool{},
 		answers: map[string]error{}, inputs: map[string]string{}, keys: map[string]int{}, standing: map[string]string{}, servers: map[string]bool{},
 		met: map[string]bool{}, mended: map[string]bool{}, repeats: map[string]int{}, undos: map[string]int{},
 	}
@@ -62,6 +63,17 @@ func (p *partner) mend() (mended map[string]bool) {
 	return mended
 }
 
+// expectRefusedAgain allows a new key for each refused step. The plan for a held method is in sentences, and names no such step.
+func (p *partner) expectRefusedAgain() {
+	p.with(func() {
+		for what, isRefused := range p.isRefused {
+			if isRefused && kindOf(what) != string(transfer) {
+				p.repeats[what]++
+			}
+		}
+	})
+}
+
 func (p *partner) receive(key string, r request) (err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -82,6 +94,7 @@ func (p *partner) receive(key string, r request) (err error) {
 	default:
 		p.carryOut(key, r)
 	}
+	p.isRefused[r.What] = answer != nil
 	if p.answers[key] = answer; r.Trouble == lost {
 		return p.words.unavailable
 	}

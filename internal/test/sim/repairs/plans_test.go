@@ -44,6 +44,7 @@ func TestRareSeeds(t *testing.T) {
 	t.Parallel()
 	for seed, fault := range map[uint64]string{
 		181:  "a dry pass stands at the repeated step of another branch",
+		188:  "a plan leaves out the undone action of a delegated method",
 		276:  "a dry pass ends at the question about an outer clean-up",
 		428:  "a redo renews a canceled child behind a clean-up",
 		474:  "a canceled branch does not clean up",

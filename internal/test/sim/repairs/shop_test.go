@@ -24,6 +24,7 @@ type shop struct {
 	firstWords   map[string]bool // the mails whose new words are rolled back
 	declaresOnce bool            // the calls of methods are declared
 	declaresAll  bool
+	keepsBooks   bool // a bookkeeper runs each method in place of a clerk
 }
 
 // task is the input of a run or a method.
@@ -40,6 +41,7 @@ func (s *shop) register(app *pawl.App) {
 	pawl.DefaultPolicy(app, pawl.Backoff{Attempts: 2})
 	pawl.RegisterWorkflow(app, order, s.invoke)
 	pawl.RegisterFunc(app, func(string) *clerk { return &clerk{shop: s} })
+	pawl.RegisterFunc(app, func(string) *bookkeeper { return &bookkeeper{shop: s} })
 	pawl.RegisterFunc(app, func(string) *account { return new(account) })
 	pawl.RegisterUndo(app, refund, func(_ context.Context, r request, key string, _ *pawl.None) error {
 		s.partner.refund(key, r)
@@ -195,13 +197,10 @@ func (s *shop) callClerk(ctx context.Context, x step, t, inner task) (err error)
 	if inner.Clerk = x.name(); x.Style == sameActor {
 		inner.Clerk = cmp.Or(t.Clerk, inner.Clerk)
 	}
-	switch to := pawl.Actor[*clerk](inner.Clerk); x.Verb {
-	case tail:
-		_, err = pawl.TailCall(ctx, to, (*clerk).Work, inner)
-	case delegate:
-		_, err = pawl.Delegate(ctx, x.name(), to, (*clerk).Work, inner, s.delegateOptions(x.name())...).Wait(ctx)
-	default:
-		_, err = pawl.Call(ctx, to, (*clerk).Work, inner, s.callOptions(x, t)...)
+	if s.keepsBooks {
+		err = reach(ctx, s, (*bookkeeper).Work, x, t, inner)
+	} else {
+		err = reach(ctx, s, (*clerk).Work, x, t, inner)
 	}
 	switch {
 	case !errors.Is(err, pawl.ErrParked):
@@ -214,6 +213,19 @@ func (s *shop) callClerk(ctx context.Context, x step, t, inner task) (err error)
 		_ = s.act(ctx, step{ID: x.ID, Verb: "log"}, "")
 	}
 	return s.words.wrap(x.name(), err)
+}
+
+// reach runs a method in the way that the verb of x names.
+func reach[A any](ctx context.Context, s *shop, work func(*A, context.Context, task) (pawl.None, error), x step, t, inner task) (err error) {
+	switch to := pawl.Actor[*A](inner.Clerk); x.Verb {
+	case tail:
+		_, err = pawl.TailCall(ctx, to, work, inner)
+	case delegate:
+		_, err = pawl.Delegate(ctx, x.name(), to, work, inner, s.delegateOptions(x.name())...).Wait(ctx)
+	default:
+		_, err = pawl.Call(ctx, to, work, inner, s.callOptions(x, t)...)
+	}
+	return err
 }
 
 func (s *shop) startChild(ctx context.Context, name string, t task) *pawl.Question[pawl.None] {
