@@ -67,6 +67,9 @@ func (a *Admin) Invocation(ctx context.Context, id string) (Invocation, error) {
 // Cancel ends an invocation with [ErrCanceled]. If its code is not running, it ends at once. Otherwise its actions,
 // waits and nested calls are canceled as by [Future.Cancel], and it ends when the code returns. Its writes and its
 // result are then discarded.
+//
+// A method with an effect that stands gets the cancel as from a client, and runs to its end. For a held method Cancel
+// returns an error: use [Admin.Resume], [Admin.ResumeAccepting] or [Admin.Skip].
 func (a *Admin) Cancel(ctx context.Context, id, reason string) error {
 	return a.on(id, "cancel", func(op engine.Operator, id engine.ID) error {
 		return op.Cancel(ctx, id, reason, false)

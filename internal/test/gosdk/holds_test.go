@@ -289,3 +289,24 @@ func TestAClientThatRepeatsItsKeyHearsOfAHeldCallee(t *testing.T) {
 		w.must(w.Admin().Skip(w.Context(), w.held("status 400")))
 	})
 }
+
+func TestNoRequestPassesAMethodThatWasHeld(t *testing.T) {
+	withPurses(t, func(w *purses) {
+		w.start(func(ctx context.Context, p *purse) error {
+			if !w.isMended {
+				return inTurn(wires(), hasBug)(ctx, p)
+			}
+			if err := p.wire(ctx, pawl.KeepStep); err != nil || pawl.Attempt(ctx) == 2 {
+				return pawl.Retry(errors.Join(err, errBusy))
+			}
+			return adds(-100)(ctx, p)
+		})
+		id := w.held("a bug")
+		behind := pawl.Go(w.Context(), annsPurse, (*purse).Do, "")
+		w.isMended = true
+		w.must(w.Admin().Resume(w.Context(), id))
+		if balance, err := behind.Wait(w.Context()); balance != -100 || err != nil {
+			w.Errorf("the next request gets %d, %v", balance, err)
+		}
+	}, pawl.PassWhileRetrying())
+}

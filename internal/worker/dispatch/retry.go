@@ -32,7 +32,8 @@ func (c *Worker) again(attempt *Attempt, r *Retry) *entry {
 	e.actor.stale.Store(true)
 	e.actor.box.yield(e)
 	c.drop(e.actor)
-	postpone := e.actor.typ.PassWhileRetrying && !attempt.req.InPlace && !r.keepsPlace && !e.isPastReturn() // others would spend the old state
+	keepsActor := attempt.req.InPlace || r.keepsPlace || e.d.WasHeld || e.isPastReturn() // after an effect, others would spend the old state
+	postpone := e.actor.typ.PassWhileRetrying && !keepsActor
 	if postpone {
 		e.phase = postponing
 	}

@@ -82,7 +82,8 @@ func scriptOf(r *engine.Request) int {
 	return n
 }
 
-// instance is an actor in memory: flat durable fields of text, and marks.
+// instance is an actor in memory: flat durable fields of text, and marks. Its type declares no fields, and it does not track its writes, so the
+// scripts may fail after any effect without being held. Package wallets checks the rule for such failures.
 type instance struct {
 	c        *worker
 	id       engine.Actor
@@ -120,8 +121,6 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	}
 	return dst, nil
 }
-
-func (i *instance) HasWrites() bool { return len(i.dirty)+len(i.marks)+len(i.entries) > 0 }
 
 func (i *instance) Recorded() {
 	maps.Copy(i.recorded, i.dirty)

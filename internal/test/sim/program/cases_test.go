@@ -252,18 +252,17 @@ func TestFailedFiringAwaitsAnIdleActor(t *testing.T) {
 	}
 }
 
-// Each worker without a version counts as a release, so the second worker also tries a firing that has panicked, unless that would
-// repeat a call. Seed 527 of TestReads has such a firing.
+// Each worker without a version counts as a release, so the second worker also tries a firing that has panicked. Seed 527 of TestReads has such a firing.
 func TestFailedFiringInACluster(t *testing.T) {
-	for verb, want := range map[Verb]int{Once: 1, Call: 0} {
+	for _, verb := range []Verb{Once, Call} {
 		p := calm([]Request{{Verb: Tell}}, nil,
 			Script{Acts: []Act{{Verb: Remind, Script: 1, After: time.Second}}, End: Value},
 			Script{Acts: []Act{{Verb: verb, Script: 2}}, End: Panic}, Script{End: Value})
 		p.Bank, p.Calm, p.Leaders, p.Workers = false, false, true, [][]int{{0}, {0}}
 		r := Record(t, p)
 		resumes := slices.DeleteFunc(r.Trace, func(e trace.Event) bool { return e.Kind != trace.Resume })
-		if r.Err != nil || len(resumes) != want {
-			t.Errorf("with the verb %q the firing is resumed %d times, want %d: %v", verb, len(resumes), want, r.Err)
+		if r.Err != nil || len(resumes) != 1 {
+			t.Errorf("with the verb %q the firing is resumed %d times, want 1: %v", verb, len(resumes), r.Err)
 		}
 	}
 }

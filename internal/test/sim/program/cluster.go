@@ -285,7 +285,7 @@ func (w *world) undisturbed() error {
 // (docs/guides/schedules.md, "A chain of reminders").
 func (r *run) isTriedByEachRelease() bool {
 	isFailingFiring := r.attempt.Request().Reminder != "" && r.script.End == Panic
-	repeats := func(a Act) bool { return slices.Contains([]Verb{Call, Go, TellNow}, a.Verb) }
+	repeats := func(a Act) bool { return a.Verb == TellNow }
 	return isFailingFiring && !r.typ().Opaque && !slices.ContainsFunc(r.script.Acts, repeats)
 }
 

@@ -331,8 +331,8 @@ func (s *Script) tails() bool { return s.End == Tail || s.End == Release || s.jo
 
 func (s *Script) joins() bool { return s.End == All || s.End == Any }
 
-// endsBeforeCallBack reports whether a script leaves a call out that calls back to its actor. The instances here have the rule of the sidecar, by
-// which a call back records the writes so far. So the step waits for that call before it writes its stamp.
+// endsBeforeCallBack reports whether a script leaves a call out that calls back to its actor. An instance that does not track its writes
+// has them recorded at a call back, so the step waits for that call before it writes its stamp.
 func (p *Program) endsBeforeCallBack(script int) bool {
 	s, out := &p.Scripts[script], false
 	for _, a := range s.Acts {
