@@ -423,6 +423,7 @@ func (w *world) begin() error {
 		if err := l.join(slot); err != nil {
 			return err
 		}
+		synctest.Wait() // the sweep may resume a firing for the new worker, and must not race with the next join
 	}
 	return nil
 }
