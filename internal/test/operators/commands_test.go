@@ -18,8 +18,8 @@ var rejections = map[string]struct {
 	"An operator makes a release current, and no worker has a version": {nil, func(s *shop) error {
 		return s.Admin().UseRelease(s.Context(), "v42")
 	}},
-	"An operator resumes the report of an action that has no undo": {nil, func(s *shop) error {
-		callsAnn((*Account).Wire)(s)
+	"An operator resumes a report that has no undo": {nil, func(s *shop) error {
+		callsAnn((*Account).Transfer)(s)
 		return s.Admin().Resume(s.Context(), s.report().ID)
 	}},
 	"An operator redoes a run that is not due yet": {shipsAtOnce, func(s *shop) error {

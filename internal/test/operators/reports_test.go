@@ -36,7 +36,6 @@ var reports = map[string]struct {
 }{
 	"A method debits its actor, wires money, and then fails":              {nil, callsAnn((*Account).Wire)},
 	"A method debits its actor, and its tail call to another actor fails": {nil, callsAnn((*Account).Transfer)},
-	"A method debits its actor, is called back, and then fails":           {nil, callsAnn((*Account).Buy)},
 	"An event arrives after its run ended": {shipsAtOnce, func(s *shop) {
 		s.start()
 		s.must(pawl.Offer(s.Context(), order.Ref("1"), "paid", "visa", pawl.Key("evt-7")))

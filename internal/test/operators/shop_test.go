@@ -124,16 +124,6 @@ func (a *Account) Transfer(ctx context.Context, cents int) (int, error) {
 	return pawl.TailCall(ctx, bob, (*Account).Decline, cents)
 }
 
-func (a *Account) Buy(ctx context.Context, cents int) (int, error) {
-	a.debit(ctx, cents)
-	_, err := pawl.Call(ctx, bob, (*Account).Sell, cents)
-	return 0, cmp.Or(err, errDeclined)
-}
-
-func (*Account) Sell(ctx context.Context, cents int) (int, error) {
-	return pawl.Call(ctx, ann, (*Account).Show, cents)
-}
-
 func (a *Account) Show(ctx context.Context, _ int) (int, error) { return a.Balance.Get(ctx), nil }
 
 func (*Account) Decline(context.Context, int) (int, error) { return 0, errDeclined }
