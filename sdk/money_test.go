@@ -123,6 +123,15 @@ func killedGift(w wallets) func(wallets) {
 	}
 }
 
+func refusalAfterStart(w wallets) func(wallets) {
+	inv := w.start("donate", "30")
+	w.says(w.wait(inv), holds)
+	return func(w wallets) {
+		w.is(w.call("address"), "70")
+		w.is(w.payee().call("address"), "130")
+	}
+}
+
 func deadlineOfPayOut(w wallets) func(wallets) {
 	recovers := w.bank.answer(w.id+"/wire/100", http.StatusServiceUnavailable)
 	inv, queued := w.start("payOut", "--within", "3s"), w.start("payOut", "--within", "3s")
@@ -232,6 +241,7 @@ func TestMethodsCannotCreateMoney(t *testing.T) {
 		{"mail", refusedMail}, {"gift", killedGift}, {"deadline", deadlineOfPayOut}, {"bug", faultAfterWire("bug")}, {"refusal", faultAfterWire("refusal")},
 		{"price", changedPrice}, {"reservation", changedReservation}, {"callback", callBacks}, {"hook-callback", callBacks}, {"transfer", canceledTransfer},
 		{"hook-inputs", steadyInputs}, {"order", callsInAnotherOrder}, {"hook-login", countedLogin}, {"poll", polling}, {"button", stopButton},
+		{"start", refusalAfterStart},
 	}
 	for language, program := range map[string]func(*testing.T) []string{
 		"typescript": func(*testing.T) []string { return []string{"node", "testdata/wallet.mjs"} },

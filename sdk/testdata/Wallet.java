@@ -85,6 +85,12 @@ public class Wallet extends Actor {
   public void decline() { throw new Refused("no address"); }
   public void busy() { pause(); }
 
+  public void donate(int cents) {
+    debit(cents);
+    payee().target(Wallet::add, cents).start();
+    if (!IS_FIXED) throw new Refused("too late");
+  }
+
   public void give(int cents) {
     debit(cents);
     payee().call(Wallet::add, cents);

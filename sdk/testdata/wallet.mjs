@@ -38,6 +38,12 @@ class Wallet extends pawl.Actor {
   decline() { throw new Refused('no address') }
   busy() { return this.#pause() }
 
+  async donate(cents) {
+    this.#debit(cents)
+    await pawl.start(Wallet.ref(`${this.id}-payee`).add, cents)
+    if (!isFixed) throw new Refused('too late')
+  }
+
   async give(cents) {
     this.#debit(cents)
     await Wallet.ref(`${this.id}-payee`).add(cents)

@@ -68,6 +68,12 @@ class Wallet(pawl.Actor):
         Wallet.ref(f"{self.id}-payee").add(cents)
         self._post("mail")
 
+    def donate(self, cents: int) -> None:
+        self._debit(cents)
+        pawl.start(Wallet.ref(f"{self.id}-payee").add, cents)
+        if not IS_FIXED:
+            raise Refused("too late")
+
     def pay_out(self) -> None:
         self._post(f"wire/{self.balance}")
         self.balance = 0

@@ -111,8 +111,7 @@ func (r *run) begin(m *Message) error {
 	}
 	switch {
 	case m.Op == "start":
-		call.AtOnce = true
-		id, err := r.attempt.Tell(m.labelled(r.attempt), call)
+		id, err := r.attempt.Start(m.labelled(r.attempt), call)
 		r.l.send(done(m.N, valued(id.String()), err))
 	case readOnly(c, &call):
 		read := r.l.failingAlone(m, func(ctx context.Context) (*engine.Outcome, error) { return r.attempt.Read(m.labelled(ctx), call) })

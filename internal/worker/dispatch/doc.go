@@ -49,7 +49,7 @@
 //   - Reports of lost fields and a workflow's clock: fieldreports.go, clockreports.go.
 //
 // Methods that are whole, or stop:
-//   - Finding the record of a call or an action: recall.go, reads.go, trial.go. The clock and the random values: clock.go.
+//   - Finding the record of a call or an action: recall.go, reads.go, trial.go, start.go. The clock and the random values: clock.go.
 //   - An effect whose input has changed, and its undo: differences.go, takeback.go.
 //   - The effects that stand, and an error or a cancel after one: standing.go, hold.go.
 //   - A call back into a method that waits: callback.go.

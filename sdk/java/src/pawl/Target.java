@@ -191,8 +191,7 @@ public final class Target<O, X extends Exception> {
    * <p>If the workflow already has a run with this id, it returns that run and ignores the input. {@link Invocation#began} tells you which
    * happened.
    *
-   * <p>In a method, a start is sent at once. It stands if the method then fails, and a retry repeats it unless it has a key or starts a
-   * workflow. So move money with a call or a tell.
+   * <p>In a method, a start is sent at once, and a retry does not repeat it. It is an effect, so a method that then fails may be held.
    */
   public Invocation<O, X> start() {
     return started(message("start"));

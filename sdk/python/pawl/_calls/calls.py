@@ -332,8 +332,8 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     it. The id of a run is its idempotency key: if a run with that id exists, you get that run, and your input is
     ignored. `began` tells you which happened.
 
-    In a method, a start is sent at once. It stands if the method then fails, and a retry repeats it unless it has a key
-    or starts a workflow. So move money with a call or a tell.
+    In a method, a start is sent at once. A retry does not repeat it. It is an effect, so a method that then fails may
+    be held.
 
     - key: an idempotency key, for methods only. Starts with the same key on the same actor are one invocation.
     - after: a delay or a time before which the invocation does not run.

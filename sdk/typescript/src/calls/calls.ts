@@ -206,8 +206,7 @@ export interface Invocation<O> {
  * Once the promise resolves, no crash can lose the work. If a run with this workflow id already exists, `start` returns that run and
  * ignores your input; `began` tells you which happened.
  *
- * In a method, a start is sent at once. It stands if the method then fails, and a retry repeats it unless it has a key or starts a workflow.
- * So move money with a call or a tell.
+ * In a method, a start is sent at once, and a retry does not repeat it. It is an effect, so a method that then fails may be held.
  */
 export function start<I extends unknown[], O>(method: Method<I, O>, ...input: Args<I, [options?: StartOptions]>): Promise<Invocation<Awaited<O>>>
 export function start(method: Fn, input?: unknown, { key, after, within, newRun }: StartOptions = {}): Promise<Invocation<unknown>> {
