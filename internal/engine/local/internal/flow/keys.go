@@ -244,7 +244,11 @@ func (p *Pending) InDoubt(x *record.Ending) bool {
 	if p.Keeps == nil && p.owed == nil && p.Request.KeyScope == 0 {
 		return p.unrecorded(x)
 	}
-	return p.unrecorded(x) || slices.ContainsFunc(mergeKeys(p.knownKeys(), p.stepKeys()), func(x keyFact) bool { return x.doubt })
+	facts := p.knownKeys()
+	if ofStep := p.stepKeys(); ofStep != nil { // a method that only calls needs no copy
+		facts = mergeKeys(facts, ofStep)
+	}
+	return p.unrecorded(x) || slices.ContainsFunc(facts, func(x keyFact) bool { return x.doubt })
 }
 
 // unrecorded reports whether p ends with actions that may have begun, and are not on record. An attempt that
