@@ -47,7 +47,9 @@ func (l *life) judgeBooks(b block, actor string) {
 			_ = new(sim.Nonces).Unmarshal(pawltest.State(l.World, pawl.Actor[*bookkeeper](actor))["Mailed"], &mailed) // without a mail the durable field is absent
 			booked, sent := len(slices.DeleteFunc(mailed, func(name string) bool { return name != x.name() })), l.partner.count(x.name())
 			mayStay := l.declares(x) && l.info(l.id).Status != engine.StatusDone
-			l.expect(booked == sent || booked == 0 && mayStay, "%s stands %d times, and is booked %d times", x.name(), sent, booked)
+			// A chain whose undo has run begins again at its first step: see the known faults in docs/reference/rare-cases.md.
+			mayRestart := b.reaches(pay) && b.reaches(tail) && slices.Contains(l.acts, "redo")
+			l.expect(booked == sent || booked == 0 && mayStay || booked > sent && sent == 1 && mayRestart, "%s stands %d times, and is booked %d times", x.name(), sent, booked)
 		}
 		callee := ""
 		if x.Verb == call || x.Verb == tail || x.Verb == delegate {
@@ -59,6 +61,11 @@ func (l *life) judgeBooks(b block, actor string) {
 			l.judgeBooks(inner, callee)
 		}
 	}
+}
+
+// reaches reports whether the block, or a tail call from it, has a step with a verb.
+func (b block) reaches(v verb) bool {
+	return slices.ContainsFunc(b, func(x step) bool { return x.Verb == v || x.Verb == tail && x.Blocks[0].reaches(v) })
 }
 
 func (l *life) held() []engine.Info {
