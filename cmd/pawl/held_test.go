@@ -104,6 +104,15 @@ func (s *spending) prints(out string, patterns ...string) {
 	}
 }
 
+func TestAClientThatBeginsToWaitLateHearsOfAHeldCallee(t *testing.T) {
+	s := openSpending(t)
+	caller := strings.TrimSpace(s.output("call", "spender/shop", "Forward", `"ann"`, "--id-only"))
+	s.reaches(`spender/ann is held`, "problems")
+	if out, exit := command(t, "--engine", s.url, "invocations", "wait", caller); exit != v1.ExitOutcomeUnknown || !strings.Contains(out, "spender/ann.PayOut has stopped") {
+		t.Errorf("exit %d: %s", exit, out)
+	}
+}
+
 func TestAHeldActorIsTheFirstProblem(t *testing.T) {
 	s := openSpending(t)
 	s.output("tell", "nobody/x", "Run")

@@ -57,6 +57,9 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 		}
 		return h.endedAs(w, &in, id)
 	}
+	if callee := h.heldCallee(r.Context(), &in); callee != nil {
+		return h.endedAs(w, callee, id)
+	}
 	if wait == 0 {
 		return h.accepted(w, r, id)
 	}
@@ -67,6 +70,18 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 		return h.gone(r.PathValue("inv"), id, err)
 	}
 	return nil
+}
+
+// heldCallee returns the held method below a method, or nil. The engine tells of it only those clients that wait when it stops.
+func (h *Handler) heldCallee(ctx context.Context, in *engine.Info) *engine.Info {
+	if in.HeldBy == nil || in.HeldBy.Status != engine.StatusParked || in.Request.IsRun() {
+		return nil
+	}
+	callee, err := h.rt.Session().Operator().Invocation(ctx, in.HeldBy.ID)
+	if err != nil || report.HoldOf(callee.Status, callee.LastError) == nil || !callee.Request.NestedIn(in.Request.ID) {
+		return nil
+	}
+	return &callee
 }
 
 // runTokenOf reads the parameter run_token. Without it the result is 0, which stands for any run.
@@ -87,7 +102,7 @@ func (h *Handler) endedAs(w http.ResponseWriter, in *engine.Info, id engine.ID) 
 	switch {
 	case report.HoldOf(in.Status, in.LastError) != nil: // as for a client that has waited
 		p := problem(engine.ErrOutcomeUnknown, "%v.%s has stopped, and continues after a fix or a resume: %s. Details: pawl invocations show %v",
-			in.Request.Actor, in.Request.Method, in.LastError.Text(), id)
+			in.Request.Actor, in.Request.Method, in.LastError.Text(), in.Request.ID)
 		p.Invocation = id.String()
 		return p
 	case in.GivenUp:
