@@ -76,7 +76,7 @@ func (s *stage) scripts() {
 	}
 	s.On("A.call", func(x *enginetest.Scene) dispatch.Result {
 		x.Pass("call")
-		return enginetest.Value(x.Call("B/b", "hold", x.Arg()))
+		return enginetest.Value(x.CallEachTime("B/b", "hold", x.Arg()))
 	})
 }
 

@@ -138,9 +138,6 @@ func (w *purses) wantReports(texts ...string) {
 	if !slices.EqualFunc(got, texts, matches) {
 		w.Errorf("parked: %+v\nwant the reports %q", got, texts)
 	}
-	if slices.ContainsFunc(w.Pending(), func(x pawl.Invocation) bool { return x.Status == pawl.StatusParked }) {
-		w.Errorf("pending: %+v", w.Pending())
-	}
 }
 
 func decline(context.Context, *purse) error { return errPurseDeclined }

@@ -3,6 +3,7 @@ package httpapi_test
 import (
 	"encoding/json"
 	"fmt"
+	"reflect"
 	"strings"
 	"testing"
 
@@ -34,7 +35,7 @@ func TestActsOnMany(t *testing.T) {
 	}
 	do(400, "POST", "/v1/invocations:answer", fmt.Sprintf(`{"ids": [%q]}`, ids[0]))
 	out := acted(200, "/v1/invocations:answer", fmt.Sprintf(`{"ids": [%q], "value": 9}`, ids[0]))
-	if len(out.Items) != 1 || out.Items[0] != (v1.ActedOn{ID: ids[0], Status: "done"}) {
+	if len(out.Items) != 1 || !reflect.DeepEqual(out.Items[0], v1.ActedOn{ID: ids[0], Status: "done"}) {
 		t.Errorf("answered %+v", out)
 	}
 	out = acted(200, "/v1/invocations:resume", fmt.Sprintf(`{"ids": [%q]}`, ids[1]))

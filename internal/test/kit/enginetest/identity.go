@@ -39,7 +39,7 @@ var once = []test{
 		w.Times("charge", 1)
 		w.Times("order 2", 1)
 	}},
-	{"without Once a retry calls again", func(w *World) {
+	{"a retry makes a call again that has changed nothing", func(w *World) {
 		charge(w)
 		w.Open("charge")
 		n := w.Node()

@@ -105,6 +105,13 @@ func (s *Scene) Call(to, method, arg string) string {
 	return s.call(parse(to, method, arg))
 }
 
+// CallEachTime makes a nested call that is not recorded, so that each attempt makes it again.
+func (s *Scene) CallEachTime(to, method, arg string) string {
+	c := parse(to, method, arg)
+	c.Declared = dispatch.RepeatStep
+	return s.call(c)
+}
+
 // CallOnce makes a nested call once.
 func (s *Scene) CallOnce(name, to, method, arg string) string {
 	c := parse(to, method, arg)
