@@ -36,7 +36,7 @@ func (*Invoice) Charge(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	}
 	return pawl.Act(ctx, "mail", func(context.Context) (pawl.None, error) {
 		return pawl.None{}, pawl.RetryAfter(errors.New("no mail"), time.Hour)
-	})
+	}, pawl.KeepStep)
 }
 
 func (v *Invoice) Note(ctx context.Context, text string) (string, error) {
@@ -94,7 +94,7 @@ func biller() {
 
 // Leak puts a text into all that an invocation records.
 func (v *Invoice) Leak(ctx context.Context, text string) (pawl.None, error) {
-	if _, err := pawl.Act(ctx, "look up", func(context.Context) (string, error) { return text, nil }); err != nil {
+	if _, err := pawl.Act(ctx, "look up", func(context.Context) (string, error) { return text, nil }, pawl.ReadStep); err != nil {
 		return pawl.None{}, err
 	}
 	return pawl.None{}, errors.New(text)
