@@ -28,7 +28,7 @@ func (a *Auction) Bid(ctx context.Context, amount int) (bool, error) {
 // bidding makes a bid just before the end of an auction that reads a clock.
 func bidding(clock func(context.Context) time.Time) func(*pawltest.World) {
 	return func(w *pawltest.World) {
-		end := time.Now().Add(time.Hour)
+		end := time.Now().Add(time.Hour) //nolint:forbidigo // virtual time
 		w.Host(func(app *pawl.App) {
 			pawl.RegisterFunc(app, func(string) *Auction { return &Auction{end: end, clock: clock} })
 		})
@@ -40,7 +40,7 @@ func bidding(clock func(context.Context) time.Time) func(*pawltest.World) {
 }
 
 func TestExploreFindsACrashJustBeforeTheEndOfAnAuction(t *testing.T) {
-	report, _, _ := pawltest.Find(t, bidding(func(context.Context) time.Time { return time.Now() }))
+	report, _, _ := pawltest.Find(t, bidding(func(context.Context) time.Time { return time.Now() })) //nolint:forbidigo // virtual time
 	if !strings.Contains(report, "the bid came in time") {
 		t.Errorf("the report:\n%s", report)
 	}

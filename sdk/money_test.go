@@ -238,9 +238,21 @@ func TestMethodsCannotCreateMoney(t *testing.T) {
 		id    string // a wallet has a hook if this begins with "hook"
 		begin moneyCase
 	}{
-		{"mail", refusedMail}, {"gift", killedGift}, {"deadline", deadlineOfPayOut}, {"bug", faultAfterWire("bug")}, {"refusal", faultAfterWire("refusal")},
-		{"price", changedPrice}, {"reservation", changedReservation}, {"callback", callBacks}, {"hook-callback", callBacks}, {"transfer", canceledTransfer},
-		{"hook-inputs", steadyInputs}, {"order", callsInAnotherOrder}, {"hook-login", countedLogin}, {"poll", polling}, {"button", stopButton},
+		{"mail", refusedMail},
+		{"gift", killedGift},
+		{"deadline", deadlineOfPayOut},
+		{"bug", faultAfterWire("bug")},
+		{"refusal", faultAfterWire("refusal")},
+		{"price", changedPrice},
+		{"reservation", changedReservation},
+		{"callback", callBacks},
+		{"hook-callback", callBacks},
+		{"transfer", canceledTransfer},
+		{"hook-inputs", steadyInputs},
+		{"order", callsInAnotherOrder},
+		{"hook-login", countedLogin},
+		{"poll", polling},
+		{"button", stopButton},
 		{"start", refusalAfterStart},
 	}
 	for language, program := range map[string]func(*testing.T) []string{

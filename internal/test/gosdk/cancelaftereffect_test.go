@@ -24,9 +24,9 @@ func hangs(ctx context.Context, _ *purse) error {
 
 func TestAWireInDoubtOutlastsItsDeadline(t *testing.T) {
 	withPurses(t, func(w *purses) {
-		recovers := time.Now().Add(10 * time.Minute)
+		recovers := time.Now().Add(10 * time.Minute) //nolint:forbidigo // virtual time
 		w.bank = func(context.Context) error {
-			if time.Now().Before(recovers) {
+			if time.Now().Before(recovers) { //nolint:forbidigo // virtual time
 				return errors.New("status 503")
 			}
 			return nil
@@ -81,7 +81,7 @@ func TestACancelAfterAnEffectLetsTheMethodEnd(t *testing.T) {
 
 func TestAStopButtonKeepsTheWorkSoFar(t *testing.T) {
 	withPurses(t, func(w *purses) {
-		began := time.Now()
+		began := time.Now() //nolint:forbidigo // virtual time
 		talk := w.start(inTurn(wires(), func(ctx context.Context, p *purse) error {
 			if errors.Is(hangs(ctx, p), pawl.ErrCanceled) {
 				p.add(ctx, -100)
@@ -90,8 +90,8 @@ func TestAStopButtonKeepsTheWorkSoFar(t *testing.T) {
 		}))
 		w.Advance(time.Second)
 		w.must(talk.Cancel(w.Context(), "stop"))
-		if balance, err := talk.Wait(w.Context()); balance != -100 || err != nil || time.Since(began) > time.Minute {
-			w.Errorf("after %v the method gives %d, %v", time.Since(began), balance, err)
+		if balance, err := talk.Wait(w.Context()); balance != -100 || err != nil || time.Since(began) > time.Minute { //nolint:forbidigo // virtual time
+			w.Errorf("after %v the method gives %d, %v", time.Since(began), balance, err) //nolint:forbidigo // virtual time
 		}
 	})
 }

@@ -244,7 +244,7 @@ func TestAMethodSumsMoreCallsThanAStepMayRecord(t *testing.T) {
 func TestTheClockAndTheRandomValuesOfAMethodAreEqualInEachAttempt(t *testing.T) {
 	withPurses(t, func(w *purses) {
 		var seen []string
-		sent := time.Now()
+		sent := time.Now() //nolint:forbidigo // virtual time
 		w.scripts["hang"] = hangs
 		w.must(pawl.Tell(w.Context(), annsPurse, (*purse).Do, "hang"))
 		w.bank = func(context.Context) error { <-time.After(time.Second); return nil }
