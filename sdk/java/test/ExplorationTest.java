@@ -20,7 +20,7 @@ class ExplorationTest {
   }
 
   static class Order extends Actor {
-    public void careless() { STOCK.start(Stock::take, 1).result(); }
+    public void takeOne() { STOCK.start(Stock::take, 1).result(); }
     public void charge() { act("charge", BANK::add); }
     public void refund() { BANK.removeIf(undoneId()::equals); }
     public void stuck() { ask("ok", Boolean.class, null, null).await(); }
@@ -44,13 +44,11 @@ class ExplorationTest {
   }
 
   @Test
-  void aRepeatedStartIsFoundWithItsLine() {
-    for (var exploration : List.of(shop(), shop().schedule(2))) {
-      fails("process dies.*hint: ExplorationTest.java:\\d+: Order/o.careless starts.*schedule \\[2]", exploration, () -> {
-        ORDER.call(Order::careless);
-        assertEquals(2, STOCK.call(Stock::take, 0));
-      });
-    }
+  void noRetryRepeatsAStart() {
+    assertTrue(shop().explore(() -> {
+      ORDER.call(Order::takeOne);
+      assertEquals(2, STOCK.call(Stock::take, 0));
+    }).complete());
   }
 
   @Test

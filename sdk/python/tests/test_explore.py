@@ -17,7 +17,7 @@ class Stock(pawl.Actor):
 
 
 class Order(pawl.Actor):
-    def careless(self):
+    def take_one(self):
         pawl.start(stock.take, 1).result()
 
     def charge(self):
@@ -44,14 +44,12 @@ classes, order, stock = [Order, Stock], Order.ref("o"), Stock.ref("s")
 
 
 class Explore(unittest.TestCase):
-    def test_a_repeated_start_is_found_with_its_line(self):
+    def test_no_retry_repeats_a_start(self):
         def scenario():
-            order.careless()
+            order.take_one()
             assert stock.take(0) == 2
 
-        says = rf"(?s)process dies.*hint: \S*test_explore.py:{Order.careless.__code__.co_firstlineno + 1}: Order/o.careless starts.*schedule \[2\]"
-        self.assertRaisesRegex(AssertionError, says, explore, classes, scenario)
-        self.assertRaisesRegex(AssertionError, says, explore, classes, scenario, schedule=[2])
+        self.assertTrue(explore(classes, scenario).complete)
 
     def test_a_mistake_that_needs_two_deaths(self):
         def scenario():

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
 import { test } from 'node:test'
 import { act, Actor, answer, ask, Failure, limit, now, onAnswer, once, retry, schedule, start, undo, undoneId } from 'pawl'
 import { advance, explore } from 'pawl/testing'
@@ -16,8 +15,8 @@ class Stock extends Actor {
 const stock = Stock.ref('s')
 
 class Order extends Actor {
-  async careless() {
-    await (await start(stock.take, 1)).result() // the mistake
+  async takeOne() {
+    await (await start(stock.take, 1)).result()
   }
   async place() {
     await Promise.all([once('take', stock.take, 1, undo(stock.take, -1)), act(this, 'charge', key => void bank.add(key), undo(this.refund))])
@@ -52,13 +51,8 @@ class Order extends Actor {
 const classes = [Order, Stock]
 const order = Order.ref('o')
 
-test('a start that is repeated is found, with its line and its schedule', async () => {
-  const scenario = async () => assert.equal(await order.careless().then(() => stock.take(0)), 2)
-  const line = readFileSync(new URL(import.meta.url), 'utf8').split('\n').findIndex(l => l.endsWith('// the mistake')) + 1
-  const { message } = await explore(classes, scenario).catch(e => e)
-  assert.match(message, new RegExp(`the process dies.*begins again.*hint: \\S*explore.test.js:${line}: Order/o.careless starts Stock/s.take again`, 's'))
-  const again = await explore(classes, scenario, { schedule: JSON.parse(/\[.*\]$/.exec(message)[0]) }).catch(e => e)
-  assert.equal(again.message.replace(/run \d+/, ''), message.replace(/run \d+/, ''))
+test('no retry repeats a start', async () => {
+  await explore(classes, async () => assert.equal(await order.takeOne().then(() => stock.take(0)), 2))
 })
 
 test('a mistake that needs two deaths is found with pairs only', async () => {

@@ -114,11 +114,7 @@ func (s *story) sent(m *lines.Message) (repeated bool) {
 	if text := describe(m); text != "" {
 		s.add(m.Run, text, m.Where)
 	}
-	switch {
-	case isWorkflow(&m.Target): // a second start finds the run
-	case m.Op == "start" && m.Key == "":
-		s.twice(m, "starts "+name(&m.Target), "", "Give it a key, or use tell.")
-	case m.Op == "acted":
+	if m.Op == "acted" && !isWorkflow(&m.Target) {
 		s.actedTwice(m, "")
 	}
 	return false
