@@ -319,7 +319,7 @@ func (attempt *Attempt) tooLarge(err error) *engine.Failure {
 	return f
 }
 
-// discard and recorded tell the instance what has become of its writes, unless those belong to a method that waits.
+// discard and recorded tell the instance that its writes are discarded or recorded, unless a waiting method has made those writes.
 func (attempt *Attempt) discard() {
 	if attempt.inst != nil && !attempt.isAboveWrites() {
 		attempt.inst.Discard()
