@@ -207,7 +207,10 @@ class Values(OnEngine):
             (Seat, noted, "note would be lost"),
         ]:
             with self.subTest(says), self.assertRaisesRegex(pawl.PawlError, says):
-                inside("refused", lambda store, k=kind, v=value: pawl.act(store, "a", lambda _: v, pawl.READ_STEP, returns=k))
+                inside(
+                    "refused",
+                    lambda store, k=kind, v=value: pawl.act(store, "a", lambda _: v, pawl.READ_STEP, returns=k),
+                )
 
     def test_deep_nesting_and_huge_numbers_fail_their_own_call_only(self):
         for text in "[" * 600 + "]" * 600, "[" * 5000 + "]" * 5000, "9" * 4301, '{"a":"\\"}","b":[1e999]}':
