@@ -212,9 +212,6 @@ func (r *rig) Ended(*dispatch.Attempt, any) {}
 // Acts implements probe.Probe.
 func (r *rig) Acts(*dispatch.Attempt, string) {}
 
-// Touched implements probe.Probe.
-func (r *rig) Touched(*dispatch.Attempt, string) {}
-
 // Jitter implements probe.Probe.
 func (r *rig) Jitter(n time.Duration) time.Duration { return n / 2 }
 

@@ -48,7 +48,6 @@
 //   - [Explore] also has runs that keep actors in memory, so it notices an ordinary field that keeps the change of a
 //     failed method.
 //   - [Explore] fails if a method stops after an effect, and holds its actor.
-//   - Changing the value of a durable field in place fails the test.
 //   - Every argument is encoded and decoded, even within a process.
 //   - Goroutines that are ready continue in an order that the seed selects.
 //

@@ -110,17 +110,6 @@ func plainField(w *pawltest.World) {
 	}
 }
 
-func sliceInPlace(w *pawltest.World) {
-	shop(w, nil, nil)
-	cart := pawl.Actor[*Cart]("c")
-	if _, err := pawl.Call(w.Context(), cart, (*Cart).Put, "tea"); err != nil {
-		w.Fatal(err)
-	}
-	if got, err := pawl.Call(w.Context(), cart, (*Cart).Rename, "coffee"); err != nil || got[0] != "coffee" {
-		w.Errorf("renamed: %v, %v", got, err)
-	}
-}
-
 // Each mistake is found within 200 schedules, and the report names it.
 func TestMistakesAreFound(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -142,9 +131,6 @@ func TestMistakesAreFound(t *testing.T) {
 			"the total is 5, <nil>; want 10",
 			"Cart.total is an ordinary (in-memory) field: what Cart.Add wrote into it is gone",
 			"pawl.Value",
-		}},
-		"a slice changed in place": {sliceInPlace, []string{
-			"Cart.Rename changed the value of the durable field Cart.items in place",
 		}},
 	} {
 		t.Run(name, func(t *testing.T) {

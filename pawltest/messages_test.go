@@ -33,7 +33,6 @@ func TestMessages(t *testing.T) {
 		"A method fails after an effect":                  failingAfter(),
 		"A method writes to a store outside of an action": counting(incrOutside),
 		"An actor has its state in an ordinary field":     plainField,
-		"A method changes a durable slice in place":       sliceInPlace,
 		"A method changes an ordinary field and fails":    using((*Quota).UseCarelessly, 5000, 11),
 		"A workflow sends a mail outside of an action": mailingOnce(func(ctx context.Context, send func()) error {
 			send()

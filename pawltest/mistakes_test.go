@@ -184,10 +184,3 @@ func (c *Cart) Put(ctx context.Context, item string) (int, error) {
 	c.items.Edit(ctx, func(items *[]string) { *items = append(*items, item) })
 	return len(c.items.Get(ctx)), nil
 }
-
-// Rename is wrong: it changes the durable field's own slice in place, which is not recorded.
-func (c *Cart) Rename(ctx context.Context, to string) ([]string, error) {
-	items := c.items.Get(ctx)
-	items[0] = to
-	return items, nil
-}

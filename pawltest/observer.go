@@ -2,7 +2,6 @@ package pawltest
 
 import (
 	"context"
-	"fmt"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
@@ -40,13 +39,6 @@ func (o observer) Acts(attempt *dispatch.Attempt, name string) {
 	if run, s := runOf(attempt); s != nil {
 		o.w.hold(s, place{step: BeforeAction, what: name, run: run})
 	}
-}
-
-// Touched implements probe.Probe.
-func (o observer) Touched(attempt *dispatch.Attempt, field string) {
-	o.w.said.keep(fmt.Sprintf(
-		"%s.%s changed the value of the durable field %s in place, without Set. Pawl does not record that change, so it is lost. "+
-			"Change it in Edit, or Set a copy.", attempt.Self().Type, attempt.Method(), field), true)
 }
 
 // Jitter implements probe.Probe. It is constant, since the seed alone decides the

@@ -42,7 +42,6 @@ func (r *runs) Begins(attempt *dispatch.Attempt, actor any) {
 
 func (*runs) Ended(*dispatch.Attempt, any)         {}
 func (*runs) Acts(*dispatch.Attempt, string)       {}
-func (*runs) Touched(*dispatch.Attempt, string)    {}
 func (*runs) Jitter(n time.Duration) time.Duration { return rand.N(max(n, 1)) }
 
 // counted is an engine whose worker reports its methods to runs.

@@ -153,19 +153,12 @@ func TestErrorRollsBack(t *testing.T) {
 	}
 }
 
-func TestChangeInPlaceDoesNotLeak(t *testing.T) {
+func TestValueIsNotSharedWithAnEarlierMethod(t *testing.T) {
 	s := newScript(t)
 	s.ok(func(ctx context.Context, c *fields) { c.tags.Set(ctx, []string{"a", "b"}) })
 	var kept []string
+	s.ok(func(ctx context.Context, c *fields) { kept = c.tags.Get(ctx) })
 	s.ok(func(ctx context.Context, c *fields) {
-		kept = c.tags.Get(ctx)
-		kept[0] = "changed"
-	})
-	s.ok(func(ctx context.Context, c *fields) {
-		if got := c.tags.Get(ctx); got[0] != "a" {
-			t.Errorf("what was changed in place shows: %v", got)
-		}
-		// Nor through a value that an earlier method has kept.
 		kept[0] = "changed"
 		if got := c.tags.Get(ctx); got[0] != "a" {
 			t.Errorf("shared with an earlier run: %v", got)

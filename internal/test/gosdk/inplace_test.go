@@ -109,6 +109,10 @@ func TestChangeInPlaceIsAWrite(t *testing.T) {
 			h.add(ctx)
 			h.items.Edit(ctx, func(items *map[string]int) { (*items)["tea"] *= 10 })
 		}, "20 Bo [2] [2]"},
+		"after Get inside Edit": {func(ctx context.Context, h *hamper) {
+			h.items.Edit(ctx, func(items *map[string]int) { *items = map[string]int{"tea": 10 * h.items.Get(ctx)["tea"]} })
+			h.add(ctx)
+		}, "11 Bo [2] [2]"},
 		"before Set and Delete": {func(ctx context.Context, h *hamper) {
 			h.add(ctx)
 			h.entry(ctx, "b")[0]++
@@ -228,6 +232,7 @@ func TestChangeInPlaceAroundACallBack(t *testing.T) {
 		"it reads before the change": {after: true, back: read, want: "11 Al [11] [2]"},
 		"it writes":                  {back: add, want: "2 Bo [2] [2]"},
 		"it fails":                   {back: fail, want: newHamper},
+		"it fails before the change": {after: true, back: fail, want: "11 Al [11] [2]"},
 		"it writes above a change":   {before: true, back: add, err: pawl.ErrBadMethod, want: newHamper},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -25,6 +25,22 @@ func (k *Kiosk) Total(ctx context.Context, _ pawl.None) (pawl.None, error) {
 
 func (*Kiosk) Open(context.Context, pawl.None) (pawl.None, error) { return pawl.None{}, nil }
 
+// Larder changes a value in place after a call back has replaced it.
+type Larder struct{ jars pawl.Value[map[string]int] }
+
+func (l *Larder) Fill(ctx context.Context, n int) (pawl.None, error) {
+	l.jars.Set(ctx, map[string]int{"jam": n})
+	return pawl.None{}, nil
+}
+
+func (l *Larder) Restock(ctx context.Context, _ pawl.None) (pawl.None, error) {
+	_, first := pawl.Call(ctx, pawl.Self(ctx, l), (*Larder).Fill, 1)
+	jars := l.jars.Get(ctx)
+	_, second := pawl.Call(ctx, pawl.Self(ctx, l), (*Larder).Fill, 5)
+	jars["jam"]++
+	return pawl.None{}, errors.Join(first, second)
+}
+
 var shopKiosk = pawl.Actor[*Kiosk]("1")
 
 func (s *userSite) host(code orderStep, opts ...pawl.TypeOption) *userSite {
@@ -58,6 +74,10 @@ func TestMessagesOfActors(t *testing.T) {
 		"A method sends a tell, and then waits for an event": paying(func(ctx context.Context) error {
 			return errors.Join(pawl.Tell(ctx, pawl.Actor[*Kiosk]("2"), (*Kiosk).Open, pawl.None{}), awaiting("opened")(ctx))
 		}),
+		"A method changes a value that a call back has replaced": func(s *userSite) string {
+			s.deploy("", func(app *pawl.App) { pawl.Register[Larder](app) })
+			return errorOf(pawl.Call(s.Context(), pawl.Actor[*Larder]("1"), (*Larder).Restock, pawl.None{}))
+		},
 		"A read-only method runs an action": func(s *userSite) string {
 			return errorOf(pawl.Call(s.host(acting("charge", "1")).Context(), shopKiosk, (*Kiosk).Total, pawl.None{}))
 		},

@@ -16,6 +16,8 @@
 //	value.go          a Value
 //	map.go            a Map
 //	mapreader.go      the recorded entries of a map, with the pending changes on top
+//	loans.go          changes in place of the values that a method has read
+//	maploans.go       those of the entries of a Map
 //	log.go            a Log
 //	raw.go            state by names
 //	clear.go          the deletion of all state

@@ -18,10 +18,8 @@ type Field interface {
 	encoded(dst []write) ([]write, []byte, error)
 	recorded(rec []byte)
 	discard()
-	// forget drops a decoded value to which the application may still have a reference.
+	// forget drops a decoded value that has references.
 	forget()
-	// touched reports whether a decoded value was changed in place.
-	touched() bool
 	// drop removes the content.
 	drop()
 }

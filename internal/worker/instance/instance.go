@@ -28,14 +28,17 @@ type Instance struct {
 type progress struct {
 	dirty            []Field  // changed since the last Recorded or Discard
 	recs             [][]byte // encoded values of dirty, from the last Writes
-	decoded          []Field  // durable fields whose decoded values the application may have references to
+	decoded          []Field  // durable fields with decoded values that have references
 	loose            *looseState
 	err              error  // why a write could not be encoded, which fails the method
-	depth            int32  // nesting of Invoke
+	depth            int32  // nesting of Activate and Invoke
 	failedToActivate bool   // the instance is about to be dropped, and gets no Deactivate
 	version          uint32 // rises when state is recorded or discarded, for open iterators
-	// running is the innermost method. It is set only with a probe.
-	running *dispatch.Attempt
+
+	// lending guards loans against actions and other goroutines of a method, which may read side by side.
+	lending sync.Mutex
+	loans   map[loanKey]*loan
+	lent    uint32 // counts the loans
 }
 
 var progresses = sync.Pool{New: func() any { return &progress{} }}
@@ -136,6 +139,8 @@ func (i *Instance) Activate(attempt *dispatch.Attempt) error {
 		return nil
 	}
 	i.failedToActivate = true // also after a panic
+	i.depth++
+	defer i.ascend()
 	if err := i.t.Code.Activated(attempt, hook.Activate(attempt)); err != nil {
 		return err
 	}
@@ -167,18 +172,16 @@ func (i *Instance) Deactivate() {
 	}
 }
 
-// Invoke runs a method. If a nested call comes back to the actor, the inner method decodes
-// values of its own, so that it does not change those of the outer method.
+// Invoke runs a method.
 func (i *Instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) (res dispatch.Result) {
 	i.begin()
-	if i.depth++; i.depth > 1 {
-		i.reportTouched()
-		i.forget()
-	}
+	i.depth++
+	defer i.ascend()
 	ended := false
 	defer i.leave(&res, &ended)
 	if i.t.Probe != nil && !attempt.Rehearsed() {
-		defer i.observe(attempt)()
+		i.t.Probe.Begins(attempt, i.actor)
+		defer i.t.Probe.Ended(attempt, i.actor)
 	}
 	attempt.StartTimeout()
 	res = i.t.Code.Run(i.actor, attempt, m, args.AsValue(payload))
@@ -186,12 +189,15 @@ func (i *Instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload
 	return res
 }
 
-// leave ends Invoke. It turns a panic of a durable field into a failure, and passes on other panics. The
+// ascend ends a method or Activate, however its code has ended.
+func (i *Instance) ascend() {
+	defer func() { i.depth-- }()
+	i.collect(true)
+}
+
+// leave turns a panic of a durable field into a failure, and passes on other panics. The
 // dispatcher handles the end of the goroutine (runtime.Goexit).
 func (i *Instance) leave(res *dispatch.Result, ended *bool) {
-	if i.depth--; i.depth > 0 {
-		i.forget()
-	}
 	if *ended {
 		return
 	}
@@ -208,8 +214,11 @@ func (i *Instance) leave(res *dispatch.Result, ended *bool) {
 
 // Writes encodes the changes.
 func (i *Instance) Writes(dst []engine.Write) ([]engine.Write, error) {
-	if i.progress == nil || i.err != nil {
-		return dst, i.failed()
+	if i.progress == nil {
+		return dst, nil
+	}
+	if i.collect(false); i.err != nil {
+		return dst, i.err
 	}
 	i.recs = i.recs[:0]
 	for _, d := range i.dirty {
@@ -228,14 +237,6 @@ func (i *Instance) HasWrites() bool {
 	return i.progress != nil && (len(i.dirty) > 0 || i.loose != nil || i.err != nil)
 }
 
-// failed returns why a write could not be encoded, or nil.
-func (i *Instance) failed() error {
-	if i.progress == nil {
-		return nil
-	}
-	return i.err
-}
-
 // Recorded marks the changes of the last Writes as recorded.
 func (i *Instance) Recorded() {
 	if i.progress == nil {
@@ -249,6 +250,7 @@ func (i *Instance) Recorded() {
 	i.dirty = i.dirty[:rest]
 	clear(i.recs)
 	i.recs = i.recs[:0]
+	i.decide(true)
 	i.loose, i.err = nil, nil
 	i.version++
 }
@@ -263,60 +265,35 @@ func (i *Instance) Discard() {
 	}
 	clear(i.dirty)
 	i.dirty, i.recs = i.dirty[:0], i.recs[:0]
+	i.decide(false)
 	i.loose, i.err = nil, nil
 	i.version++
 }
 
-// Settle drops decoded values to which the application may still have references.
+// Settle drops the decoded values that have references.
 func (i *Instance) Settle() {
 	if i.progress == nil {
 		return
 	}
-	i.forget()
-	if i.depth == 0 && !i.HasWrites() && !i.failedToActivate {
-		progresses.Put(i.progress)
-		i.progress = nil
-	}
-}
-
-func (i *Instance) forget() {
 	for _, d := range i.decoded {
 		d.forget()
 	}
 	clear(i.decoded)
 	i.decoded = i.decoded[:0]
+	if i.depth == 0 && !i.HasWrites() && !i.failedToActivate {
+		if i.lent > pageSize {
+			i.loans = nil // a map never shrinks
+		}
+		i.lent = 0
+		progresses.Put(i.progress)
+		i.progress = nil
+	}
 }
 
 // refuse stores the error of a write that cannot be recorded, which fails the method.
 func (i *Instance) refuse(err error) {
 	if i.err == nil {
 		i.err = err
-	}
-}
-
-// observe reports to the probe that a method begins, and returns a function that reports its
-// end.
-func (i *Instance) observe(attempt *dispatch.Attempt) (ended func()) {
-	outer := i.running
-	i.running = attempt
-	i.t.Probe.Begins(attempt, i.actor)
-	return func() {
-		i.reportTouched()
-		i.t.Probe.Ended(attempt, i.actor)
-		i.running = outer
-	}
-}
-
-// reportTouched reports to the probe the decoded values that the running method has changed in
-// place. It must be called before they are dropped.
-func (i *Instance) reportTouched() {
-	if i.running == nil {
-		return
-	}
-	for n := range i.t.Fields {
-		if i.at(n).touched() {
-			i.t.Probe.Touched(i.running, i.t.Fields[n].Path)
-		}
 	}
 }
 

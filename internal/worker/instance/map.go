@@ -26,37 +26,56 @@ type Entry[K ~string, V any] struct {
 
 // Get implements the method of pawl.Map.
 func (c *Map[K, V]) Get(ctx context.Context, k K) (v V, ok bool, err error) {
-	rec, ok, err := c.reader(ctx).get(ctx, string(k))
+	r := c.reader(ctx)
+	if v, ok = c.borrowed(ctx, string(k)); ok {
+		return v, true, nil
+	}
+	rec, ok, err := r.get(ctx, string(k))
 	if err != nil || !ok {
 		return v, false, err
 	}
-	v, err = decodeEntry[V](&c.mapField, string(k), rec)
+	if v, err = decodeEntry[V](&c.mapField, string(k), rec); err == nil && c.lends(ctx, r) {
+		v, _ = c.lend(string(k), v, rec, false)
+	}
 	return v, err == nil, err
 }
 
 // Set implements the method of pawl.Map.
 func (c *Map[K, V]) Set(ctx context.Context, k K, v V) {
-	o := c.writer(ctx)
+	c.writer(ctx)
+	c.inst.replaced(c.spec, string(k))
+	c.put(string(k), v, func(b []byte) ([]byte, error) { return c.withUnknownFields(ctx, k, b) })
+}
+
+// put writes an entry and returns its encoding, or nil if that fails the method. keep adds the recorded fields that V lacks.
+func (c *Map[K, V]) put(key string, v V, keep func([]byte) ([]byte, error)) []byte {
 	b, err := valuecodec.Encode(c.inst.t.Codec, v)
 	if err != nil {
-		c.inst.refuse(&pawltype.Error{Code: pawltype.ErrBadPayload, Err: fmt.Errorf("encode entry %q of %v: %w", k, c.spec, err)})
-		return
+		c.inst.refuse(&pawltype.Error{Code: pawltype.ErrBadPayload, Err: fmt.Errorf("encode entry %q of %v: %w", key, c.spec, err)})
+		return nil
 	}
 	if c.inst.t.keepsUnknownFields(c.spec) {
-		b, err = c.withUnknownFields(ctx, k, b)
+		b, err = keep(b)
 	}
-	if err = cmp.Or(err, c.inst.checkEntry(c.spec, string(k), b)); err != nil {
+	if err = cmp.Or(err, c.inst.checkEntry(c.spec, key, b)); err != nil {
 		c.inst.refuse(err)
-		return
+		return nil
 	}
-	o.Set(string(k), b)
+	c.changed().Set(key, b)
+	return b
 }
 
 // Delete implements the method of pawl.Map.
-func (c *Map[K, V]) Delete(ctx context.Context, k K) { c.writer(ctx).Delete(string(k)) }
+func (c *Map[K, V]) Delete(ctx context.Context, k K) {
+	c.writer(ctx).Delete(string(k))
+	c.inst.replaced(c.spec, string(k))
+}
 
 // Clear implements the method of pawl.Map.
-func (c *Map[K, V]) Clear(ctx context.Context) { c.writer(ctx).Clear() }
+func (c *Map[K, V]) Clear(ctx context.Context) {
+	c.writer(ctx)
+	c.drop()
+}
 
 // Len implements the method of pawl.Map.
 func (c *Map[K, V]) Len(ctx context.Context) (n int, err error) {
@@ -74,13 +93,21 @@ func (c *Map[K, V]) From(ctx context.Context, k K) iter.Seq2[Entry[K, V], error]
 	r := c.reader(ctx)
 	return func(yield func(Entry[K, V], error) bool) {
 		for field, err := range r.all(ctx, string(k)) {
-			e := Entry[K, V]{Key: K(field.Entry)}
-			if err == nil {
-				e.Value, err = decodeEntry[V](&c.mapField, field.Entry, field.Value)
-			}
-			if !yield(e, err) || err != nil {
+			if err != nil {
+				yield(Entry[K, V]{Key: K(field.Entry)}, err)
 				return
 			}
+			v, isBorrowed := c.borrowed(ctx, field.Entry)
+			var brief *loan
+			if !isBorrowed {
+				if v, err = decodeEntry[V](&c.mapField, field.Entry, field.Value); err == nil && c.lends(ctx, r) {
+					v, brief = c.lend(field.Entry, v, field.Value, true)
+				}
+			}
+			if !yield(Entry[K, V]{K(field.Entry), v}, err) || err != nil {
+				return
+			}
+			c.endBrief(brief)
 		}
 	}
 }
@@ -180,7 +207,6 @@ func mapWrites(dst []write, o *overlay.Map, field string, was []string) []write 
 func (c *mapField) recorded([]byte) { c.pending = nil }
 func (c *mapField) discard()        { c.pending = nil }
 func (c *mapField) forget()         {}
-func (c *mapField) touched() bool   { return false } // Get returns values that the caller owns
 
 // checkEntry returns ErrTooLarge if the key or value of a map's entry exceeds its limit.
 func (i *Instance) checkEntry(field fmt.Stringer, key string, value []byte) error {
@@ -198,6 +224,9 @@ type entryName struct {
 
 func (n entryName) String() string { return fmt.Sprintf("entry %q of %v", n.key, n.field) }
 
-func (c *mapField) drop() { c.changed().Clear() }
+func (c *mapField) drop() {
+	c.changed().Clear()
+	c.inst.cleared(c.spec)
+}
 
 func (c *mapField) core() *mapField { return c }

@@ -134,6 +134,7 @@ func (s *Raw) SetEntry(mapName, key string, value []byte) error {
 		return err
 	}
 	s.overlay(mapName).Set(key, value)
+	s.replaced(mapName, key)
 	return nil
 }
 
@@ -143,6 +144,7 @@ func (s *Raw) DeleteEntry(mapName, key string) error {
 		return err
 	}
 	s.overlay(mapName).Delete(key)
+	s.replaced(mapName, key)
 	return nil
 }
 
@@ -152,11 +154,17 @@ func (s *Raw) Clear(mapName string) error {
 		return err
 	}
 	s.overlay(mapName).Clear()
+	if m := s.mapField(mapName); m != nil {
+		s.inst.cleared(m.spec)
+	}
 	return nil
 }
 
 // Entries iterates over the entries of a map, and begins with the first key that is not less than from.
 func (s *Raw) Entries(ctx context.Context, mapName, from string) iter.Seq2[engine.Field, error] {
+	if s.attempt.Check() == nil { // otherwise the iteration returns that error
+		s.collect()
+	}
 	return s.entries(mapName).all(ctx, from)
 }
 
@@ -219,7 +227,22 @@ func (s *Raw) check(write bool, what string) error {
 	if write && s.attempt.ReadOnly() {
 		return readOnly(s.attempt, stateName(what))
 	}
+	s.collect()
 	return nil
+}
+
+// collect lets raw state see the changes in place of its method.
+func (s *Raw) collect() {
+	if s.action == nil {
+		s.inst.collect(false)
+	}
+}
+
+// replaced says that an entry of a map, which need not have a field, was written.
+func (s *Raw) replaced(mapName, key string) {
+	if m := s.mapField(mapName); m != nil {
+		s.inst.replaced(m.spec, key)
+	}
 }
 
 // entries returns the entries of a map for reading, whether or not it has a field.

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"context"
 	"fmt"
-	"reflect"
 
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/pawltype"
 )
 
@@ -20,13 +20,15 @@ type Value[T any] struct {
 // Get implements the method of pawl.Value.
 func (c *Value[T]) Get(ctx context.Context) T {
 	c.enter(ctx)
+	if c.spec.Refs {
+		return c.shared(ctx)
+	}
 	return c.current()
 }
 
 // Lookup implements the method of pawl.Value.
 func (c *Value[T]) Lookup(ctx context.Context) (v T, ok bool) {
-	c.enter(ctx)
-	v = c.current()
+	v = c.Get(ctx)
 	return v, c.is(present)
 }
 
@@ -39,14 +41,15 @@ func (c *Value[T]) Set(ctx context.Context, v T) {
 // Update implements the method of pawl.Value.
 func (c *Value[T]) Update(ctx context.Context, f func(T) T) T {
 	c.change(ctx)
-	c.put(f(c.current()))
+	c.put(f(c.Get(ctx)))
 	return c.v
 }
 
 // Edit implements the method of pawl.Value.
 func (c *Value[T]) Edit(ctx context.Context, f func(*T)) {
 	c.change(ctx)
-	c.put(c.current()) // before f, so that the change is undone if f panics
+	c.put(c.Get(ctx))                 // before f, so that the change is undone if f panics
+	defer c.inst.replaced(c.spec, "") // f may call Get, and then assign
 	f(&c.v)
 }
 
@@ -64,12 +67,46 @@ func (c *Value[T]) drop() {
 
 // put sets the current value.
 func (c *Value[T]) put(v T) {
+	c.inst.replaced(c.spec, "")
+	c.assign(v)
+}
+
+func (c *Value[T]) assign(v T) {
 	c.v = v
 	if !c.is(dirty) {
 		c.inst.dirty = append(c.inst.dirty, c)
 	}
 	c.flags |= decoded | present | dirty
 }
+
+// shared returns the current value of a type with references. A method gets it as a loan, and an action gets a copy.
+func (c *Value[T]) shared(ctx context.Context) T {
+	i, inAction := c.inst, actionOf(ctx) != nil
+	i.lending.Lock()
+	defer i.lending.Unlock()
+	switch l := i.loanOf(c.spec, ""); {
+	case l != nil && inAction:
+		return copyOf(i.t.Codec, *l.value.(*T))
+	case l != nil:
+		return *l.value.(*T)
+	case inAction && c.is(dirty):
+		return copyOf(i.t.Codec, c.v)
+	case !c.is(present) || dispatch.From(ctx).ReadOnly(): // a read-only method has an instance of its own
+		return c.current()
+	}
+	v := c.current()
+	if c.forget(); !inAction {
+		i.lend(c, c.spec, "", &v, c.rec())
+	}
+	return v
+}
+
+// isChanged implements lender. A changed durable field shares its value with the current loan.
+func (c *Value[T]) isChanged(l *loan) bool {
+	return (l.outdated || !c.is(dirty)) && differs[T](c.inst.t.Codec, l)
+}
+
+func (c *Value[T]) takeChange(l *loan) { c.assign(*l.value.(*T)) }
 
 // current returns the current value, and decodes the recorded one if necessary.
 func (c *Value[T]) current() T {
@@ -152,11 +189,19 @@ func (c *Value[T]) recorded(rec []byte) {
 		c.flags |= hasRec
 	}
 	if c.spec.Refs {
+		c.inst.lending.Lock()
+		defer c.inst.lending.Unlock()
+		if l := c.inst.loanOf(c.spec, ""); l != nil {
+			l.base = rec
+		}
 		c.forget()
 	}
 }
 
 func (c *Value[T]) discard() {
+	if c.spec.Refs && c.inst.loanOf(c.spec, "") != nil { // it has the discarded change
+		c.inst.replaced(c.spec, "")
+	}
 	c.flags &^= dirty | present
 	c.undecode()
 }
@@ -165,23 +210,6 @@ func (c *Value[T]) forget() {
 	if !c.is(dirty) {
 		c.undecode()
 	}
-}
-
-func (c *Value[T]) touched() bool {
-	if !c.is(decoded) || c.is(dirty) {
-		return false
-	}
-	var was T
-	if c.is(hasRec) && valuecodec.Decode(c.inst.t.Codec, c.rec(), &was) != nil {
-		return false
-	}
-	if reflect.DeepEqual(was, c.v) { // a codec that encrypts gives equal values different bytes
-		return false
-	}
-	// Another version may have encoded the recorded value differently, so encode it again.
-	before, errBefore := valuecodec.Encode(c.inst.t.Codec, was)
-	after, errAfter := valuecodec.Encode(c.inst.t.Codec, c.v)
-	return errBefore == nil && errAfter == nil && !bytes.Equal(before, after)
 }
 
 // undecode drops the decoded value and keeps the recorded bytes.

@@ -28,9 +28,6 @@ type Probe interface {
 	Ended(attempt *dispatch.Attempt, actor any)
 	// Acts comes before each attempt of an action.
 	Acts(attempt *dispatch.Attempt, name string)
-	// Touched comes before Ended, for each durable field whose decoded value was changed in
-	// place: a change that is not recorded. Field is "Type.field".
-	Touched(attempt *dispatch.Attempt, field string)
 	// Jitter takes the place of chance in backoffs; see dispatch.Config.
 	Jitter(n time.Duration) time.Duration
 }
