@@ -29,7 +29,12 @@ type TypeOption interface {
 //
 // An actor starts as the zero value of T. Its fields of type [Value], [Map] and [Log] are durable, also in nested
 // structs. Other fields live only in memory. They are lost after a crash, when the writes of a method are discarded,
-// and when the actor is idle.
+// and when the actor is idle. So Register refuses a field with plain data, such as a number, a string, a time or a
+// collection of those, unless its tag says that it may be lost:
+//
+//	total int `pawl:"cache"`
+//
+// Clients, functions, channels, interfaces and locks need no tag.
 //
 // The type may have three optional methods:
 //
@@ -43,14 +48,17 @@ type TypeOption interface {
 // Register returns no error: [App.Start] returns all mistakes in the registered types. Register is not safe for
 // concurrent use, and panics after Start.
 func Register[T any, P interface{ *T }](app *App, opts ...TypeOption) {
-	app.reg.add(app, reflect.TypeFor[P](), func(string) any { return P(new(T)) }, opts)
+	app.reg.add(app, reflect.TypeFor[P](), func(string) any { return P(new(T)) }, true, opts)
 }
 
 // RegisterFunc is like [Register], but creates instances with newActor, for example to give
 // them a client of an outside service. P is a pointer to a struct, and newActor must return a
 // new one for each call.
+//
+// Plain data that only newActor or Activate sets, such as configuration, needs no tag. A method that assigns such a
+// field fails with [ErrBadMethod], unless the field has the tag `pawl:"cache"`.
 func RegisterFunc[P any](app *App, newActor func(id string) P, opts ...TypeOption) {
-	app.reg.add(app, reflect.TypeFor[P](), func(id string) any { return newActor(id) }, opts)
+	app.reg.add(app, reflect.TypeFor[P](), func(id string) any { return newActor(id) }, false, opts)
 }
 
 // IdleAfter sets the time after which an idle instance is dropped from memory. The default is 5

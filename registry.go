@@ -37,7 +37,8 @@ type registration struct {
 	where string // file and line of the call of Register
 	errs  []error
 
-	payloads []payloadType
+	payloads     []payloadType
+	startsAsZero bool // no constructor can have put configuration into its fields
 }
 
 // mistake stores a mistake, with the place of the call of Register.
@@ -81,8 +82,9 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 	return r
 }
 
-func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, opts []TypeOption) {
+func (g *registry) add(app *App, p reflect.Type, newActor func(string) any, startsAsZero bool, opts []TypeOption) {
 	r := g.begin(app, p, newActor)
+	r.startsAsZero = startsAsZero
 	if p.Kind() != reflect.Pointer || p.Elem().Kind() != reflect.Struct {
 		r.mistake("an actor must be a pointer to a struct, such as *Account")
 		g.errs = append(g.errs, r.errs...)
@@ -117,6 +119,11 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 		fields := scan.Fields{TypeOf: fieldTypeOf, IsJSON: isJSON, Index: r.addIndex, Mistake: r.mistake, Ignored: r.warnOfIgnoredName}
 		r.t.state.Fields, r.t.state.Keys = fields.Scan(r.t.goType.Elem(), r.t.goName())
 		r.t.rt.HasFields = len(r.t.state.Fields) > 0
+		if r.t.state.Plain = fields.Plain(r.t.goType.Elem(), r.t.goName()); r.startsAsZero {
+			for _, p := range r.t.state.Plain {
+				r.mistake("field %s", p.Advice())
+			}
+		}
 	}
 	g.list = append(g.list, r.t)
 	g.errs = append(g.errs, r.errs...)

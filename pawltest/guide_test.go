@@ -40,7 +40,7 @@ func TestPurchaseIsChargedOnce(t *testing.T) {
 func increments(w *pawltest.World) {
 	w.Host(func(app *pawl.App) {
 		pawl.Register[Cell](app)
-		pawl.Register[Counter](app)
+		pawl.RegisterFunc(app, func(string) *Counter { return &Counter{} })
 	})
 	for want := 1; want <= 2; want++ {
 		got, err := pawl.Call(w.Context(), pawl.Actor[*Counter]("c"), (*Counter).IncrNested, pawl.None{})

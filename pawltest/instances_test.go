@@ -13,7 +13,7 @@ import (
 // Quota caches its durable field in a plain field.
 type Quota struct {
 	used   pawl.Value[int]
-	cached int
+	cached int `pawl:"cache"`
 }
 
 var (

@@ -167,9 +167,9 @@ func cardOf(ctx context.Context, o *Order) pawl.Ref[*Card] {
 	return pawl.Actor[*Card]("of " + pawl.Self(ctx, o).ID)
 }
 
-// Cart wrongly keeps its total in a plain field.
+// Cart wrongly keeps its total only in a cache.
 type Cart struct {
-	total int // wrong: it is lost when the actor leaves memory
+	total int `pawl:"cache"` // wrong: it is lost when the actor leaves memory
 	items pawl.Value[[]string]
 }
 

@@ -49,7 +49,7 @@ func sayReady(port int) {
 // Probe is an actor that stays in memory.
 type Probe struct {
 	touches pawl.Value[int]
-	live    bool
+	live    bool `pawl:"cache"`
 }
 
 // Echo returns its argument.

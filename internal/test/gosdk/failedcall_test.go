@@ -30,7 +30,7 @@ var theWallet = pawl.Actor[*debitedWallet]("w")
 // checkoutDesk runs scripts whose steps debit the wallet, look at it, or are actions.
 type checkoutDesk struct {
 	log   *outsideLog
-	calls int
+	calls int `pawl:"cache"`
 }
 
 func (d *checkoutDesk) Checkout(ctx context.Context, script string) (_ string, err error) {

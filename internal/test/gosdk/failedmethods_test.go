@@ -21,7 +21,7 @@ type purse struct {
 	*purses
 	balance pawl.Value[int]
 	visits  pawl.Value[int]
-	cached  int
+	cached  int `pawl:"cache"`
 }
 
 // purses is a world with such actors, which stay in memory as in production.

@@ -18,9 +18,10 @@ func (*Scale) Weigh(context.Context, int) error { return nil }
 type secretOrder struct{ cents int }
 
 var mistakesOfRegistration = map[string]func(*pawl.App){
-	"an actor has no methods":        func(app *pawl.App) { pawl.Register[Basket](app) },
-	"a method returns only an error": func(app *pawl.App) { pawl.Register[Scale](app) },
-	"an actor is not a pointer":      func(app *pawl.App) { pawl.RegisterFunc(app, func(string) Basket { return Basket{} }) },
+	"an actor has plain data without a tag": func(app *pawl.App) { pawl.Register[Jar](app) },
+	"an actor has no methods":               func(app *pawl.App) { pawl.Register[Basket](app) },
+	"a method returns only an error":        func(app *pawl.App) { pawl.Register[Scale](app) },
+	"an actor is not a pointer":             func(app *pawl.App) { pawl.RegisterFunc(app, func(string) Basket { return Basket{} }) },
 	"an actor is registered twice": func(app *pawl.App) {
 		pawl.Register[Till](app)
 		pawl.Register[Till](app)

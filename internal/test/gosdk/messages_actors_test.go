@@ -41,6 +41,14 @@ func (l *Larder) Restock(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return pawl.None{}, errors.Join(first, second)
 }
 
+// Jar keeps its money in memory.
+type Jar struct{ cents int }
+
+func (j *Jar) Deposit(_ context.Context, cents int) (int, error) {
+	j.cents += cents
+	return j.cents, nil
+}
+
 var shopKiosk = pawl.Actor[*Kiosk]("1")
 
 func (s *userSite) host(code orderStep, opts ...pawl.TypeOption) *userSite {
@@ -77,6 +85,10 @@ func TestMessagesOfActors(t *testing.T) {
 		"A method changes a value that a call back has replaced": func(s *userSite) string {
 			s.deploy("", func(app *pawl.App) { pawl.Register[Larder](app) })
 			return errorOf(pawl.Call(s.Context(), pawl.Actor[*Larder]("1"), (*Larder).Restock, pawl.None{}))
+		},
+		"A method changes plain data without a tag": func(s *userSite) string {
+			s.deploy("", func(app *pawl.App) { pawl.RegisterFunc(app, func(string) *Jar { return &Jar{} }) })
+			return errorOf(pawl.Call(s.Context(), pawl.Actor[*Jar]("1"), (*Jar).Deposit, 500))
 		},
 		"A read-only method runs an action": func(s *userSite) string {
 			return errorOf(pawl.Call(s.host(acting("charge", "1")).Context(), shopKiosk, (*Kiosk).Total, pawl.None{}))

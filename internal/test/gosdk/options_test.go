@@ -153,7 +153,7 @@ func TestPassWhileRetrying(t *testing.T) {
 
 // forgetful remembers in a plain field how often it was called.
 type forgetful struct {
-	calls int
+	calls int `pawl:"cache"`
 	kept  pawl.Value[int]
 }
 

@@ -45,7 +45,7 @@ type good struct {
 	}
 	deeper
 	members pawl.Map[string, goodArg]
-	plain   map[string]int
+	plain   map[string]int `pawl:"cache"`
 }
 
 //nolint:unused // read by reflection
@@ -63,7 +63,7 @@ type (
 	wrongShape     struct{}
 	wrongHook      struct{}
 	wrongActivate2 struct{}
-	noMethods      struct{ n int }
+	noMethods      struct{}
 	inSlice        struct{ fields []pawl.Value[int] }
 	inArray        struct{ fields [3]pawl.Value[int] }
 	inMap          struct{ fields map[string]pawl.Value[int] }

@@ -9,7 +9,9 @@ import (
 // The actors in this file are wrong on purpose, to test that the checker detects them.
 
 // Forgetful is a register in a plain field. It is correct until its process dies.
-type Forgetful struct{ number int64 }
+type Forgetful struct {
+	number int64 `pawl:"cache"`
+}
 
 // Read returns the number.
 func (f *Forgetful) Read(context.Context, pawl.None) (int64, error) { return f.number, nil }

@@ -23,7 +23,7 @@ type Box struct {
 	n     pawl.Value[int] `pawl:",index"`
 	items pawl.Map[string, string]
 	kept  pawl.Log[string]
-	calls int // in memory only
+	calls int `pawl:"cache"` // in memory only
 }
 
 func (b *Box) Calls(context.Context, pawl.None) (int, error) {

@@ -19,6 +19,7 @@
 //	loans.go          changes in place of the values that a method has read
 //	maploans.go       those of the entries of a Map
 //	log.go            a Log
+//	plain.go          ordinary fields that a method may not change
 //	raw.go            state by names
 //	clear.go          the deletion of all state
 //	unknownfields.go  recorded JSON fields that the type of a value lacks

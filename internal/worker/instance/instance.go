@@ -184,7 +184,11 @@ func (i *Instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload
 		defer i.t.Probe.Ended(attempt, i.actor)
 	}
 	attempt.StartTimeout()
-	res = i.t.Code.Run(i.actor, attempt, m, args.AsValue(payload))
+	if len(i.t.Plain) > 0 && !attempt.ReadOnly() {
+		res = i.runGuarded(attempt, m, args.AsValue(payload))
+	} else {
+		res = i.t.Code.Run(i.actor, attempt, m, args.AsValue(payload))
+	}
 	ended = true
 	return res
 }

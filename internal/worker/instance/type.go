@@ -18,6 +18,7 @@ type Type struct {
 	Code       Code
 	Codec      valuecodec.Codec // encodes the state
 	Fields     []scan.Field
+	Plain      []scan.Plain             // only an actor with a constructor has any
 	Keys       map[string]scan.KeyOwner // state keys of the durable fields, without maps
 
 	PayloadLimit int // the most bytes of a value

@@ -73,7 +73,7 @@ type wallet struct {
 	legacy    pawl.Value[account]
 	entries   pawl.Value[[]string]
 	statement pawl.Log[string] // has the entries too
-	cached    []string         // of entries
+	cached    []string         `pawl:"cache"` // of entries
 }
 
 func (w *wallet) Activate(ctx context.Context) error {
