@@ -36,4 +36,4 @@ export { undoFunction, type UndoCode, type UndoFunction } from './calls/undofunc
 export { all, any, receive, sleep, type Awaitable, type Wait } from './calls/waits.js'
 export { workflow, type Workflow, type WorkflowOptions, type WorkflowRef, type WorkflowRun } from './calls/workflow.js'
 export type { AnswerSchema } from './values/shape.js'
-export type { Duration, Options } from './wire/messages.js'
+export type { Duration, Options, Time } from './wire/messages.js'

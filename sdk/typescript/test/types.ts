@@ -118,3 +118,10 @@ export const trial = workflow('trial', async (days: number, id): Promise<string>
   await serve(Shop, nap, trial)
   return tail(trial.ref(id), days - 1)
 }, { keep: '30d' })
+
+/** The package's types for Temporal need no library of the compiler. */
+export function temporal(instant: { [Symbol.toStringTag]: 'Temporal.Instant' }, day: { [Symbol.toStringTag]: 'Temporal.PlainDate' }, length: { [Symbol.toStringTag]: 'Temporal.Duration' }): unknown[] {
+  // @ts-expect-error: a day is no point in time
+  return [sleep('day', day),
+    sleep('instant', instant), sleep('length', length), receive('paid', { within: length })]
+}

@@ -8,7 +8,7 @@ import { Declaration, declaredOf } from './declaration.js'
 import { call, request } from './request.js'
 import { UndoFunction } from './undofunction.js'
 import { PawlError } from '../wire/errors.js'
-import { moment, seconds, text, undoMethod, type Duration, type Fields, type Fn, type Message, type Target } from '../wire/messages.js'
+import { moment, seconds, text, undoMethod, type Duration, type Fields, type Fn, type Message, type Target, type Time } from '../wire/messages.js'
 
 /** A method that you pass without calling it: `Order.ref('17').place`, `this.place`, or a workflow's `order.ref('17')`. */
 export type Method<I extends unknown[], O = unknown> = (...input: I) => O
@@ -44,14 +44,14 @@ export function tell(first: Fn | Declaration, ...rest: unknown[]): void {
 }
 
 /**
- * Sets a durable timer that calls a method after a delay or at a `Date`: `later('15m', this.expire)`. Use it instead of `setTimeout`,
+ * Sets a durable timer that calls a method after a delay or at a time: `later('15m', this.expire)`. Use it instead of `setTimeout`,
  * because it survives restarts.
  *
  * Like `tell`, it works only in a method or a workflow, and a method that fails sets no timer. Elsewhere, use `start` with the option
  * `after`.
  */
-export function later<I extends unknown[]>(when: Duration | Date, method: Method<I>, ...input: Args<I>): void
-export function later(when: Duration | Date, method: Fn, input?: unknown): void {
+export function later<I extends unknown[]>(when: Duration | Time, method: Method<I>, ...input: Args<I>): void
+export function later(when: Duration | Time, method: Fn, input?: unknown): void {
   if (when === undefined) throw new TypeError("later needs a delay or a Date, but got undefined: write later('15m', method)")
   running('later', ': elsewhere use await start(method, input, { after })').effect({ op: 'tell', ...targetOf(method, input), ...moment(when) })
 }
@@ -144,8 +144,8 @@ export function once(...args: unknown[]): Promise<unknown> {
 export interface StartOptions {
   /** An idempotency key. If you repeat a start with the same key for the same actor, you get the first invocation and nothing new starts. */
   key?: string
-  /** Delays the start by a duration, or until a `Date`. */
-  after?: Duration | Date
+  /** Delays the start by a duration, or until a time. */
+  after?: Duration | Time
   /** A deadline: Pawl cancels the invocation if it has not ended after this long. The time counts from the end of the delay in `after`. */
   within?: Duration
   /**

@@ -6,14 +6,15 @@ import { data } from '../values/data.js'
 import { Marked } from '../wire/marks.js'
 import { nameOf } from './names.js'
 import { text, type Fields } from '../wire/messages.js'
+import type { TemporalValue } from '../wire/temporal.js'
 
-type Scalar = string | number | boolean | bigint | Date | null
+type Scalar = string | number | boolean | bigint | Date | TemporalValue | null
 
 /** The fields of A that can have an index. */
 type Indexable<A> = { [F in keyof A]-?: A[F] extends Scalar | undefined ? F : never }[Exclude<keyof A, 'id'>] & string
 
 /** A value as JSON has it. */
-type Recorded<V> = V extends Date | bigint ? string : Exclude<V, undefined>
+type Recorded<V> = V extends Date | TemporalValue | bigint ? string : Exclude<V, undefined>
 
 /** A range of values for `find`. `from` is included and `to` is not. Leave one out for an open range. */
 export interface Range<V> {

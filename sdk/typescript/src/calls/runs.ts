@@ -3,6 +3,7 @@
 import { context, maybeRunning, outside } from '../running/context.js'
 import { misuse } from '../running/misuse.js'
 import { text, type Fields } from '../wire/messages.js'
+import { dateOf, type Time } from '../wire/temporal.js'
 import type { Status } from './cancel.js'
 import { request } from './request.js'
 
@@ -19,9 +20,9 @@ export interface RunFilter {
   /** Only runs that this version of your application started. `none` selects runs that were started without a version. */
   release?: string
   /** Only runs that were created, ended or parked at this time or later. */
-  since?: Date
+  since?: Time
   /** Only runs that were created before this time. */
-  until?: Date
+  until?: Time
   /** Applies both `since` and `until` to only the creation time or only the end time, so that adjacent ranges never share a run. */
   by?: 'created' | 'ended'
   /** The largest number of runs to return, up to 10,000. Default: 100. */
@@ -93,7 +94,10 @@ export function filterOf(workflow: string, { status = [], ...filter }: RunFilter
   if ('id' in filter) text('the id of a run', filter.id!)
   for (const name of ['since', 'until'] as const) {
     const time = filter[name]
-    if (time !== undefined && !Number.isFinite(time?.getTime?.())) throw new TypeError(`${name} must be a valid Date; it is ${time}`)
+    if (time === undefined) continue
+    const date = dateOf(time)
+    if (!Number.isFinite(date?.getTime())) throw new TypeError(`${name} must be a valid Date; it is ${time}`)
+    filter[name] = date
   }
   return { ...filter, workflow, status: [status].flat().join() }
 }

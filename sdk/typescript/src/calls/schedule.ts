@@ -5,7 +5,8 @@ import type { Args, Method } from './calls.js'
 import { request } from './request.js'
 import { maybeRunning, running } from '../running/context.js'
 import { data } from '../values/data.js'
-import { moment, seconds, text, type Duration, type Fields, type Fn } from '../wire/messages.js'
+import { moment, seconds, text, type Duration, type Fields, type Fn, type Time } from '../wire/messages.js'
+import { dateOf, zoneOf } from '../wire/temporal.js'
 
 function change(m: Fields): Promise<void> {
   const run = maybeRunning(String(m['op']))
@@ -34,12 +35,12 @@ type Deadline = { within?: Duration }
  * - `{ cron: '0 9 * * *', zone: 'Europe/Berlin' }`: a cron expression in a time zone.
  * - `{ every: '1h' }`: at a fixed interval.
  * - `{ months: 1, from }`: every so many calendar months, on the day and at the time of `from`, which is the first firing. Without `from`,
- *   the current day and time are used.
- * - `{ after: '3d' }`: once, after a delay or at a `Date`.
+ *   the current day and time are used. Without `zone`, the zone of a `Temporal.ZonedDateTime` is used.
+ * - `{ after: '3d' }`: once, after a delay or at a time.
  *
  * The object forms also take `misfire`, `overlap` and `within`.
  */
-export type When = string | (Missed & Overlapping & Deadline & ({ cron: string; zone?: string } | { months: number; zone?: string; from?: Date } | { every: Duration; after?: Duration | Date } | { after: Duration | Date }))
+export type When = string | (Missed & Overlapping & Deadline & ({ cron: string; zone?: string } | { months: number; zone?: string; from?: Time } | { every: Duration; after?: Duration | Time } | { after: Duration | Time }))
 
 /**
  * Runs a workflow or a method on a durable schedule: `await schedule('daily', '0 9 * * *', report.ref('acme'))`.
@@ -49,14 +50,14 @@ export type When = string | (Missed & Overlapping & Deadline & ({ cron: string; 
  */
 export function schedule<I extends unknown[]>(name: string, when: When, method: Method<I>, ...input: Args<I>): Promise<void>
 export function schedule(name: string, when: When, method: Fn, input?: unknown): Promise<void> {
-  const w: Missed & Overlapping & Deadline & { cron?: string; zone?: string; every?: Duration; after?: Duration | Date; months?: number; from?: Date } = typeof when === 'string' ? { cron: when } : when
+  const w: Missed & Overlapping & Deadline & { cron?: string; zone?: string; every?: Duration; after?: Duration | Time; months?: number; from?: Time } = typeof when === 'string' ? { cron: when } : when
   if (w.months !== undefined) {
     if (!Number.isInteger(w.months) || w.months < 1 || w.months > 1200) throw new TypeError(`the number of months must be an integer from 1 to 1200, not ${w.months}`)
-    if (w.from !== undefined && !(w.from instanceof Date)) throw new TypeError(`from of the schedule "${name}" must be a Date`)
+    if (w.from !== undefined && !dateOf(w.from)) throw new TypeError(`from of the schedule "${name}" must be a Date, a Temporal.Instant or a Temporal.ZonedDateTime`)
   }
   const overlap = w.overlap === 'allow' ? undefined : w.overlap?.toString()
   const within = w.within === undefined ? undefined : seconds(w.within)
-  const times = { months: w.months, cron: w.cron?.toString(), zone: w.zone?.toString(), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.months ? w.from : w.after) }
+  const times = { months: w.months, cron: w.cron?.toString(), zone: w.zone?.toString() ?? zoneOf(w.from), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.months ? w.from : w.after) }
   return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString(), overlap, each_within: within })
 }
 

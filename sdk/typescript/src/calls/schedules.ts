@@ -5,6 +5,7 @@ import { actorOf } from './actor.js'
 import { read } from './runs.js'
 import { Workflow } from './workflow.js'
 import { text, type Fields } from '../wire/messages.js'
+import { dateOf, type Time } from '../wire/temporal.js'
 
 /** One schedule, as `schedules` lists it. */
 export interface ScheduleInfo {
@@ -79,7 +80,7 @@ export const triggerSchedule = (name: string, actor: object, options: { key?: st
  * A time gets a new run if its firing was skipped, was canceled before it started, or ended longer ago than the workflow's `keep`. It
  * throws `bad_payload` if the range has a firing in the future, or over 1,000 firings.
  */
-export function backfillSchedule(name: string, actor: object, from: Date, until: Date): Promise<{ started: string[]; found: string[] }> {
-  for (const time of [from, until]) if (!Number.isFinite(time?.getTime?.())) throw new TypeError(`the range of a backfill needs two valid Dates; it has ${time}`)
-  return operate('backfill_schedule', { ...named(name, actor), key: randomUUID(), from, until })
+export function backfillSchedule(name: string, actor: object, from: Time, until: Time): Promise<{ started: string[]; found: string[] }> {
+  for (const time of [from, until]) if (!Number.isFinite(dateOf(time)?.getTime())) throw new TypeError(`the range of a backfill needs two valid Dates; it has ${time}`)
+  return operate('backfill_schedule', { ...named(name, actor), key: randomUUID(), from: dateOf(from), until: dateOf(until) })
 }

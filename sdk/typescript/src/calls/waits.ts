@@ -9,7 +9,7 @@ import { validatorOf, type Schema } from '../values/shape.js'
 import * as stored from '../values/storedtexts.js'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { restored } from '../wire/marks.js'
-import { moment, text, type Duration, type Fields, type Message } from '../wire/messages.js'
+import { moment, text, type Duration, type Fields, type Message, type Time } from '../wire/messages.js'
 import { parts, questionOf, type Answer, type AskOptions, type Part, type Question, type Result } from './question.js'
 import { countListeners, derivedFrom, noteListener, noteValue } from './races.js'
 
@@ -63,13 +63,13 @@ export function begin<T>(run: Run, what: string, m: Fields & { name: string }, v
 }
 
 /**
- * In a workflow: waits for a duration or until a `Date`: `await sleep('trial', '14d')`. Use it instead of `setTimeout`, because it survives
+ * In a workflow: waits for a duration or until a time: `await sleep('trial', '14d')`. Use it instead of `setTimeout`, because it survives
  * restarts, and a long sleep frees the run's memory.
  *
  * The duration counts from when the run first reached this call. Operators see the name, so let it say why the run sleeps. If the run is
  * canceled, `sleep` throws a `PawlError` with the code `canceled`.
  */
-export function sleep(name: string, until: Duration | Date): Wait<void> {
+export function sleep(name: string, until: Duration | Time): Wait<void> {
   const run = runningWorkflow('sleep', "continue with later('15m', this.method)")
   if (until === undefined) throw new TypeError("sleep needs a name, and then a duration or a Date: write sleep('trial', '3d')")
   return begin(run, 'sleep', { op: 'sleep', name: text('the name of a sleep', name), ...moment(until) })

@@ -7,6 +7,7 @@ import { LogField } from './log.js'
 import { Entries } from './map.js'
 import { addMarks, partsOf, restore, textOf } from '../wire/marks.js'
 import type { Fields } from '../wire/messages.js'
+import { kindOf, readTemporal } from '../wire/temporal.js'
 
 /** Reads a field whose first value has a type that JSON lacks, if its value is recorded without marks. */
 interface Codec {
@@ -21,6 +22,11 @@ const codecs: Codec[] = [
   { is: v => v instanceof Uint8Array, in: v => Buffer.from(v, 'base64') },
   { is: v => typeof v === 'bigint', in: BigInt },
 ]
+
+function codecOf(first: unknown): Codec | undefined {
+  const kind = kindOf(first)
+  return kind ? { is: v => kindOf(v) === kind, in: v => readTemporal(kind, v) } : codecs.find(c => c.is(first))
+}
 
 function valueOf(text: string | undefined): unknown {
   if (text === undefined) return undefined
@@ -68,7 +74,7 @@ export class State {
         value.bind(object, name, names)
         continue
       }
-      const field: Field = { codec: codecs.find(c => c.is(value)), names, recorded: false }
+      const field: Field = { codec: codecOf(value), names, recorded: false }
       field.first = field.text = this.#encode(name, field)
       if (!blank && isRecord(value)) field.form = value
       this.#fields.set(name, field)

@@ -4,6 +4,7 @@ import { types } from 'node:util'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { Marked, MarkWriter, nameMark } from '../wire/marks.js'
 import type { Fields, Message } from '../wire/messages.js'
+import { kindOf, writeTemporal } from '../wire/temporal.js'
 import { lazyFlaw } from './lazy.js'
 
 const maxDepth = 200
@@ -69,6 +70,12 @@ class Encoder extends MarkWriter {
     if (types.isDate(v) && (name === 'Date' || prototype === Date.prototype)) {
       if (Number.isNaN(v.getTime())) throw new Flaw('is an invalid Date: use null')
       return this.mark('d', v.toISOString())
+    }
+    const kind = kindOf(v)
+    if (kind) {
+      const [text, notes] = writeTemporal(kind, v)
+      for (const note of notes) this.mark(note, text)
+      return text
     }
     throw new Flaw(types.isPromise(v) ? 'is a Promise: add the missing await' : (lazyFlaw(v) ?? `is a ${name}, which is not data: use plain objects and arrays`))
   }

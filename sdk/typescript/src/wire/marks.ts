@@ -1,6 +1,7 @@
 // Marks restore the parts of a value that JSON lacks. They travel beside it: see the protocol.
 
 import type { Fields, Message } from './messages.js'
+import { readTemporal } from './temporal.js'
 
 /** Plain JSON with its marks. */
 export class Marked {
@@ -45,6 +46,7 @@ function apply(note: string, v: unknown): unknown {
     case 'z': return -0
     case 'i': return BigInt(v as string)
     case 'd': return new Date(v as string)
+    case 'T': return readTemporal(note.slice(1), v)
     case 'n': return Object.setPrototypeOf(v, null)
     case 'B': return bytes(v)
     case 'Y': return new Uint8Array(bytes(v))

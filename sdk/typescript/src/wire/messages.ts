@@ -1,6 +1,7 @@
 // The messages of docs/reference/protocol.md.
 
 import { seconds, type Duration } from './duration.js'
+import { dateOf, type Time } from './temporal.js'
 import type { Logger } from './logging.js'
 
 export type Fields = Record<string, unknown>
@@ -26,7 +27,7 @@ export interface Problem {
   pawl?: boolean
   detail?: unknown
   stack?: string
-  thrown?: { node?: string } // other languages have other fields
+  thrown?: { node?: string; bases?: string[] } // bases has the codes of a Failure's base classes; other languages have other fields
   unknown?: boolean
   undeclared?: boolean // it parks the invocation if it escapes
   unconfirmed?: boolean // of an action that is at most once
@@ -141,13 +142,14 @@ export interface Options {
   logger?: Logger
 }
 
-export { seconds, type Duration }
+export { seconds, type Duration, type Time }
 
 /** Returns the fields of a message for a delay or a time. */
-export function moment(when: Duration | Date | undefined): Fields {
+export function moment(when: Duration | Time | undefined): Fields {
   if (when === undefined) return {}
-  if (!(when instanceof Date)) return { after: seconds(when) }
-  const at = when.toISOString()
+  const date = dateOf(when)
+  if (!date) return { after: seconds(when as Duration) }
+  const at = date.toISOString()
   if (!/^\d/.test(at)) throw new RangeError(`${at} is too far away: use a year from 0 to 9999`)
   return { at }
 }
