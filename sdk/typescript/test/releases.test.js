@@ -124,3 +124,20 @@ for (const [kind, amount] of [['a default', z.number().default(0)], ['no default
     assert.deepEqual([await settled(order, 'done', 'parked'), ...effects], ['parked'])
   })
 }
+
+test('a handler of a base class gets a failure in a process that has never thrown it', async () => {
+  const release = () => {
+    class Refused extends pawl.Failure {
+      advice() { return 'refused' }
+    }
+    class SoldOut extends Refused {}
+    class Other extends pawl.Failure {}
+    return async () => {
+      const e = await pawl.act('take', () => Promise.reject(new SoldOut('no')), pawl.readStep).catch(thrown => thrown)
+      const branch = e instanceof Other ? 'other' : e instanceof Refused ? e.advice() : 'none'
+      await pawl.receive('go')
+      await act(`${branch} ${e instanceof SoldOut}`)
+    }
+  }
+  assert.deepEqual(await lead(release(), release()), ['done', 'refused true'])
+})
