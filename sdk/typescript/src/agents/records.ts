@@ -45,7 +45,8 @@ export const restored = (end: End): unknown => (end.json === undefined ? end.val
 export function formOf(error: unknown, classes: readonly ErrorClass[] = []): string {
   if (!(error instanceof Error)) return JSON.stringify({ value: error })
   const symbols = Object.getOwnPropertySymbols(error).filter(symbol => Reflect.get(error, symbol) === true).flatMap(symbol => Symbol.keyFor(symbol) ?? [])
-  return JSON.stringify({ problem: { ...problemOf(error), thrown: thrownOf(error, classes) }, symbols })
+  const problem = problemOf(error)
+  return JSON.stringify({ problem: { ...problem, thrown: thrownOf(error, classes, problem.thrown) }, symbols })
 }
 
 /** @internal */

@@ -34,7 +34,7 @@ export function endingOf(run: Run, e: unknown, policy: Backoff, facts: Partial<D
   const description = recordedAs.get(e as object)?.[1] ?? describe(run, e, policy)
   const ending = { ...description, ...facts }
   const error = problemOf(inDoubt(e, false))
-  if (!(e instanceof Retry) && (run.replay || e instanceof Failure)) error.thrown = thrownOf(e, run.type.errors)
+  if (!(e instanceof Retry) && (run.replay || e instanceof Failure)) error.thrown = thrownOf(e, run.type.errors, error.thrown)
   return { members: { error, ending }, thrown: [e] }
 }
 

@@ -1,7 +1,7 @@
 // Exceptions as fields of messages.
 
 import { inspect } from 'node:util'
-import { doubted, Failure, InDoubt, inherits, listedRefusals, PawlError, problems, rebuilt, Retry, undeclaredOfAgents } from '../wire/errors.js'
+import { basesOf, doubted, Failure, InDoubt, inherits, listedRefusals, PawlError, problems, rebuilt, Retry, undeclaredOfAgents } from '../wire/errors.js'
 import type { Marked } from '../wire/marks.js'
 import type { Problem } from '../wire/messages.js'
 import { data } from './data.js'
@@ -52,6 +52,8 @@ function describe(e: unknown): Problem {
   if (e instanceof PawlError) return { ...problem, pawl: true }
   if (rebuilt.has(e as object)) Object.assign(problem, { code: '', stack: String((e as Error).stack) }) // its code is that of a library
   else if (!code && typeof cause === 'string') problem.stack = cause
+  const bases = problem.code ? basesOf(e as Failure) : []
+  if (bases.length > 0) problem.thrown = { bases }
   try {
     const detail = JSON.stringify(fields, plain)
     if (Object.keys(fields).length > 0 && detail.length <= textLimit) problem.detail = JSON.parse(detail)

@@ -77,19 +77,19 @@ function describe(e: Error, listed: readonly ErrorClass[], seen: Set<Error>): Th
 }
 
 /**
- * Returns the field `thrown` of a problem, or undefined if that would add nothing. Without a list of classes, an unexpected
+ * Returns the field `thrown` of a problem, which is `given` if there is nothing to add. Without a list of classes, an unexpected
  * exception becomes a Failure, with the fields and causes of the exception.
  */
-export function thrownOf(e: unknown, listed: readonly ErrorClass[] | undefined): Problem['thrown'] {
-  if (!isError(e) || inherits(e, PawlError)) return undefined
+export function thrownOf(e: unknown, listed: readonly ErrorClass[] | undefined, given?: Problem['thrown']): Problem['thrown'] {
+  if (!isError(e) || inherits(e, PawlError)) return given
   try {
     let thrown = describe(e, listed ?? [], new Set())
     if (thrown.kind && !listed) thrown = asFailure(thrown)
-    if (!thrown.kind && !thrown.cause && !thrown.replaces && Object.keys(thrown.fields).length === 0) return undefined
+    if (!thrown.kind && !thrown.cause && !thrown.replaces && Object.keys(thrown.fields).length === 0) return given
     const node = textOf(data('', thrown))!
-    return { node: node.length <= totalLimit ? node : JSON.stringify({ kind: thrown.kind, fields: {} }) }
+    return { ...given, node: node.length <= totalLimit ? node : JSON.stringify({ kind: thrown.kind, fields: {} }) }
   } catch {
-    return undefined // a getter has thrown; the problem still has the message
+    return given // a getter has thrown; the problem still has the message
   }
 }
 

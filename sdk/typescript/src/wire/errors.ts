@@ -14,6 +14,15 @@ export function codeOf(c: FailureClass): string {
   return c.name
 }
 
+const nameOfClass = (c: FailureClass): string => (Object.hasOwn(c, 'code') ? c.code! : c.name)
+
+/** @internal Returns the codes of the classes between that of a failure and Failure. Another process cannot find them by its code. */
+export function basesOf(e: Failure): string[] {
+  const bases = []
+  for (let c = e.constructor; inherits(c.prototype, Failure); c = Object.getPrototypeOf(c)) bases.push(nameOfClass(c))
+  return problems.get(e)?.thrown?.bases ?? bases.slice(1)
+}
+
 export const inherits = (e: unknown, c: Function): boolean => Function.prototype[Symbol.hasInstance].call(c, e)
 export const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true })
 
@@ -54,11 +63,15 @@ export class Failure extends Error {
     Object.defineProperties(this, { code: hidden(code), name: hidden(new.target.name) })
   }
 
-  /** A failure from another process becomes an instance of the class with its code. */
+  /** A failure from another process becomes an instance of the class with its code, or with that of one of its bases. */
   static override [Symbol.hasInstance](e: unknown): boolean {
     if (inherits(e, this) || (this === Failure && rebuilt.has(e as object))) return true
-    if (!inherits(e, Failure) || inherits(e, PawlError) || rebuilt.has(e as object) || (e as Failure).code !== codeOf(this)) return false
-    Object.setPrototypeOf(e, this.prototype)
+    if (!inherits(e, Failure) || inherits(e, PawlError) || rebuilt.has(e as object)) return false
+    const codes = [(e as Failure).code, ...problems.get(e as object)?.thrown?.bases ?? []]
+    const place = codes.indexOf(codeOf(this))
+    if (place < 0) return false
+    const present = codes.indexOf(nameOfClass((e as Failure).constructor))
+    if (present < 0 || place <= present) Object.setPrototypeOf(e, this.prototype) // it keeps a nearer class
     return true
   }
 }
