@@ -113,7 +113,7 @@ class Starts(unittest.TestCase):
 class Declined(Exception): ...
 
 
-class SoldOut(pawl.Failure): ...
+class NoSeatLeft(pawl.Failure): ...
 
 
 class Releases(Program):
@@ -155,7 +155,14 @@ class Releases(Program):
         self.check_parked_without(Declined, Declined())
 
     def test_a_lost_failure_parks_the_run(self) -> None:
-        self.check_parked_without(SoldOut, SoldOut("no"))
+        self.check_parked_without(NoSeatLeft, NoSeatLeft("no"))
+
+    def test_a_failure_keeps_its_class_if_a_later_import_has_the_same_code(self) -> None:
+        self.begin(NoSeatLeft("no"))
+        with mock.patch.dict(pawl._wire.errors._classes):
+            type("Other", (pawl.Failure,), {"code": "NoSeatLeft"})
+            self.resume()
+        self.assertEqual(pawl.start(self.flow.ref("1")).result(), "NoSeatLeft")
 
     def test_a_lost_cause_parks_the_run(self) -> None:
         error = KeyError()
