@@ -112,12 +112,16 @@ final class Actions {
     return Message.of("acted").with("name", name);
   }
 
-  /** Returns the report of a failed attempt. The code and the detail of a declared error describe all but its cause. */
+  /** Returns the report of a failed attempt. The code and the detail of a declared error describe all but its cause, and a workflow must notice if its class is gone. */
   private Message acted(Ending ending, Throwable e, Backoff policy) {
     var error = new Message().with(Errors.ending(Errors.inDoubt(e, false), null).<Message>get("error"));
-    boolean needed = e instanceof Failure f ? f.problem == null && f.getCause() != null : run.isWorkflow() && !(e instanceof Retry);
+    boolean needed = e instanceof Failure f ? f.problem == null && (f.getCause() != null || run.isWorkflow() && hasOwnClass(f)) : run.isWorkflow() && !(e instanceof Retry);
     if (needed) error.with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
     return acted().with("error", error).with("ending", ending.members().with("thrown", lastThrown(ending, policy)));
+  }
+
+  private static boolean hasOwnClass(Failure f) {
+    return f.getClass() != Failure.class && !(f instanceof PawlError);
   }
 
   /** Returns the cause that the code gets if this attempt spends the attempts, or null. A Failure is none, since it would pass for a declared error. */
@@ -132,6 +136,7 @@ final class Actions {
 
   private Message orThrow(Message answer) {
     if (!(answer.get("error") instanceof Message problem)) return answer;
+    Thrown.ofLastTry(problem).ifPresent(this::requireClasses);
     if (problem.has("unconfirmed")) throw new InDoubt(problem, run.type());
     // In old stored runs an error in doubt has its own class. It keeps that class where an earlier attempt has continued with it.
     if (problem.has("unknown") && !problem.has("pawl") && !answer.has("replays")) throw new InDoubt(problem, run.type());
@@ -146,6 +151,8 @@ final class Actions {
     Thrown thrown = Thrown.of(problem).orElse(null);
     if (thrown == null) return Errors.forCode(plain, null);
     ClassLoader loader = run.type().of.getClassLoader();
+    boolean foundByCode = !problem.text("code").isEmpty() && plain.getClass() != Failure.class;
+    requireClasses(foundByCode ? thrown.cause() : thrown);
     if (!problem.text("code").isEmpty()) {
       thrown.restoreCause(plain, loader);
       return plain;
@@ -155,10 +162,17 @@ final class Actions {
     if (restored != null && plain.getCause() != null) restored.addSuppressed(plain.getCause()); // the stack in the action
     if (!run.isWorkflow()) return restored == null ? plain : new Failure(problem, restored);
     if (restored != null && !problem.has("stack")) Errors.REJECTIONS.add(restored);
-    if (restored != null) return declarable(restored);
-    String why = "the action \"" + name + "\" threw a " + thrown.javaClass() + ", and this release does not have that class: restore the class and resume the run";
-    Waivers.parkUnlessWaived(run, StoredTexts.missingClass(thrown.javaClass()), why);
-    return plain;
+    return restored == null ? plain : declarable(restored);
+  }
+
+  /** Parks a run that lacks the class of a recorded exception or of one of its causes, since another handler might get it. The first may be null. */
+  private void requireClasses(Thrown first) {
+    if (!run.isWorkflow()) return;
+    for (Thrown thrown = first; thrown != null; thrown = thrown.cause()) {
+      if (thrown.restore(run.type().of.getClassLoader()).isPresent()) continue;
+      String why = "the action \"" + name + "\" threw a " + thrown.javaClass() + ", and this release does not have that class: restore the class and resume the run";
+      Waivers.parkUnlessWaived(run, StoredTexts.missingClass(thrown.javaClass()), why);
+    }
   }
 
   /** Wraps a checked exception that the calling code cannot expect. That of an action with an input is in the signature of actOn. */
