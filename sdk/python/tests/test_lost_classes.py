@@ -71,10 +71,14 @@ if __name__ == "__main__":
         main()
 """
 
+# The file runs as the main module, and something has also imported it.
+BOTH = "import pkg.shop, runpy; runpy._run_module_as_main('pkg.shop')"
+
 STARTS = {
     "script": ["pkg/shop.py", "PHASE"],
     "module": ["-m", "pkg.shop", "PHASE"],
     "child": ["pkg/shop.py", "PHASE", "spawn"],
+    "both": ["-c", BOTH, "PHASE"],
     "import": ["-c", "import pkg.shop; pkg.shop.main()", "PHASE"],
     "short import": ["-c", "import sys; sys.path.append('pkg'); import shop; shop.main()", "PHASE"],
 }
@@ -94,7 +98,7 @@ class Starts(unittest.TestCase):
                 done = subprocess.run(
                     command, cwd=folder, env=env, capture_output=True, text=True, timeout=120, check=False
                 )
-            want = ["loaded"] * (2 if second == "child" else 1) + ["funds refused"]
+            want = ["loaded"] * (2 if second in ("child", "both") else 1) + ["funds refused"]
             self.assertEqual(sorted(done.stdout.splitlines()), sorted(want), done.stderr)
 
     def test_a_run_of_the_main_module_continues_where_that_is_imported(self) -> None:
@@ -105,6 +109,9 @@ class Starts(unittest.TestCase):
         self.follow("short import", "script")
         self.follow("import", "module")
         self.follow("import", "child")
+
+    def test_a_run_continues_where_its_file_is_both_started_and_imported(self) -> None:
+        self.follow("import", "both")
 
     def test_a_run_of_a_child_process_continues_in_a_script(self) -> None:
         self.follow("child", "script")

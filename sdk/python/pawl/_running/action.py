@@ -281,7 +281,7 @@ class Action:
         problem = ending(e)["error"]
         is_recorded = run.is_workflow or isinstance(e, Failure)
         if is_recorded and "pawl" not in problem and not isinstance(e, Retry):
-            problem |= thrown_of(e)
+            problem |= thrown_of(e, run.is_workflow)
         if "attempts" in self._policy.members and not isinstance(e, (Failure, Retry)):
             # This attempt may be the last.
             described |= {"thrown": problem["thrown"]} if "thrown" in problem else thrown_of(e)

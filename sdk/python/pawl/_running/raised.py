@@ -3,7 +3,8 @@
 import logging
 from typing import Protocol
 
-from .._values.thrown import raised_by, with_last_try
+from .._values import stored_texts
+from .._values.thrown import located, raised_by, with_last_try
 from .._wire.errors import (
     KEY_IN_DOUBT,
     PROBLEM,
@@ -23,8 +24,24 @@ from .misuse import log_once
 class _Run(Protocol):
     is_workflow: bool
 
+    @property
+    def module(self) -> str: ...
+    def complain(self, code: str, text: str, cause: str = "") -> None: ...
+
+
+def with_present_classes(problem: Message, run: _Run) -> Message:
+    """Stops a run that lacks a class of a recorded error, since another handler might get that error."""
+
+    def lose(name: str) -> None:
+        text = f"the recorded error of an action needs the class {name.replace(':', '.')}, which this process lacks"
+        run.complain("bad_state", f"{text}: restore the class under that name", stored_texts.missing_class(name))
+
+    return located(problem, run.module, lose)
+
 
 def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exception:
+    if run and is_of_action:
+        problem = with_present_classes(problem, run)
     is_thrown = is_of_action and "thrown" in problem
     error = raised_by(problem, exact=run.is_workflow) if run and is_thrown else error_of(problem)
     if run and problem.get("code") == "key_reused":  # a misuse, such as two actions with one name

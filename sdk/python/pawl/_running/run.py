@@ -100,6 +100,12 @@ class Run:
         return f"the workflow {self.type_name}" if self.is_workflow else f"{self.type_name}.{self.message['method']}"
 
     @property
+    def module(self) -> str:
+        """Returns the name of the module that has the code."""
+        method = self.methods.get(self.message["method"])
+        return str(method.function.__module__) if method else ""
+
+    @property
     def failed(self) -> bool:
         """Reports whether the method has failed. The step may still wait for open actions."""
         return self.work.stage == "failed"

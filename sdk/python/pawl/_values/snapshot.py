@@ -4,12 +4,10 @@ A scalar stands for itself. Any other value is a list that begins with its form.
 """
 
 import dataclasses
-import functools
-import importlib
-import sys
 from typing import Any
 
 from .._wire.marks import from_text, text_of
+from .classes import class_name, class_named
 from .codec import Convert, Mismatch
 from .data import codec
 
@@ -17,25 +15,6 @@ _COLLECTIONS: dict[str, Any] = {"list": list, "tuple": tuple, "set": set, "froze
 _ROOM = 1 << 18  # characters, roughly
 _PART_SIZE = 8  # the characters that each part counts besides its text
 _MAX_DEPTH = 32
-
-
-def class_name(cls: type) -> str:
-    """A library may give a private class the name of a public one. The module's variable then identifies the class."""
-    name = cls.__qualname__
-    variables: dict[str, object] = getattr(sys.modules.get(cls.__module__), "__dict__", {})
-    if variables.get(name, cls) is not cls:
-        name = next((variable for variable, value in variables.items() if value is cls), name)
-    return f"{cls.__module__}:{name}"
-
-
-def class_named(name: str) -> Any:
-    """Returns a class, or None. Its module may be one that only the code of an action imports."""
-    module, _, path = name.partition(":")
-    try:
-        found: object = functools.reduce(getattr, path.split("."), importlib.import_module(module))
-    except ImportError, AttributeError:
-        return None
-    return found if isinstance(found, type) else None
 
 
 class Snapshot:

@@ -20,6 +20,10 @@ def lost_field(name: str) -> str:
     return f"member {name}"
 
 
+def missing_class(name: str) -> str:
+    return f"class {name}"
+
+
 def field_with_default(name: str, plain: Any) -> str:
     return f"default {name} {json.dumps(plain, sort_keys=True, default=str)}"
 

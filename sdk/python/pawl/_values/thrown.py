@@ -3,13 +3,14 @@
 import contextlib
 import functools
 import types
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from typing import Any
 
 from .._wire.errors import PROBLEM, Failure, RemoteTraceback, error_of, set_doubt
 from .._wire.messages import Message
+from .classes import MAIN_MODULES, class_name, class_named, copies_of, main_name, present_name
 from .codec import FAULTS
-from .snapshot import Snapshot, class_name, class_named, rebuilt
+from .snapshot import Snapshot, rebuilt
 
 _TEXT_LIMIT = 1 << 16
 _TEXT = "_pawl_text"  # the attribute with the result of str
@@ -44,7 +45,8 @@ class _Thrown(Snapshot):
 
     def _of_exception(self, e: Exception) -> Message:
         return {
-            "classes": [class_name(c) for c in type(e).__mro__ if issubclass(c, Exception)],
+            "classes": _classes_of(e),
+            "main": main_name(),
             "text": str(e)[:_TEXT_LIMIT],
             "attributes": {name: self.or_none(value) for name, value in _attributes(e).items()},
             "args": list(map(self.or_none, e.args)),
@@ -59,6 +61,11 @@ class _Thrown(Snapshot):
         return None
 
 
+def _classes_of(e: Exception) -> list[str]:
+    """Leaves out the classes that no name leads to, such as those of a function. So a replay needs the first one."""
+    return [name for c in type(e).__mro__ if issubclass(c, Exception) and class_named(name := class_name(c))]
+
+
 def _attributes(e: Exception) -> Message:
     """Includes the slots, such as errno, but not the object of an AttributeError."""
     slots = [n for c in type(e).__mro__ for n, slot in vars(c).items() if isinstance(slot, types.MemberDescriptorType)]
@@ -67,14 +74,66 @@ def _attributes(e: Exception) -> Message:
     return {name: value for name, value in (found | vars(e)).items() if not name.startswith(private)}
 
 
-def thrown_of(e: Exception) -> Message:
-    """Returns the field `thrown` of an error, unless the other fields have all of the exception."""
+def thrown_of(e: Exception, in_workflow: bool = False) -> Message:
+    """Returns the field `thrown` of an error, unless the other fields have all of the exception.
+
+    The code of a Failure names its class. A workflow must also notice that the class is gone, and a handler of one of
+    its bases needs the module.
+    """
     if isinstance(e, Failure) and not e.__cause__ and e.args in ((), (str(e),)):
         scalars = (str, int, bool, types.NoneType)
         if all(value.__class__ in scalars for value in _attributes(e).values()):
-            return {}
+            kind = type(e)
+            is_needed = bool(e.code) and not kind.__module__.startswith("pawl.")
+            is_needed &= in_workflow or kind.__bases__ != (Failure,)
+            return {"thrown": {"python": {"classes": _classes_of(e), "main": main_name()}}} if is_needed else {}
     form = _Thrown().or_none(e)
     return {"thrown": {"python": form[1]}} if form else {}
+
+
+def located(problem: Message, home: str, lose: Callable[[str], None]) -> Message:
+    """Returns a recorded error with the names that its classes have in this process. Home is the module of the code.
+
+    It passes each class that the recording process had, and this one lacks, to `lose`.
+    """
+    lost: list[str] = []
+
+    def exception(thrown: Message, by_code: bool = False) -> Message:
+        main = thrown.get("main")
+        classes = [present_name(name, main, home) for name in thrown["classes"]]
+        # Pawl 0.10 and earlier also recorded classes that no name led to, and no `main`.
+        needed = [n for n in classes[:1] if main is not None or (n.startswith(MAIN_MODULES) and "<locals>" not in n)]
+        missing = [name for name in needed if not class_named(name)]  # an import makes a Failure known by its code
+        if not by_code or type(error_of(problem)) is Failure:
+            lost.extend(missing)
+        found = thrown | {"classes": classes}
+        if "args" not in thrown:
+            return found
+        attributes = {name: part(value, main) for name, value in thrown["attributes"].items()}
+        args = [part(value, main) for value in thrown["args"]]
+        return found | {"attributes": attributes, "args": args, "cause": part(thrown["cause"], main)}
+
+    def part(plain: Any, main: str | None) -> Any:
+        match plain:
+            case ["exception", dict() as thrown]:
+                return ["exception", exception(thrown)]
+            case ["dict", *items]:
+                return ["dict", *([part(key, main), part(item, main)] for key, item in items)]
+            case ["model" | "dataclass" | "data" as form, str() as recorded, value]:
+                if not class_named(name := present_name(recorded, main, home)):
+                    lost.append(name)
+                return [form, name, part(value, main)]
+            case [form, *items]:
+                return [form, *(part(item, main) for item in items)]
+        return plain
+
+    found, is_declared = dict(problem), bool(problem.get("code"))
+    for field in "thrown", "last_thrown":
+        with contextlib.suppress(*FAULTS, AttributeError):  # it is absent, or another language has recorded it
+            found[field] = {"python": exception(problem[field]["python"], field == "thrown" and is_declared)}
+    for name in lost:
+        lose(name)
+    return found
 
 
 def raised_by(problem: Message, exact: bool) -> Exception:
@@ -86,7 +145,8 @@ def raised_by(problem: Message, exact: bool) -> Exception:
     try:
         thrown = problem["thrown"]["python"]
         if failure.code:
-            return _filled(failure, thrown)
+            failure.__class__ = _class_of(failure, thrown)
+            return _filled(failure, thrown) if "args" in thrown else failure
         e = _exception(thrown, None if exact else str(failure))
     except (*FAULTS, AttributeError):  # another language or release has recorded the error
         return failure
@@ -98,6 +158,13 @@ def raised_by(problem: Message, exact: bool) -> Exception:
             first = first.__cause__
         first.__cause__ = RemoteTraceback(problem["stack"])
     return e
+
+
+def _class_of(failure: Failure, thrown: Message) -> Any:
+    """Of several classes with one code, returns the recorded one. Older records have always had the last one imported."""
+    copies = copies_of(thrown["classes"][0]) if "main" in thrown else []
+    fitting: list[type] = [cls for cls in copies if issubclass(cls, Failure) and cls.code == failure.code]
+    return _all_of(*fitting) if fitting else type(failure)
 
 
 def with_last_try(given_up: Exception, thrown: Message) -> Exception:
@@ -142,9 +209,10 @@ def _part(plain: Any) -> Any:
 def _exception(thrown: Message, failure_text: str | None) -> Exception:
     """Makes an exception of the recorded class, or of its nearest base that can be made without its constructor."""
     args = tuple(map(_part, thrown["args"]))
-    for cls in map(class_named, thrown["classes"]):
-        if Exception not in getattr(cls, "__mro__", ()):
+    for copies in map(copies_of, thrown["classes"]):
+        if not copies or not all(issubclass(copy, Exception) for copy in copies):
             continue
+        cls = _all_of(*copies)
         with contextlib.suppress(Exception):
             if failure_text is None and str(e := _filled(cls.__new__(cls, *args), thrown)) == thrown["text"]:
                 return e
@@ -154,6 +222,18 @@ def _exception(thrown: Message, failure_text: str | None) -> Exception:
             vars(e)[_TEXT] = failure_text or thrown["text"]
             return e
     return error_of({"message": failure_text or thrown["text"]})
+
+
+@functools.cache
+def _all_of(cls: type, *copies: type) -> Any:
+    """Returns a class that the handlers in each copy of a module catch."""
+    with contextlib.suppress(TypeError):  # classes with slots do not combine
+        if copies:
+            code = {"code": cls.code} if issubclass(cls, Failure) else {}
+            return type(
+                cls.__name__, (cls, *copies), {"__module__": cls.__module__, "__qualname__": cls.__qualname__} | code
+            )
+    return cls
 
 
 def _filled(e: Exception, thrown: Message) -> Exception:

@@ -9,6 +9,8 @@ import json
 import sys
 from typing import Any
 
+from .._running.context import context
+from .._running.raised import with_present_classes
 from .._values.ending import ending
 from .._values.thrown import raised_by, thrown_of
 from .._wire.errors import Failure, PawlError
@@ -33,13 +35,14 @@ class Stopped(PawlError):
 
 def form_of(error: Exception) -> str:
     """Returns the recorded form of an exception, with its class, attributes and causes."""
-    problem = ending(error)["error"] | thrown_of(error)
+    problem = ending(error)["error"] | thrown_of(error, in_workflow=True)
     problem.pop("stack", None)
     return text_of(problem)
 
 
 def error_in(form: str) -> Exception:
-    return raised_by(from_text(form), exact=True)
+    problem, run = from_text(form), context.get().run
+    return raised_by(with_present_classes(problem, run) if run else problem, exact=True)
 
 
 class Raised(Failure):
