@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/fit"
 	"github.com/pawl-go/pawl/internal/worker/live"
@@ -41,6 +42,7 @@ func (e *MisfitError) Error() string {
 //   - missing methods that pending requests, undos, waits, reminders or subscriptions refer to;
 //   - stored values whose durable field is gone;
 //   - values and arguments that do not decode, or that would lose a JSON field;
+//   - state that has a newer version than the build, or that its conversions reject (see [Convert]);
 //   - open runs that would not simply continue (see [App.Rehearse]). The variable PAWL_CHECK_SAMPLE limits how many are
 //     replayed.
 //
@@ -52,7 +54,7 @@ func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	if err != nil {
 		return fmt.Errorf("check app %s:\n%w", a.cfg.App, err)
 	}
-	build := fit.Build{Judge: a.reg.judge, Ignore: ignore, Logger: a.cfg.Logger}
+	build := fit.Build{Judge: a.reg.judge, Versions: a.reg.versions(), Ignore: ignore, Logger: a.cfg.Logger}
 	for _, t := range types {
 		build.Types = append(build.Types, t.Name)
 	}
@@ -140,6 +142,15 @@ func (a *App) readEngine(ctx context.Context, read func(engine.Session) error) e
 	return errors.Join(read(reader.Session()), reader.Close(ctx))
 }
 
+// versions returns [fit.Build.Versions].
+func (g *registry) versions() map[string]*stateversion.Versions {
+	versions := map[string]*stateversion.Versions{}
+	for name, t := range g.byName {
+		versions[name] = t.rt.Versions
+	}
+	return versions
+}
+
 // judge implements [fit.Build.Judge].
 func (g *registry) judge(typ string, uses []*report.Use) (misfits []string) {
 	for _, u := range uses {
@@ -209,7 +220,7 @@ func (a *App) checkInBackground(ctx context.Context) (stop func()) {
 // finds them. PAWL_CHECK_IGNORE lists the names that it leaves out, or is * for all.
 func (a *App) warnOfMisfits(ctx context.Context) {
 	ignore := fit.ChangedOnPurpose()
-	build := fit.Build{Judge: a.reg.judge, Ignore: ignore, Serving: true, Logger: a.cfg.Logger}
+	build := fit.Build{Judge: a.reg.judge, Versions: a.reg.versions(), Ignore: ignore, Serving: true, Logger: a.cfg.Logger}
 	for name := range a.reg.byName {
 		build.Types = append(build.Types, name)
 	}

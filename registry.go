@@ -39,6 +39,9 @@ type registration struct {
 
 	payloads     []payloadType
 	startsAsZero bool // no constructor can have put configuration into its fields
+
+	conversions  []instance.Conversion
+	stateVersion int // 0 unless it is declared
 }
 
 // mistake stores a mistake, with the place of the call of Register.
@@ -125,6 +128,7 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 			}
 		}
 	}
+	r.t.rt.Versions = r.t.state.Versions(r.stateVersion, r.conversions, r.mistake)
 	g.list = append(g.list, r.t)
 	g.errs = append(g.errs, r.errs...)
 }
@@ -224,6 +228,9 @@ func (t *actorType) NewActor(id string) any { return t.newActor(id) }
 func (*actorType) FieldIn(actor any, s *scan.Field) instance.Field {
 	return reflect.NewAt(s.Type, unsafe.Add(reflect.ValueOf(actor).UnsafePointer(), s.Offset)).Interface().(durable).inner()
 }
+
+// IsField implements instance.Code.
+func (*actorType) IsField(t reflect.Type) bool { return t.Implements(reflect.TypeFor[durable]()) }
 
 // Activated implements instance.Code.
 func (t *actorType) Activated(attempt *dispatch.Attempt, err error) error {

@@ -21,6 +21,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/trace"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/engine/local/memdisk"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/spec/check"
 	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
@@ -293,7 +294,7 @@ func State[A any](w *World, of pawl.Ref[A]) map[string]json.RawMessage {
 		w.Fatalf("State of %v: %v", of, err)
 	}
 	state := map[string]json.RawMessage{}
-	for _, c := range fields {
+	for _, c := range stateversion.WithoutStamp(fields) {
 		state[c.Field] = slices.Clone(c.Value)
 	}
 	return state

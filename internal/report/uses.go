@@ -7,6 +7,8 @@ import (
 	"math"
 	"slices"
 	"strconv"
+
+	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
 // UseKind is the kind of a recorded name.
@@ -20,6 +22,8 @@ const (
 	UseAnswer  UseKind = "answer"  // a method that continues after a question
 	UseAnswers UseKind = "answers" // a method that continues with all answers of a wait for many
 	UseType    UseKind = "type"
+	// UseState has the actors whose state has another version than the code. Its name is that version, and its values are those of [StateValue].
+	UseState UseKind = "state"
 )
 
 // Use is a name in the recorded data of an actor type, with some of its values.
@@ -68,9 +72,7 @@ func (us *Uses) Add(kind UseKind, name, where string, value []byte) {
 	if u.Count++; len(value) == 0 || u.values[string(value)] {
 		return
 	}
-	var v any
-	_ = json.Unmarshal(value, &v) // values of other codecs are all alike
-	traits := u.newTraits(nil, "", v)
+	traits := u.newTraits(nil, "", decodeSample(kind, value))
 	size := us.bytes + len(where) + len(value)
 	switch n := len(u.Samples); {
 	case len(traits) == 0 && (n >= firstSamples || size > firstBytes):
@@ -83,6 +85,38 @@ func (us *Uses) Add(kind UseKind, name, where string, value []byte) {
 			u.traits[t] = true
 		}
 	}
+}
+
+func decodeSample(kind UseKind, value []byte) (v any) {
+	if kind != UseState {
+		_ = json.Unmarshal(value, &v) // values of other codecs are all alike
+		return v
+	}
+	state := map[string]any{}
+	for _, f := range FieldsIn(value) {
+		state[f.Field] = decodeSample(UseField, f.Value)
+	}
+	return state
+}
+
+// StateValue returns the flat durable fields of an actor as one value.
+func StateValue(fields []engine.Field) []byte {
+	state := make(map[string][]byte, len(fields))
+	for _, f := range fields {
+		state[f.Field] = f.Value
+	}
+	value, _ := json.Marshal(state) // such a map always encodes
+	return value
+}
+
+// FieldsIn is the reverse of StateValue.
+func FieldsIn(value []byte) (fields []engine.Field) {
+	var state map[string][]byte
+	_ = json.Unmarshal(value, &state)
+	for _, name := range slices.Sorted(maps.Keys(state)) {
+		fields = append(fields, engine.Field{Key: engine.Key{Field: name}, Value: state[name]})
+	}
+	return fields
 }
 
 // longestPath bounds the memory for a value that is deeply nested.

@@ -72,8 +72,10 @@ type Method struct {
 func (m Method) Present() string { return cmp.Or(m.Runs, m.Name) }
 
 // Internal reports whether the method belongs to the dispatcher and cannot be called by
-// users: its name begins with a zero byte.
-func (m Method) Internal() bool { return strings.HasPrefix(m.Name, "\x00") }
+// users: its name begins with a zero byte, or it is a [ConvertMethod].
+func (m Method) Internal() bool {
+	return strings.HasPrefix(m.Name, "\x00") || strings.HasPrefix(m.Name, convertPrefix)
+}
 
 // Session is a worker's membership. All methods are safe for concurrent
 // use. After the session is fenced they fail with ErrFenced and record

@@ -36,7 +36,7 @@ const (
 	SubjectWorkflows Subject = "workflows" // Workflows, with rates over Window; with Query.Type that workflow, and its steps
 	SubjectSaved     Subject = "saved"     // the [SavedRun] of Invocation
 	SubjectMembers   Subject = "members"   // []Change
-	SubjectUses      Subject = "uses"      // []*Use of Query.Type, from all its state; without a type, the types of all invocations
+	SubjectUses      Subject = "uses"      // []*Use of Query.Type for code with the version of state From; without a type, the types of all invocations
 )
 
 // Inquiry asks for a report. Its subject determines which fields count.

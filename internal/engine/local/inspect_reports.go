@@ -77,7 +77,7 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 	case engine.SubjectSaved:
 		return e.savedRun(q.Invocation)
 	case engine.SubjectUses:
-		return views.Uses(ctx, source{operator{e: e}}, q.Query.Type)
+		return views.Uses(ctx, source{operator{e: e}}, q.Query.Type, q.From)
 	case engine.SubjectMembers:
 		e.mu.Lock()
 		defer e.mu.endRead()

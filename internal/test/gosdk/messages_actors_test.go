@@ -90,6 +90,12 @@ func TestMessagesOfActors(t *testing.T) {
 			s.deploy("", func(app *pawl.App) { pawl.RegisterFunc(app, func(string) *Jar { return &Jar{} }) })
 			return errorOf(pawl.Call(s.Context(), pawl.Actor[*Jar]("1"), (*Jar).Deposit, 500))
 		},
+		"A read-only method meets state of a newer version": func(s *userSite) string {
+			s.deploy("", vouchers(dollarsToCents))
+			wantVoucher(s.World, "spend", "-150 [cents] false")
+			s.deploy("", vouchers())
+			return errorOf(pawl.Call(s.Context(), annsVoucher, (*voucher).Peek, ""))
+		},
 		"A read-only method runs an action": func(s *userSite) string {
 			return errorOf(pawl.Call(s.host(acting("charge", "1")).Context(), shopKiosk, (*Kiosk).Total, pawl.None{}))
 		},

@@ -14,17 +14,13 @@ import (
 func (attempt *Attempt) activate() (Result, bool) {
 	c, a := attempt.c, attempt.e.actor
 	attempt.awaitDeactivation()
-	fields, err := attempt.firstFields()
-	if err != nil {
-		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
+	if res, ok := attempt.load(); !ok {
+		return res, false
 	}
-	inst := a.typ.New(a.id)
-	if err := inst.Load(fields); err != nil {
-		return Result{Failure: badState(attempt.req, err)}, false
-	}
-	attempt.inst, attempt.isFirstOnInstance = inst, true
+	inst := attempt.inst
+	attempt.isFirstOnInstance = true
 	c.mu.Lock()
-	a.inst = inst
+	a.inst = attempt.kept()
 	c.mu.Unlock()
 	attempt.inActivate = true // it stays so after a panic
 	if err := inst.Activate(attempt); err != nil {
@@ -41,6 +37,29 @@ func (attempt *Attempt) activate() (Result, bool) {
 		}
 		attempt.Activated(writes)
 	}
+	return Result{}, true
+}
+
+// load gives the attempt a new instance with the recorded state, in the version of the code.
+func (attempt *Attempt) load() (Result, bool) {
+	a := attempt.e.actor
+	fields, err := attempt.firstFields()
+	if err != nil {
+		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
+	}
+	fields, stored, f := attempt.c.converted(attempt, a.typ, attempt.req, fields)
+	switch {
+	case f == nil:
+	case f.Is(engine.ErrUnavailable):
+		return Result{Retry: unasked(&FailureError{f})}, false
+	default:
+		return Result{Failure: f}, false
+	}
+	inst := a.typ.New(a.id)
+	if err := inst.Load(fields); err != nil {
+		return Result{Failure: badState(attempt.req, err)}, false
+	}
+	attempt.inst, attempt.stored = inst, stored
 	return Result{}, true
 }
 

@@ -12,7 +12,7 @@ import (
 type actor struct {
 	typ   *hosted
 	id    string
-	inst  Instance // nil until activated
+	inst  Instance // nil until activated; see Attempt.runOn
 	box   *mailbox // nil while there are no requests
 	token uint64   // of the newest placement
 
@@ -54,6 +54,9 @@ type hosted struct {
 func (k *hosted) method(r *engine.Request) *Method {
 	if m := k.Method(r.Method); m != nil {
 		return m
+	}
+	if k.converts(r.Method) {
+		return convertMethod
 	}
 	return k.Any
 }

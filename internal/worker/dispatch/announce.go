@@ -65,8 +65,12 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 	if e.Progress != nil {
 		attempt.markLasting(e.Progress.Results)
 	}
+	if len(e.Writes) > 0 {
+		e.Writes = attempt.stored.With(e.Writes)
+	}
 	at, err := attempt.Session().Send(attempt.ref(), e)
 	if err == nil {
+		attempt.stored.Recorded(e.Writes)
 		attempt.announcing.Store(announced)
 	}
 	attempt.sent(due[:lazy], due[lazy:], err == nil)

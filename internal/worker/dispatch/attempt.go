@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 )
 
 // Attempt is one attempt of one step of an invocation, and the context that its method gets.
@@ -27,6 +28,8 @@ type Attempt struct {
 	seat *seat
 	run  *Run // nil unless the attempt is that of a workflow
 	read bool // read-only: bound to a copy
+
+	stored *stateversion.Stored // of inst; nil for a type without versions
 
 	began        time.Time
 	isSpent      bool // its code has asked for another attempt, and the policy allows none

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/fate"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 )
 
 // Config describes one worker.
@@ -127,6 +128,8 @@ type Type struct {
 	HasFields         bool          // it has durable fields, so an effect is the point of no return of its methods: see hold.go
 	Deactivates       bool          // its instances have a hook that Deactivate runs: see deactivate.go
 
+	// Versions is nil unless the state has a version above 1: see stateversion.go.
+	Versions *stateversion.Versions
 	// FormerSteps has the former names of a workflow's steps by their present ones. A name that ends in * stands for all that begin so.
 	FormerSteps map[string]string
 	// SameValue compares two inputs of an application's own codec, which may write other bytes each time. It is nil without such a codec.

@@ -321,7 +321,8 @@ func (attempt *Attempt) Load(ctx context.Context) ([]engine.Field, error) {
 	if err := attempt.mayAsk(); err != nil {
 		return nil, err
 	}
-	return attempt.c.session.Load(ctx, attempt.req.Actor)
+	fields, err := attempt.c.session.Load(ctx, attempt.req.Actor)
+	return attempt.stored.Fields(fields), err
 }
 
 // Lookup reads a recorded value of the actor.
@@ -331,6 +332,9 @@ func (attempt *Attempt) Lookup(ctx context.Context, k engine.Key) ([]byte, bool,
 	}
 	if err := attempt.confirm(); err != nil {
 		return nil, false, err
+	}
+	if v, exists, differs := attempt.stored.Lookup(k); differs {
+		return v, exists, nil
 	}
 	since := attempt.c.since()
 	v, ok, err := attempt.c.session.Lookup(ctx, attempt.req.Actor, k)

@@ -32,6 +32,7 @@
 //
 // Actors and workers:
 //   - Loading and dropping an instance: actor.go, activate.go, deactivate.go, idle.go.
+//   - Converting state to the version of the code: stateversion.go.
 //   - Avoiding a round trip when a method reads a new key of a map: newkeys.go, knownkeys.go, keyfilter.go.
 //   - Drains, and moving actors to other workers: drain.go, drainmove.go, move.go, giveback.go.
 //   - Reconnecting after a restart of the engine: listing.go, rejoin.go.

@@ -170,6 +170,9 @@ func (c *Worker) record(attempt *Attempt, v verdict) *entry {
 		c.mu.Unlock()
 	}
 	attempt.eff.Unreached, attempt.eff.Unwanted = slices.Concat(attempt.eff.Unreached, attempt.run.unusedDelegates(), unused), unwanted
+	if !v.discards {
+		attempt.eff.Writes = attempt.stored.With(attempt.eff.Writes)
+	}
 	if c.poster != nil {
 		attempt.eff.Progress = attempt.lastResult(v.Outcome)
 		if next, over := c.post(attempt, v); over {
@@ -211,6 +214,9 @@ func (c *Worker) conclude(attempt *Attempt, v verdict) *entry {
 	}
 	attempt.close(errEnded)
 	attempt.noteWrites(attempt.eff.Writes)
+	if err == nil {
+		attempt.stored.Recorded(attempt.eff.Writes)
+	}
 	attempt.freeEffects()
 	switch {
 	case err != nil:

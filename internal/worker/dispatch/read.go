@@ -69,12 +69,16 @@ func (c *Worker) copied(ctx context.Context, r *engine.Request) (*Attempt, *engi
 	if err != nil {
 		return nil, failureOf(err)
 	}
+	present, stored, f := c.converted(ctx, k, r, fields)
+	if f != nil {
+		return nil, f
+	}
 	inst := k.New(r.Actor.ID)
-	if err := inst.Load(fields); err != nil {
+	if err := inst.Load(present); err != nil {
 		return nil, badState(r, err)
 	}
 	e := &entry{actor: &actor{id: r.Actor.ID, typ: k}, d: engine.Delivery{Request: r}}
-	attempt := &Attempt{c: c, e: e, req: r, n: 1, m: k.Method(r.Method), inst: inst, read: true}
+	attempt := &Attempt{c: c, e: e, req: r, n: 1, m: k.Method(r.Method), inst: inst, stored: stored, read: true}
 	if c.trace != nil {
 		attempt.traceFields(trace.Load, since, engine.TraceFields(fields))
 	}
@@ -114,6 +118,9 @@ func (h handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, 
 	}
 	attempt, f := h.copied(ctx, r)
 	if f != nil {
+		if err := h.open(); err != nil { // the engine asks another worker
+			return nil, err
+		}
 		f.Actor, f.Method = r.Actor.String(), r.Method
 		return &engine.Outcome{Failure: f}, nil
 	}

@@ -109,7 +109,8 @@ func (c *Worker) prepare(e *entry) (*Attempt, *engine.Failure) {
 		c.letGo(e.actor)
 		c.mu.Unlock()
 	}
-	attempt := &Attempt{c: c, e: e, req: r, n: e.d.Attempts + 1, m: k.method(r), inst: e.actor.inst, began: r.Created}
+	attempt := &Attempt{c: c, e: e, req: r, n: e.d.Attempts + 1, m: k.method(r), began: r.Created}
+	attempt.runOn(e.actor.inst)
 	if e.last != justSent {
 		attempt.began = time.Now()
 	}
@@ -160,6 +161,9 @@ func (c *Worker) begin(attempt *Attempt) error {
 	}
 	if attempt.n > 1 || len(writes) > 0 || attempt.e.recordsBegin {
 		attempt.announcing.Store(announcing) // its actions wait for the commit of this record anyway
+		if len(writes) > 0 {
+			writes = attempt.stored.With(writes)
+		}
 		err := c.insist(func() error {
 			_, err := attempt.Session().Begin(attempt.ref(), under, writes)
 			return err
@@ -170,6 +174,7 @@ func (c *Worker) begin(attempt *Attempt) error {
 		if len(writes) > 0 {
 			attempt.e.under.inv.Load().repeats.Store(true)
 			attempt.noteWrites(writes)
+			attempt.stored.Recorded(writes)
 			attempt.inst.Recorded()
 		}
 	}
@@ -208,6 +213,9 @@ func (attempt *Attempt) invoke() (end ending) {
 		}
 		attempt.exited()
 	}()
+	if attempt.m == convertMethod {
+		return ending{Result: attempt.convertOnly()}
+	}
 	if attempt.inst == nil {
 		if r, ok := attempt.activate(); !ok {
 			return ending{Result: r, how: broke}

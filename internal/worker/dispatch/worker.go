@@ -162,6 +162,9 @@ func (t *Type) describe() engine.Type {
 		}
 		d.Methods = append(d.Methods, described)
 	}
+	if t.Versions != nil {
+		d.Methods = append(d.Methods, engine.Method{Name: engine.ConvertMethod(t.Versions.Current)})
+	}
 	slices.SortFunc(d.Methods, func(a, b engine.Method) int { return strings.Compare(a.Name, b.Name) })
 	return d
 }

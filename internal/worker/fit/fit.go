@@ -1,5 +1,6 @@
 // Package fit compares the actor types of a build with the recorded data, for the check before a
 // deployment and for pawl dev. It finds the recorded names, and the SDK of each language judges them.
+// It tries the conversions of state first (versions.go).
 // It also rehearses the open runs of workflows on the build (rehearse.go), and counts their verdicts (verdicts.go).
 package fit
 
@@ -8,10 +9,12 @@ import (
 	"fmt"
 	"log/slog"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
@@ -20,6 +23,8 @@ type Build struct {
 	Types []string
 	// Judge returns a sentence for each of the names of a type that the code would not understand.
 	Judge func(typ string, uses []*report.Use) []string
+	// Versions has the versions of the state, by type. A type without an entry has version 1.
+	Versions map[string]*stateversion.Versions
 	// Ignore lists the types ("Order") and their names ("Order.note") that are not judged.
 	Ignore []string
 	// Serving says that the build has begun to host. The types that nobody hosts may then belong to
@@ -42,6 +47,12 @@ func (b *Build) Misfits(ctx context.Context, s engine.Session) (misfits []string
 			continue
 		}
 		uses, err := b.uses(ctx, s, typ)
+		if err == nil && own {
+			var unconverted []string
+			uses, unconverted, err = b.convert(ctx, typ, uses)
+			misfits = append(misfits, unconverted...)
+		}
+		uses = slices.DeleteFunc(uses, func(u *report.Use) bool { return b.ignores(typ, u) })
 		switch {
 		case err != nil:
 			return nil, fmt.Errorf("read the data of %s: %w", typ, err)
@@ -98,7 +109,8 @@ func (b *Build) foreign(members *engine.Members, typ string) bool {
 }
 
 func (b *Build) uses(ctx context.Context, s engine.Session, typ string) (uses []*report.Use, _ error) {
-	uses, err := engine.Inquire[[]*report.Use](ctx, s.Operator(), engine.Inquiry{Subject: engine.SubjectUses, Query: engine.Query{Type: typ}})
+	inquiry := engine.Inquiry{Subject: engine.SubjectUses, Query: engine.Query{Type: typ}, From: strconv.Itoa(b.Versions[typ].Version())}
+	uses, err := engine.Inquire[[]*report.Use](ctx, s.Operator(), inquiry)
 	if err != nil {
 		return nil, err
 	}
@@ -106,13 +118,21 @@ func (b *Build) uses(ctx context.Context, s engine.Session, typ string) (uses []
 	err = topics.EachOfType(ctx, s, typ, func(sub topics.Subscription) {
 		subscribed.Add(report.UseMethod, sub.Method, fmt.Sprintf("the subscription of %v to %q", sub.Actor, sub.Topic), nil)
 	})
-	uses = slices.DeleteFunc(append(uses, subscribed.All()...), func(u *report.Use) bool { return slices.Contains(b.Ignore, typ+"."+u.Name) })
+	uses = append(uses, subscribed.All()...)
 	for _, u := range uses {
-		if u.Omitted > 0 {
-			b.Logger.Warn("values are too large or too varied to check them all", "name", typ+"."+u.Name, "checked", len(u.Samples), "omitted", u.Omitted)
+		name := typ + "." + u.Name
+		if u.Kind == report.UseState {
+			name = typ + " in version " + u.Name
+		}
+		if u.Omitted > 0 && !b.ignores(typ, u) {
+			b.Logger.Warn("values are too large or too varied to check them all", "name", name, "checked", len(u.Samples), "omitted", u.Omitted)
 		}
 	}
 	return uses, err
+}
+
+func (b *Build) ignores(typ string, u *report.Use) bool {
+	return slices.Contains(b.Ignore, typ+"."+u.Name)
 }
 
 // Conflict returns the sentence for a renamed field that is recorded under its present name, although
@@ -128,9 +148,13 @@ func Conflict(typ string, u *report.Use, former string) string {
 
 // Gone returns the sentence for a name that the code lacks. Remedy is the declaration of a former name.
 func Gone(kind, typ string, u *report.Use, remedy string) string {
-	where := u.Where
+	return fmt.Sprintf("the %s %s.%s is gone, but is named in %s. If you have renamed it, declare: %s", kind, typ, u.Name, everywhere(u), remedy)
+}
+
+// everywhere returns the first place of a name, and counts the others.
+func everywhere(u *report.Use) string {
 	if u.Count > 1 {
-		where += fmt.Sprintf(" and %d more", u.Count-1)
+		return fmt.Sprintf("%s and %d more", u.Where, u.Count-1)
 	}
-	return fmt.Sprintf("the %s %s.%s is gone, but is named in %s. If you have renamed it, declare: %s", kind, typ, u.Name, where, remedy)
+	return u.Where
 }

@@ -21,6 +21,7 @@
 //	log.go            a Log
 //	plain.go          ordinary fields that a method may not change
 //	raw.go            state by names
+//	conversion.go     the conversions between the versions of state
 //	clear.go          the deletion of all state
 //	unknownfields.go  recorded JSON fields that the type of a value lacks
 package instance

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/overlay"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
 	"github.com/pawl-go/pawl/pawltype"
@@ -220,6 +221,9 @@ func (s *Raw) mapField(name string) *mapField {
 func (s *Raw) check(write bool, what string) error {
 	if err := s.attempt.Check(); err != nil {
 		return err
+	}
+	if write && what == stateversion.Key {
+		return misuse.New(pawltype.ErrBadPayload, fmt.Errorf("the state key %s is reserved: choose another one", what))
 	}
 	if write && s.action != nil {
 		return s.action.RefuseChange(stateName(what))

@@ -2,6 +2,7 @@ package instance
 
 import (
 	"log/slog"
+	"reflect"
 	"sync"
 
 	"github.com/pawl-go/pawl/internal/codec/scan"
@@ -36,6 +37,8 @@ type Code interface {
 	NewActor(id string) any
 	// FieldIn returns a durable field of an actor.
 	FieldIn(actor any, s *scan.Field) Field
+	// IsField reports whether t is a pointer to a durable field.
+	IsField(t reflect.Type) bool
 	// Activated returns the error for the dispatcher after the hook Activate has returned err, which may be nil.
 	Activated(attempt *dispatch.Attempt, err error) error
 	// Run decodes the argument, runs the method and encodes its result.

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"strconv"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 )
 
 // Data is all that the engine has recorded, for Uses. Each method takes the engine's mutex itself.
@@ -28,11 +30,13 @@ type survey struct {
 	report.Uses
 	data Data
 	typ  string // "": it finds the types that invocations and their undos name
+
+	version string // of the state of the code
 }
 
-// Uses returns the methods, durable fields and maps of a type that the data need.
-func Uses(ctx context.Context, data Data, typ string) ([]*report.Use, error) {
-	s := &survey{data: data, typ: typ}
+// Uses returns the methods, durable fields and maps of a type that the data need, for code with a version of state. The empty one is 1.
+func Uses(ctx context.Context, data Data, typ, version string) ([]*report.Use, error) {
+	s := &survey{data: data, typ: typ, version: cmp.Or(version, "1")}
 	data.EachInMemory(s.invocation)
 	err := data.EachStored(ctx, func(row []byte) error {
 		p, err := flow.DecodeStored(row)
@@ -106,10 +110,7 @@ func (s *survey) actor(ctx context.Context, a engine.Actor) error {
 	if err != nil {
 		return err
 	}
-	where := "the state of " + a.String()
-	for _, c := range fields {
-		s.Add(report.UseField, c.Field, where, c.Value)
-	}
+	s.fields("the state of "+a.String(), fields)
 	names, err := s.data.MapNames(a)
 	for _, name := range names {
 		if err := s.entries(ctx, a, name); err != nil {
@@ -117,6 +118,18 @@ func (s *survey) actor(ctx context.Context, a engine.Actor) error {
 		}
 	}
 	return cmp.Or(err, context.Cause(ctx))
+}
+
+// fields notes the flat fields of an actor. Those of another version stay together, since a conversion needs them all.
+func (s *survey) fields(where string, fields []engine.Field) {
+	version, _ := stateversion.Of(fields) // the worker meets the error again
+	if name := strconv.Itoa(version); len(fields) > 0 && name != s.version {
+		s.Add(report.UseState, name, where, report.StateValue(fields))
+		return
+	}
+	for _, c := range stateversion.WithoutStamp(fields) {
+		s.Add(report.UseField, c.Field, where, c.Value)
+	}
 }
 
 // entries reads the entries of one map of an actor.
