@@ -83,9 +83,7 @@ func (c *Worker) place(d *engine.Delivery) *actor {
 		c.mu.known.forget(a)
 		a.stale.Store(true)
 	}
-	if d.Paused {
-		a.paused = true
-	}
+	a.paused = d.Paused || a.paused && !moved // the end of an earlier pause may have gone to another worker
 	a.typ.removeIdle(a)
 	if a.box == nil {
 		a.box = c.newBox()
