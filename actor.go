@@ -153,6 +153,17 @@ func Formerly[A, In, Out any](old string, m func(A, context.Context, In) (Out, e
 	})
 }
 
+// Removed declares fields that the code lacks on purpose. Without it, Pawl does not run the code on a value that has such a field,
+// because that may be a rename or a rollback: the request goes to another release, or waits.
+//
+//	pawl.Register[Wallet](app, pawl.Removed("note", "money.Coupon", "Deposit.Source"))
+//
+// A name is that of a durable field, of a JSON field inside its value, or of a JSON field of a method's argument. A removed durable field stays
+// stored. A field inside a value is lost with the next write.
+func Removed(names ...string) TypeOption {
+	return typeFunc(func(r *registration) { r.t.rt.Removed = append(r.t.rt.Removed, names...) })
+}
+
 // FormerType declares the former Go type of an actor type that you renamed or moved to another package, such as
 // "github.com/acme/shop.Order". Without it, a worker with the new type cannot join while workers with the old type are
 // running. Keep the option in later releases. If the name of the type has changed, ActorType() must return the old

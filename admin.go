@@ -99,6 +99,8 @@ const (
 	AcceptNew      Acceptance = "new"      // a step with a different input runs again, as a new step
 	// AcceptWrites ends a held method with its error, and keeps its writes. The method runs once more, with its recorded results.
 	AcceptWrites Acceptance = "writes"
+	// AcceptLoss lets a method run although its code lacks fields of its state or input. The values that its plan names are lost.
+	AcceptLoss Acceptance = "loss"
 )
 
 // ResumeAccepting resumes a run that is parked because the code does not match the run's recorded steps. Use it if the

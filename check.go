@@ -12,6 +12,7 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/scan"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -168,6 +169,8 @@ func (g *registry) judge(typ string, uses []*report.Use) (misfits []string) {
 func (t *actorType) judgeField(u *report.Use) string {
 	i := slices.IndexFunc(t.state.Fields, func(c scan.Field) bool { return c.Name == u.Name || slices.Contains(c.Was, u.Name) })
 	switch {
+	case i < 0 && slices.Contains(t.rt.Removed, u.Name):
+		return ""
 	case i < 0:
 		return fit.Gone("durable field", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
 	case t.state.Fields[i].Log && u.Kind == report.UseField:
@@ -177,7 +180,18 @@ func (t *actorType) judgeField(u *report.Use) string {
 	}
 	held := fieldTypeOf(t.state.Fields[i].Type).Contents[0]
 	return t.judgeValues(u, func(b []byte) error {
-		return valuecodec.DecodeStrictly(t.state.Codec, valuecodec.PresentNames(t.state.Codec, b, held), held)
+		if b = valuecodec.PresentNames(t.state.Codec, b, held); t.losesOnlyRemoved(t.state.Fields[i].Name, b, held) {
+			return valuecodec.Decode(t.state.Codec, b, reflect.New(held).Interface())
+		}
+		return valuecodec.DecodeStrictly(t.state.Codec, b, held)
+	})
+}
+
+// losesOnlyRemoved reports whether the value of a durable field or a method has no JSON field that stops the code.
+func (t *actorType) losesOnlyRemoved(of string, value []byte, into reflect.Type) bool {
+	isDeclared := func(name string) bool { return strings.HasPrefix(name, of+".") }
+	return slices.ContainsFunc(t.rt.Removed, isDeclared) && !slices.ContainsFunc(exactjson.Unknowns(value, into), func(u exactjson.Unknown) bool {
+		return !slices.Contains(t.rt.Removed, of+"."+u.Path)
 	})
 }
 
@@ -193,7 +207,12 @@ func (t *actorType) judgeMethod(u *report.Use) string {
 	if u.Kind == report.UseAnswers && resultIn(in) == nil {
 		return fmt.Sprintf("%s.%s must take a slice of pawl.Result, since it is %s", t.rt.Name, u.Name, u.Where)
 	}
-	return t.judgeValues(u, func(b []byte) error { return t.app.values.CheckArgument(args.AsValue(b), in) })
+	return t.judgeValues(u, func(b []byte) error {
+		if b = args.AsValue(b); t.losesOnlyRemoved(m.Name, b, in) {
+			return valuecodec.Decode(t.app.cfg.Codec, b, reflect.New(in).Interface())
+		}
+		return t.app.values.CheckArgument(b, in)
+	})
 }
 
 func (t *actorType) judgeValues(u *report.Use, try func([]byte) error) string {

@@ -74,7 +74,7 @@ func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *r
 	r := &registration{t: &actorType{app: app, goType: p, newActor: newActor}, where: misuse.CallerPlace()}
 	r.t.state = instance.Type{
 		Code: r.t, Codec: app.cfg.Codec,
-		PayloadLimit: app.cfg.Limits.Payload, Logger: app.cfg.Logger, Probe: app.probe, Worker: app.comp.Load,
+		PayloadLimit: app.cfg.Limits.Payload, Logger: app.cfg.Logger, Probe: app.probe,
 	}
 	r.t.rt.Language = fate.Go
 	if app.values.IsCustom() {
@@ -127,6 +127,7 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 				r.mistake("field %s", p.Advice())
 			}
 		}
+		r.t.state.Describe(&r.t.rt)
 	}
 	r.t.rt.Versions = r.t.state.Versions(r.stateVersion, r.conversions, r.mistake)
 	g.list = append(g.list, r.t)
@@ -308,7 +309,7 @@ type typedMethod[A, In, Out any] func(A, context.Context, In) (Out, error)
 // thunk returns a thunk that runs the method without reflection.
 func (m typedMethod[A, In, Out]) thunk() thunk {
 	return func(t *actorType, actor any, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
-		if err := t.app.values.CheckUndoValue(attempt, payload, reflect.TypeFor[In]()); err != nil {
+		if err := t.app.values.CheckInput(attempt, payload, reflect.TypeFor[In]()); err != nil {
 			return failedResult(err)
 		}
 		in, err := argumentAs[In](t.app, attempt, payload)
@@ -336,7 +337,7 @@ func reflectThunk(m reflect.Value, in reflect.Type) thunk {
 		return res[0].Interface(), err
 	})
 	return func(t *actorType, actor any, attempt *dispatch.Attempt, payload []byte) dispatch.Result {
-		if err := t.app.values.CheckUndoValue(attempt, payload, in); err != nil {
+		if err := t.app.values.CheckInput(attempt, payload, in); err != nil {
 			return failedResult(err)
 		}
 		arg := reflect.New(in)

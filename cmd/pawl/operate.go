@@ -136,7 +136,7 @@ func (c *commands) selected(cmd *cobra.Command, cl *client.Client, f client.Filt
 		}
 	}
 	l.Note = strings.TrimSpace(reachNote(out.Reach) + undosNote(out.Undos))
-	if in.Accept != "" && in.Accept != engine.AcceptWrites {
+	if in.Accept != "" && !in.Accept.IsForHeld() {
 		l.Note = acceptNote(in.Accept, out.Items)
 	}
 	if len(in.Keep)+len(in.Repeat) > 0 && len(out.Items) > 0 {
@@ -292,14 +292,15 @@ func (c *commands) resumeCommand() *cobra.Command {
 	})
 	cmd.Flags().StringVar((*string)(&in.Accept), "accept", "", "for a run or a held method that differs from its record: recorded (a step whose input changed gets "+
 		"its recorded result) or new (it runs as a new step, as does a step that replaces a recorded one); "+
-		"for a held method also writes (its error ends it, and its writes are kept); --dry-run shows the plan")
+		"for a held method also writes (its error ends it, and its writes are kept) or loss (it runs without the fields that its code lacks); --dry-run shows the plan")
 	cmd.Flags().StringArrayVar(&in.Keep, "keep", nil, "if the parked run needs your choice about a step or an old event: the step that keeps its result; "+
 		"may be repeated; --dry-run shows the plan")
 	cmd.Flags().StringArrayVar(&in.Repeat, "repeat", nil, "if the parked run needs your choice about a step or an old event: the step that runs again; may be repeated")
 	clearProgressFlag(cmd, &in.ClearProgress)
 	cmd.PreRunE = func(*cobra.Command, []string) error {
 		if in.Accept.Check() != nil {
-			return cli.Usagef("--accept must be recorded, new or writes: a step whose input changed gets its recorded result, or runs again as a new step; or a held method ends with its error, and keeps its writes")
+			return cli.Usagef("--accept must be recorded, new, writes or loss: a step whose input changed gets its recorded result, or runs again as a new step; " +
+				"a held method ends with its error and keeps its writes, or runs without the fields that its code lacks")
 		}
 		return nil
 	}

@@ -64,7 +64,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 	add := func(p *report.Problem, status engine.Status, attempts, next string) {
 		text := p.Error
 		switch { // the rest of these texts is below the table
-		case isReportOf(p, engine.CodeUnknownField), isReportOf(p, engine.CodeMachineClock):
+		case isReportOf(p, engine.CodeMachineClock):
 			text, _, _ = strings.Cut(text, ". ")
 		case isReportOf(p, engine.CodePartlyDone):
 			text, _, _ = strings.Cut(text, engine.DetailsOfPartlyDone)

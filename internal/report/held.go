@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// A method is *held* if it has stopped after an effect. It is parked, but keeps its actor and its caller, so no later request has passed it.
+// A method is *held* if it has stopped after an effect, or if its code cannot read a value. It is parked, but keeps its actor and its caller, so no later request has passed it.
 
 // HoldOf returns nil unless an invocation with a status and an error, which may be nil, is a held method.
 func HoldOf(status engine.Status, f *engine.Failure) *engine.Hold {
@@ -20,6 +20,9 @@ func HoldOf(status engine.Status, f *engine.Failure) *engine.Hold {
 const causeOfHold = "The method stopped after an effect, so it holds its actor: later requests and its caller wait."
 
 func adviseHeld(r *engine.Request, f *engine.Failure) *Advice {
+	if h := f.Hold(); h.IsUnreadable {
+		return adviseUnreadable(h)
+	}
 	var a *Advice
 	switch key, callee := f.AgingKey(), f.UnsettledCall(); {
 	case callee != "" && callee != r.ID.String():
@@ -49,6 +52,17 @@ func adviseHeld(r *engine.Request, f *engine.Failure) *Advice {
 	return a
 }
 
+func adviseUnreadable(h *engine.Hold) *Advice {
+	a := &Advice{
+		Act: Resume, Cause: "No running release can read a value of the request or its actor, so the actor waits.",
+		Text: "Deploy a release that can, or declare the rename or the removal. The actor then continues by itself.",
+	}
+	if h.Lost != nil {
+		a.Text += " To lose the values instead, resume with --accept loss."
+	}
+	return a
+}
+
 // Way is a way in which an operator can deal with a held method.
 type Way uint8
 
@@ -58,6 +72,7 @@ const (
 	KeepWrites              // engine.AcceptWrites
 	KeepRecorded            // engine.AcceptRecorded
 	DoAnew                  // engine.AcceptNew
+	LoseFields              // engine.AcceptLoss
 	GiveUp                  // a skip, a forced cancel, or an error as the answer
 	SetValue                // a value as the answer
 	AskToEnd                // a cancel without force
@@ -65,11 +80,14 @@ const (
 
 // WayOfResume returns the way of a resume with a decision, which may be empty.
 func WayOfResume(a engine.Acceptance) Way {
-	return map[engine.Acceptance]Way{engine.AcceptWrites: KeepWrites, engine.AcceptRecorded: KeepRecorded, engine.AcceptNew: DoAnew}[a]
+	return map[engine.Acceptance]Way{engine.AcceptWrites: KeepWrites, engine.AcceptRecorded: KeepRecorded, engine.AcceptNew: DoAnew, engine.AcceptLoss: LoseFields}[a]
 }
 
 // Plan says in sentences what a way does to a held method, its effects, its writes and its undos. The command line and the console both show it.
 func Plan(h *engine.Hold, way Way) []string {
+	if h.IsUnreadable && (h.Effects == nil || way == LoseFields) {
+		return planOfUnreadable(h, way)
+	}
 	if way == AskToEnd {
 		return []string{"A cancel does not end it, since that would leave it half done. Resume it, end it with its writes, or skip it."}
 	}
@@ -100,4 +118,16 @@ func Plan(h *engine.Hold, way Way) []string {
 		undos = "It has no undos."
 	}
 	return append(plan, undos)
+}
+
+// planOfUnreadable is Plan for a method that has stopped before a value which its code cannot read.
+func planOfUnreadable(h *engine.Hold, way Way) []string {
+	switch way {
+	case LoseFields:
+		return []string{"It runs on code that lacks some fields.", "Lost for good, in this request and its actor: " + strings.Join(h.Lost, ", ") + "."}
+	case GiveUp, SetValue, AskToEnd:
+		return []string{"It ends, and does not run. The state of its actor stays as it is, so the next request may stop too."}
+	default:
+		return []string{"It runs again, and stops again unless a release can read the value."}
+	}
 }

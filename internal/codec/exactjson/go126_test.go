@@ -90,7 +90,7 @@ func TestValuesOfGo126ReadBackEqual(t *testing.T) {
 				var m Mismatch
 				text = WithPresentNames(text, typ)
 				m.Add(text, typ)
-				if unknown := FindUnknown(text, typ); unknown.Name != "" || m.Lost != nil || m.Partial {
+				if unknown := Unknowns(text, typ); unknown != nil || m.Lost != nil || m.Partial {
 					t.Errorf("the type does not fit %s: %+v, %+v", text, unknown, m)
 				}
 			}

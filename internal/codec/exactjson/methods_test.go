@@ -59,7 +59,7 @@ func TestFieldsWithTheOptionEmbed(t *testing.T) {
 	if m.Add(b, typ); m.Lost != nil || m.Partial {
 		t.Errorf("the type does not fit its own JSON: %+v", m)
 	}
-	if unknown, lost := FindUnknown(b, typ), LostField(b, typ); unknown.Name != "" || lost != "" {
+	if unknown, lost := Unknowns(b, typ), LostField(b, typ); unknown != nil || lost != "" {
 		t.Errorf("the type lacks a member of its own JSON: %+v, %q", unknown, lost)
 	}
 	v.Others["City"] = 1

@@ -8,55 +8,54 @@ import (
 
 // Unknown is a field of a JSON value that is not empty, and for which a type has no field.
 type Unknown struct {
-	Name string
-	// Field is a field of the same struct to which the JSON field may belong, or "". The object has no value for that field,
-	// unless Both is true: then the JSON field has a former name of the field, whose own value hides it.
-	Field string
-	Both  bool
+	// Path has no indexes and no keys of maps.
+	Path string
+	// MayBeRenamed is true if the struct has a field for which the object has no value, or if the object also has a newer name of this field.
+	MayBeRenamed bool
 }
 
-// FindUnknown returns an unknown field at any depth of a value with present names, or the zero Unknown. It prefers a field with a Field.
-func FindUnknown(value []byte, t reflect.Type) (found Unknown) {
-	found.search(value, t)
+// Unknowns returns the different unknown fields, at any depth, of a value with present names.
+func Unknowns(value []byte, t reflect.Type) []Unknown {
+	var found unknowns
+	found.search("", value, t)
 	return found
 }
 
-func (u *Unknown) search(value []byte, t reflect.Type) {
+type unknowns []Unknown
+
+func (u *unknowns) search(path string, value []byte, t reflect.Type) {
 	switch {
-	case u.Field != "" || !mayHaveFields(t):
+	case !mayHaveFields(t):
 	case t.Kind() != reflect.Struct:
 		for _, part := range partsOf(value, t) {
-			u.search(part, t.Elem())
+			u.search(path, part, t.Elem())
 		}
 	case kindOf(value) == '{':
-		u.searchStruct(fieldsOf(value), codingOf(t).fields)
+		u.searchStruct(path, fieldsOf(value), codingOf(t).fields)
 	}
 }
 
-func (u *Unknown) searchStruct(o object, fields []jsonField) {
+func (u *unknowns) searchStruct(path string, o object, fields []jsonField) {
 	for _, name := range o.names {
-		owner := slices.IndexFunc(fields, func(f jsonField) bool { return !f.dropped && f.hasName(name) })
-		switch {
-		case owner >= 0 && strings.EqualFold(fields[owner].field, name):
-			u.search(o.values[name], fields[owner].Type)
-		case u.Field != "" || isEmptyValue(o.values[name]):
-		case owner >= 0:
-			*u = Unknown{Name: name, Field: fields[owner].field, Both: true}
-		case !hasPlaceForAll(fields):
-			*u = Unknown{Name: name, Field: fieldWithoutValue(o, fields)}
+		switch own := slices.IndexFunc(fields, func(f jsonField) bool { return !f.dropped && strings.EqualFold(f.field, name) }); {
+		case own >= 0:
+			u.search(path+name+".", o.values[name], fields[own].Type)
+		case !isEmptyValue(o.values[name]) && !hasPlaceForAll(fields):
+			mayBeIts := func(f jsonField) bool { return !f.dropped && (o.get(f.field) == nil || f.hasName(name)) }
+			if found := (Unknown{path + name, slices.ContainsFunc(fields, mayBeIts)}); !slices.Contains(*u, found) {
+				*u = append(*u, found)
+			}
 		}
 	}
 }
 
-// fieldWithoutValue returns the name of a field for which an object has no JSON field, or "". A field that may be omitted is the last choice.
-func fieldWithoutValue(o object, fields []jsonField) (name string) {
-	for _, f := range fields {
-		if f.dropped || o.get(f.field) != nil {
-			continue
+// HasMember reports whether a JSON value has a field that is not empty at the end of a path of names.
+func HasMember(value []byte, path []string) bool {
+	for _, name := range path {
+		if kindOf(value) != '{' {
+			return false
 		}
-		if name = f.field; !f.optional() {
-			break
-		}
+		value = fieldsOf(value).values[name]
 	}
-	return name
+	return value != nil && !isEmptyValue(value)
 }

@@ -18,12 +18,18 @@ const (
 // AcceptWrites is for a held method only. The method runs again with its recorded results, and its error ends it without discarding its writes.
 const AcceptWrites Acceptance = "writes"
 
+// AcceptLoss is for a method whose code lacks a field of its state or input. The method runs without the fields in Hold.Lost.
+const AcceptLoss Acceptance = "loss"
+
+// IsForHeld reports whether only a held method takes the decision.
+func (a Acceptance) IsForHeld() bool { return a == AcceptWrites || a == AcceptLoss }
+
 // Check returns ErrBadPayload unless a is one of the decisions, or empty.
 func (a Acceptance) Check() error {
-	if a == "" || a == AcceptRecorded || a == AcceptNew || a == AcceptWrites {
+	if a == "" || a == AcceptRecorded || a == AcceptNew || a.IsForHeld() {
 		return nil
 	}
-	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("a resume accepts %q, %q or %q, and not %q", AcceptRecorded, AcceptNew, AcceptWrites, a)}
+	return &Error{Code: ErrBadPayload, Err: fmt.Errorf("a resume accepts %q, %q, %q or %q, and not %q", AcceptRecorded, AcceptNew, AcceptWrites, AcceptLoss, a)}
 }
 
 // AcceptPlan says what an Acceptance does to a run. It lists steps by their names, each name once. The Acceptance covers

@@ -55,6 +55,11 @@ type Type struct {
 	Opaque bool `cbor:",omitempty"`
 	// OpenRuns bounds the open runs of a workflow, together with those of the other workflows whose limits have its name. It is nil for no bound.
 	OpenRuns *Limit `cbor:",omitempty"`
+	// StatesFields is true if Fields has all durable fields of the type, sorted. Session.Load then returns ForeignKey where that is due.
+	StatesFields bool        `cbor:",omitempty"`
+	Fields       []FieldName `cbor:",omitempty"`
+	// OtherNames has the further names under which the code reads a field, by the name in Fields.
+	OtherNames map[string][]string `cbor:",omitempty"`
 }
 
 // Closed reports whether the type has no methods but those in Methods.
@@ -315,6 +320,8 @@ type Delivery struct {
 	Resting bool
 	// WasHeld is true if the step has been held. It goes before the requests that have waited behind it.
 	WasHeld bool
+	// HasNewerHost is true, with FromNewer, if a worker of the sender's release or a later one may get the request.
+	HasNewerHost bool
 	// OutlastsCancel is true after Progress.OutlastsCancel.
 	OutlastsCancel bool
 	// IsHandedOver is true if an earlier step has written on another actor, and no undo would take that back.

@@ -73,9 +73,6 @@ const CodeReplacedRun = "replaced_run"
 // CodeInputDiffers is the code of the report of a run that has used the record of a step with another input.
 const CodeInputDiffers = "input_differs"
 
-// CodeUnknownField is the code of the report of a durable field whose stored values have a field that the code lacks.
-const CodeUnknownField = "unknown_field"
-
 // CodeMachineClock is the code of the report of a workflow whose bundled code reads the machine's clock.
 const CodeMachineClock = "machine_clock"
 

@@ -97,7 +97,8 @@ const (
 	ReasonReturnedErrors // the types and fields of the errors that an action in Go has returned
 	ReasonHeld           // a [Hold] in JSON
 
-	ReasonOrphaned // the caller of a request has died before the request has begun
+	ReasonOrphaned   // the caller of a request has died before the request has begun
+	ReasonUnreadable // the code has not run on a value that it would misread
 )
 
 // For returns a copy of f with a reason.

@@ -62,6 +62,10 @@ type Hold struct {
 	// Differs is true if the last attempt has not come to a recorded effect, or had another input for it. Only then do
 	// AcceptRecorded and AcceptNew change anything.
 	Differs bool `json:"differs,omitempty"`
+	// IsUnreadable is true if the code cannot read a value. The method then need not have effects.
+	IsUnreadable bool `json:"unreadable,omitempty"`
+	// Lost names the fields that such code lacks, and that AcceptLoss gives up.
+	Lost []string `json:"lost,omitempty"`
 }
 
 // Holding returns a copy of f with which Session.Park holds the method.

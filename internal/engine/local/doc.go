@@ -78,7 +78,7 @@
 // A worker or client, through its session:
 //   - Joining, resuming and leaving: session.go, session_join.go, session_resume.go, session_leave.go.
 //   - Duplicates, deadlocks, cancellations and read-only methods: session_dedup.go, session_deadlock.go, session_cancel.go,
-//     session_readonly.go.
+//     session_readonly.go. The fields of other releases: session_fields.go.
 //   - The results of actions, and the end of an invocation: session_results.go, session_compress.go, session_unused.go,
 //     releaseattempts.go.
 //   - Starts of runs, events and children: session_starts.go, session_startreplies.go, session_backfill.go, session_match.go,

@@ -97,7 +97,7 @@ func (o operator) end(ctx context.Context, id engine.ID, outcome func(*flow.Pend
 	var gone chan struct{}
 	err := o.act(ctx, func(f *flow.Flow) (at engine.Position, err error) {
 		p, err := o.e.findFor(ctx, id)
-		if p != nil && !force && isCancel(outcome(p)) && p.HoldsActor() {
+		if p != nil && !force && isCancel(outcome(p)) && p.IsHeldByEffect() {
 			return 0, &engine.Error{Code: engine.ErrBadMethod, Invocation: id.String(), Err: flow.ErrHeld}
 		}
 		if p != nil && f.Requests[id] == p && p.Ending == nil && !force && !p.IsPastReturn() {

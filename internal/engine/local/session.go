@@ -87,6 +87,9 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (_ engine.Positi
 	if err := e.raiseFormat(); err != nil {
 		return 0, err
 	}
+	if err := s.recordActivated(sent.Activated); err != nil {
+		return 0, err
+	}
 	e.noteArrivals(sent.Requests, nil)
 	if len(sent.Stops) > 0 {
 		return s.recordCancels(by, sent, nil)
@@ -328,6 +331,9 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	defer s.endOnPanic(by, made, &err)
 	times.Bound(made, s.e.again)
 	e := s.e
+	if err := s.recordActivated(made.Activated); err != nil {
+		return 0, err
+	}
 	if made.Progress != nil {
 		return s.finishWithResults(by, *made, o)
 	}

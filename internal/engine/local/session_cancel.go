@@ -131,7 +131,7 @@ func (e *Engine) spread(p *flow.Pending) error {
 	switch {
 	case m == nil || p.Status == flow.Ended:
 		return nil
-	case p.WakesForCancel(), p.HoldsActor(), p.Status == flow.InFlow && p.IsPastReturn():
+	case p.WakesForCancel(), p.IsHeldByEffect(), p.Status == flow.InFlow && p.IsPastReturn():
 	case p.Status == flow.Scheduled, p.Status == flow.Parked, (m.Early || p.Retrying) && !p.Hosted() && p.Child == nil && p.Ending == nil:
 		_, err := e.conclude(p, &engine.Outcome{Failure: flow.FailureOf(p, engine.ErrCanceled, m.Reason)}, record.FlagStopped)
 		return err

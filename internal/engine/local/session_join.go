@@ -63,6 +63,7 @@ func (e *Engine) newSession(m *flow.Member) *session {
 // enrol adds m to the living workers. mu is held.
 func (e *Engine) enrol(m *flow.Member) {
 	e.mu.members = append(e.mu.members, m)
+	e.mu.flow.NoteForeign(m)
 	e.roster.Change([]engine.Member{{Worker: m.Worker, Session: m.Number, Joined: m.Joined}})
 }
 
@@ -96,11 +97,15 @@ func (e *Engine) recordJoin(m *flow.Member, l *record.Lasting) (engine.Position,
 	indexes := e.indexesWith(&m.Worker)
 	flow.WriteIndexed(w, record.OpIndexed, indexes)
 	f.WriteRunLimits(w, m)
+	hasNewFields := f.WriteNewFieldSets(w, m)
 	return e.recordOp(w, func(at engine.Position) {
 		f.ApplyJoin(op)
 		f.ApplyProgress(w, at)
 		f.Indexes.Declare(indexes)
 		f.NoteComing(engine.EventJoin, m.Number, m.Joined)
+		if hasNewFields {
+			e.noteForeign()
+		}
 		e.enrol(m)
 	})
 }

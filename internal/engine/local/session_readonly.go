@@ -22,6 +22,9 @@ func (s *session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome,
 			return nil, 0, err
 		}
 		o, err := m.Handler.Read(ctx, r)
+		if err == nil && o.Failure.IsFor(engine.ReasonUnreadable) {
+			o = s.readElsewhere(ctx, r, m, o.Failure)
+		}
 		if err == nil {
 			return o, s.Last(), nil
 		}
@@ -31,6 +34,19 @@ func (s *session) Read(ctx context.Context, r *engine.Request) (*engine.Outcome,
 			return nil, 0, err
 		}
 	}
+}
+
+// readElsewhere gives a read that one worker has refused to each other release. If none can read the values, the outcome is that refusal,
+// without the reason that would hold a calling method.
+func (s *session) readElsewhere(ctx context.Context, r *engine.Request, refuser *flow.Member, refusal *engine.Failure) *engine.Outcome {
+	var others []*flow.Member
+	s.e.mu.hold(func() { others = s.e.mu.flow.OtherReaders(r, refuser) })
+	for _, m := range others {
+		if o, err := m.Handler.Read(ctx, r); err == nil && !o.Failure.IsFor(engine.ReasonUnreadable) {
+			return o
+		}
+	}
+	return &engine.Outcome{Failure: refusal.For(0)}
 }
 
 // Ask implements engine.Session.
@@ -116,7 +132,11 @@ func (s *session) reader(r *engine.Request) (best *flow.Member, joined <-chan st
 
 // Load implements engine.Session.
 func (s *session) Load(_ context.Context, a engine.Actor) ([]engine.Field, error) {
-	return query(s.e, "Load", func() ([]engine.Field, error) { return s.e.load(a) })
+	fields, err := query(s.e, "Load", func() ([]engine.Field, error) { return s.e.load(a) })
+	if err != nil {
+		return nil, err
+	}
+	return s.withForeign(a, fields), nil
 }
 
 // Lookup implements engine.Session.

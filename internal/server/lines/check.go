@@ -82,6 +82,8 @@ func (f *Findings) judge(typ string, t *Type, uses []*report.Use) (misfits []str
 		if *name = t.nameOf(u); *name == "" && isField(u) && t.Was[u.Name] != "" {
 			misfits = append(misfits, fit.Conflict(typ, u, t.Was[u.Name]))
 			continue
+		} else if *name == "" && isField(u) && slices.Contains(t.Removed, u.Name) {
+			continue
 		} else if *name == "" {
 			misfits = append(misfits, fit.Gone(kind, typ, u, fmt.Sprintf("was = {%q: %q}", t.successor(names, uses), u.Name)))
 			continue

@@ -31,7 +31,7 @@
 //   - Undos, cancellations and deadlines: undo.go, stop.go.
 //   - The order of a workflow's messages, and its steps: workflow.go, workflowsteps.go, ahead.go.
 //   - Starts, schedules, events and children: starts.go, schedules.go, events.go, joins.go.
-//   - Recorded values that the application decodes, and fields that its types lack: decode.go, unknownfields.go.
+//   - Recorded values that the application decodes, and fields that its types lack: decode.go, lost.go.
 //
 // Operators:
 //   - Commands, lists of runs, and the bounds within which a query fails alone: operate.go, runlist.go, queries.go.

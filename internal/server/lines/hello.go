@@ -17,13 +17,18 @@ import (
 
 // Type describes an actor type in a hello.
 type Type struct {
-	Methods  []string           `json:"methods"`
-	ReadOnly []string           `json:"readonly,omitempty"` // some of Methods
-	Fields   []string           `json:"fields,omitzero"`    // maps included; nil if the SDK cannot know that there are none
-	Logs     []string           `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
-	Indexes  []string           `json:"indexes,omitempty"`  // some of Fields
-	Limits   map[string]Limit   `json:"limits,omitempty"`   // by method
-	Backoff  map[string]Backoff `json:"backoff,omitempty"`  // by method
+	Methods  []string `json:"methods"`
+	ReadOnly []string `json:"readonly,omitempty"` // some of Methods
+	Fields   []string `json:"fields,omitzero"`    // maps included; nil if the SDK cannot know that there are none
+	Logs     []string `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
+	Maps     []string `json:"maps,omitzero"`      // some of Fields; nil if the SDK does not know all fields
+	// Forms holds the stored first values of the fields, in a language without types. Their members stand for those of a type.
+	Forms map[string]json.RawMessage `json:"forms,omitempty"`
+	// Removed is that of dispatch.Type.
+	Removed []string           `json:"removed,omitempty"`
+	Indexes []string           `json:"indexes,omitempty"` // some of Fields
+	Limits  map[string]Limit   `json:"limits,omitempty"`  // by method
+	Backoff map[string]Backoff `json:"backoff,omitempty"` // by method
 	// Threads lists the methods that keep a thread while they wait, so that fewer of them may.
 	Threads []string `json:"threads,omitempty"`
 	// Inputs holds the JSON Schemas of the inputs, by method. The console makes its forms from them.
@@ -44,7 +49,7 @@ type Type struct {
 
 	conflicts sync.Map // the fields whose conflict of Was has been logged
 
-	fieldReports dispatch.FieldReports
+	clockReport dispatch.ClockReport
 }
 
 // Field returns the name under which a field is recorded. A renamed field keeps its durable field, so
@@ -171,6 +176,7 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	t.HasFields = d.mayHaveFields()
 	t.Linger = d.SuspendAfter.deadline()
 	t.FormerSteps, t.Language = d.FormerSteps, l.language
+	d.stateFields(t)
 	if t.Stateless && len(d.Methods)+len(d.Fields)+len(d.ReadOnly) > 1 {
 		return nil, errorf(engine.ErrBadMethod, "the workflow %s has fields or further methods: keep its state in local variables, or in an actor that it calls", name)
 	}

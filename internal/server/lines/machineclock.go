@@ -1,16 +1,12 @@
 package lines
 
-import (
-	"context"
-
-	"github.com/pawl-go/pawl/internal/worker/dispatch"
-)
+import "context"
 
 // reportMachineClock records the report before the outcome of the run. An exploration has no operator, and would fail for the report.
 func (r *run) reportMachineClock() {
-	reports := &r.inst.typ.fieldReports
-	if r.l.cfg.Stepwise || !reports.IsDue(dispatch.ClockSubject) {
+	report := &r.inst.typ.clockReport
+	if r.l.cfg.Stepwise || !report.IsDue() {
 		return
 	}
-	r.beside(func(context.Context) { reports.SendMachineClock(r.attempt.Worker(), r.attempt.Self()) })
+	r.beside(func(context.Context) { report.Send(r.attempt.Worker(), r.attempt.Self()) })
 }

@@ -27,7 +27,7 @@ type Body struct {
 	IdleOp
 	PatchedOp
 	MembersOp
-	UnknownFieldOp
+	LostOp
 	EntriesOp
 	SelectOp
 	FollowOp

@@ -93,6 +93,7 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 	m = &Message{Op: "run", Run: r.number, Inv: attempt.ID().String(), Step: int64(attempt.Step()), Attempt: int64(attempt.Number())}
 	m.To, m.Method, m.Read = [2]string{self.Type, self.ID}, method.Name, method.ReadOnly
 	describeFlow(m, attempt.Request())
+	describeChecks(m, attempt)
 	m.Owner, m.FromNewer = r.l.owner(), attempt.FromNewer()
 	if err := describeUndone(m, attempt.Request()); err != nil {
 		return nil, err
@@ -138,7 +139,7 @@ func (r *run) take(m *Message) error {
 		r.inst.change(m)
 		r.changed(m)
 	case "activated":
-		r.attempt.Activated(r.inst.peek(m))
+		r.takeActivated(m)
 	case "call", "start":
 		r.release()
 		r.post(m)
@@ -150,8 +151,8 @@ func (r *run) take(m *Message) error {
 		r.inst.clearState(m)
 	case "preview":
 		r.mistake = cmp.Or(r.mistake, r.preview(m))
-	case "unknown_field":
-		r.reportUnknownField(m)
+	case "lacks":
+		_ = r.attempt.RefuseLoss(m.Lacks...) // the application has that error already
 	case "machine_clock":
 		r.reportMachineClock()
 	case "progress":

@@ -104,3 +104,8 @@ func TestTheInputOfARunWithoutStepsIsAcceptedOnce(t *testing.T) {
 		})
 	}
 }
+
+type (
+	taxed   struct{ Cents, Tax int }
+	untaxed struct{ Cents int }
+)

@@ -98,8 +98,7 @@ func (l *lockedBuffer) String() string {
 
 func TestStateOutlivesCode(t *testing.T) {
 	dir := t.TempDir()
-	log := &lockedBuffer{}
-	cfg := pawl.Config{Logger: slog.New(slog.NewTextHandler(log, nil))}
+	cfg := pawl.Config{Logger: slog.New(slog.DiscardHandler)}
 
 	app, ctx := openIn(t, dir, cfg, func(app *pawl.App) { pawl.Register[itemV1](app) })
 	for _, id := range []string{"x", "y"} {
@@ -109,7 +108,7 @@ func TestStateOutlivesCode(t *testing.T) {
 	}
 	must(t, app.Close())
 
-	app, ctx = openIn(t, dir, cfg, func(app *pawl.App) { pawl.Register[itemV2](app) })
+	app, ctx = openIn(t, dir, cfg, func(app *pawl.App) { pawl.Register[itemV2](app, pawl.Removed("gone")) })
 	x := pawl.Actor[*itemV2]("x")
 	read := func(want string) {
 		t.Helper()
@@ -133,12 +132,11 @@ func TestStateOutlivesCode(t *testing.T) {
 	if _, err := pawl.Call(ctx, pawl.Actor[*itemV2]("y"), (*itemV2).Read, pawl.None{}); err != nil {
 		t.Fatal(err)
 	}
-	if n := strings.Count(log.String(), "key=gone"); n != 1 {
-		t.Errorf("the orphan is reported %d times:\n%s", n, log)
-	}
 	must(t, app.Close())
 
-	_, ctx = openIn(t, dir, cfg, func(app *pawl.App) { pawl.Register[itemV3](app) })
+	_, ctx = openIn(t, dir, cfg, func(app *pawl.App) {
+		pawl.Register[itemV3](app, pawl.Removed("gone", "title", "name", "notes", "texts"))
+	})
 	_, err := pawl.Call(ctx, pawl.Actor[*itemV3]("x"), (*itemV3).Read, pawl.None{})
 	if !errors.Is(err, pawl.ErrParked) || !errors.Is(err, pawl.ErrBadState) || !strings.Contains(err.Error(), "itemV3.price") {
 		t.Fatalf("state that does not decode: %v", err)

@@ -28,7 +28,6 @@ func TestStateOfGo126(t *testing.T) {
 		r.wantRead("a", nest(euroFlat{900}))
 		r.fill("a", nest(euroFlat{}))
 		r.wantRead("a", nest(euroFlat{}))
-		r.wantReports("")
 	})
 }
 
@@ -46,7 +45,7 @@ func TestStateOfGo126ThatWasWrittenAgain(t *testing.T) {
 				r.wantRead(id, euroFlat{rent})
 				r.fill(id, euroFlat{})
 			}
-		})
+		}, withoutField("Rent"))
 	}
 }
 

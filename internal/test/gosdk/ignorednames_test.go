@@ -48,7 +48,7 @@ func TestAFormerNameThatCannotWorkIsIgnored(t *testing.T) {
 		wantIgnored(t, centsAndRemark{500, "hi"}, takenName{Cents: 500, Note: "hi"}, `the former name \"Cents\" belongs to two fields`)
 	})
 	t.Run("two fields have had the name", func(t *testing.T) {
-		wantIgnored(t, []centsAndTotal{{500, 7}}, []sharedName{{Gross: 7}}, `the former name \"Cents\" belongs to two fields`)
+		wantIgnored(t, []centsAndTotal{{500, 7}}, []sharedName{{Gross: 7}}, `the former name \"Cents\" belongs to two fields`, withoutField("Cents"))
 	})
 	t.Run("the type decodes itself", func(t *testing.T) {
 		wantIgnored(t, namedCents{500}, decodesItself{}, "decodes itself")

@@ -60,15 +60,15 @@ func TestMisfitsAreLogged(t *testing.T) {
 	_, err = pawl.Call(ctx, pawl.Actor[*itemV1]("a"), (*itemV1).Fill, "tea")
 	must(t, err)
 	must(t, app.Close())
-	app, ctx = openIn(t, dir, pawl.Config{}, func(app *pawl.App) { pawl.Register[tillV2](app) })
+	app, ctx = openIn(t, dir, pawl.Config{}, func(app *pawl.App) { pawl.Register[tillV2](app, pawl.Removed("sum", "prices")) })
 	_, err = pawl.Call(ctx, pawl.Actor[*tillV2]("a"), (*tillV2).Set, price{Cents: 2, Tax: 2})
 	must(t, err)
 	must(t, app.Close())
 
 	log := make(logLines, 100)
 	cfg := pawl.Config{Logger: slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{Level: slog.LevelWarn}))}
-	third := func(app *pawl.App) { pawl.Register[tillV3](app) }
-	app, ctx = openIn(t, dir, cfg, third)
+	third := func(app *pawl.App) { pawl.Register[tillV3](app, pawl.Removed("total.cents", "prices.cents")) }
+	app, ctx = openIn(t, dir, cfg, func(app *pawl.App) { pawl.Register[tillV3](app) })
 	expect := func(texts ...string) {
 		t.Helper()
 		for _, text := range texts {
@@ -85,6 +85,10 @@ func TestMisfitsAreLogged(t *testing.T) {
 	ended := make(chan error)
 	go func() { ended <- app.Run(running) }()
 	expect("Till.total does not fit", "no worker hosts these recorded types now: Item")
+	stop()
+	must(t, <-ended)
+
+	app, ctx = openIn(t, dir, cfg, third)
 	take := func(want int) {
 		t.Helper()
 		if got, err := pawl.Call(ctx, pawl.Actor[*tillV3]("a"), (*tillV3).Take, pawl.None{}); got != want || err != nil {
@@ -92,9 +96,8 @@ func TestMisfitsAreLogged(t *testing.T) {
 		}
 	}
 	take(2)
-	expect("a conflict of was", `to PAWL_CHECK_IGNORE" type=Till key=total`, `to PAWL_CHECK_IGNORE" type=Till key=prices`)
-	stop()
-	must(t, <-ended)
+	expect("a conflict of was")
+	must(t, app.Close())
 
 	_, ctx = openIn(t, dir, pawl.Config{}, third)
 	take(0) // the hidden value has not returned

@@ -36,6 +36,7 @@ func (attempt *Attempt) activate() (Result, bool) {
 			writes, _ = inst.Writes(nil) // the end of the method meets the error again
 		}
 		attempt.Activated(writes)
+		attempt.ActivateWrote(writes)
 	}
 	return Result{}, true
 }
@@ -43,7 +44,7 @@ func (attempt *Attempt) activate() (Result, bool) {
 // load gives the attempt a new instance with the recorded state, in the version of the code.
 func (attempt *Attempt) load() (Result, bool) {
 	a := attempt.e.actor
-	fields, err := attempt.firstFields()
+	fields, foreign, err := attempt.firstFields()
 	if err != nil {
 		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
 	}
@@ -54,6 +55,12 @@ func (attempt *Attempt) load() (Result, bool) {
 		return Result{Retry: unasked(&FailureError{f})}, false
 	default:
 		return Result{Failure: f}, false
+	}
+	switch refusal, err := attempt.checkForeign(fields, foreign); {
+	case err != nil:
+		return Result{Retry: unasked(fmt.Errorf("load state: %w", err))}, false
+	case refusal != nil:
+		return Result{Failure: refusal}, false
 	}
 	inst := a.typ.New(a.id)
 	if err := inst.Load(fields); err != nil {
@@ -125,23 +132,22 @@ func (attempt *Attempt) wouldPark(f *engine.Failure) bool {
 	return hasNoCaller || attempt.fault(f) != nil
 }
 
-// firstFields reads the durable fields for a new instance.
-func (attempt *Attempt) firstFields() ([]engine.Field, error) {
+// firstFields reads the durable fields for a new instance, and the value of engine.ForeignKey.
+func (attempt *Attempt) firstFields() (fields []engine.Field, foreign []byte, err error) {
 	if attempt.e.actor.typ.Stateless {
-		return nil, nil
+		return nil, nil, nil
 	}
-	var fields []engine.Field
-	var err error
 	since := attempt.c.since()
 	if s := attempt.takeDeliveredState(); s != nil {
 		fields, since = s.Fields, min(since, attempt.e.d.At)
 	} else {
-		fields, err = attempt.Load(attempt)
+		fields, err = attempt.loadWithForeign(attempt)
 	}
+	fields, foreign = engine.CutForeign(fields)
 	if err == nil && attempt.c.trace != nil {
 		attempt.traceFields(trace.Load, since, engine.TraceFields(fields))
 	}
-	return fields, err
+	return fields, foreign, err
 }
 
 // takeDeliveredState returns the state that has come with the actor's placement, or nil. Only the first instance gets it.

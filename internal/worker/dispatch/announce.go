@@ -51,6 +51,9 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 	}
 	attempt.announcing.CompareAndSwap(0, announcing)
 	e.Announces = attempt.announcing.Load() == announcing
+	if len(e.Writes) > 0 {
+		e.Activated = attempt.activatedFields()
+	}
 	due, lazy := attempt.unrecorded(true)
 	if len(due) > 0 {
 		if e.Progress == nil {

@@ -130,6 +130,16 @@ type Type struct {
 
 	// Versions is nil unless the state has a version above 1: see stateversion.go.
 	Versions *stateversion.Versions
+
+	// StatesFields, Fields and OtherNames are those of engine.Type.
+	StatesFields bool
+	Fields       []engine.FieldName
+	OtherNames   map[string][]string
+	// Removed has the names (Lost.Name) of the fields that the code lacks on purpose.
+	Removed []string
+	// IsUntyped is true if the code cannot tell which members of an input it knows.
+	IsUntyped bool
+
 	// FormerSteps has the former names of a workflow's steps by their present ones. A name that ends in * stands for all that begin so.
 	FormerSteps map[string]string
 	// SameValue compares two inputs of an application's own codec, which may write other bytes each time. It is nil without such a codec.
@@ -277,6 +287,8 @@ type Call struct {
 	// Awaited is true if the caller of Go waits for the outcome next: engine.Effects.Awaited.
 	Awaited bool
 	Person  string // see engine.Effects
+	// FromOutside is true if no code of this release has written the payload, so the callee may ignore members.
+	FromOutside bool
 
 	labels     engine.Labels    // of the context
 	shielded   bool             // likewise

@@ -318,11 +318,16 @@ func (attempt *Attempt) mayAsk() error {
 
 // Load reads the recorded flat durable fields of the actor.
 func (attempt *Attempt) Load(ctx context.Context) ([]engine.Field, error) {
+	fields, err := attempt.loadWithForeign(ctx)
+	fields, _ = engine.CutForeign(fields)
+	return attempt.stored.Fields(fields), err
+}
+
+func (attempt *Attempt) loadWithForeign(ctx context.Context) ([]engine.Field, error) {
 	if err := attempt.mayAsk(); err != nil {
 		return nil, err
 	}
-	fields, err := attempt.c.session.Load(ctx, attempt.req.Actor)
-	return attempt.stored.Fields(fields), err
+	return attempt.c.session.Load(ctx, attempt.req.Actor)
 }
 
 // Lookup reads a recorded value of the actor.

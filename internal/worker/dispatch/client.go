@@ -245,6 +245,8 @@ func (c *Worker) request(p *Wait, call *Call, kind engine.Kind) {
 		p.req.Keyed = call.Key != ""
 	} else if call.Method == engine.WorkflowMethod {
 		p.req.Release = c.cfg.Version
+	} else if !call.FromOutside {
+		p.req.Release = c.releaseFor(call.To.Type, call.Payload)
 	}
 	if call.Method == engine.WorkflowMethod {
 		p.req.StartToken = call.startToken

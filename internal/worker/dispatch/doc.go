@@ -47,13 +47,14 @@
 //   - Actions in doubt, their keys, and settlements: announce.go, atmostonce.go, keys.go, fault.go, finding.go.
 //   - The saved progress and the live preview of a long action: saved.go, preview.go.
 //   - Undos: progress.go, undo.go.
-//   - Reports of lost fields and a workflow's clock: fieldreports.go, clockreports.go.
+//   - The report of a workflow's clock: clockreports.go.
 //
 // Methods that are whole, or stop:
 //   - Finding the record of a call or an action: recall.go, reads.go, trial.go, start.go. The clock and the random values: clock.go.
 //   - An effect whose input has changed, and its undo: differences.go, takeback.go.
 //   - The effects that stand, and an error or a cancel after one: standing.go, hold.go.
 //   - A call back into a method that waits: callback.go.
+//   - Code that cannot read a value: unreadable.go, foreignfields.go.
 //
 // Events:
 //   - Sending events and waiting for them: offer.go, question.go, events.go, join.go.

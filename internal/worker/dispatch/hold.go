@@ -164,24 +164,18 @@ const mostListed = 20
 
 // holding returns the reason to park an entry, with which the engine holds the method if that is due. The past may be nil.
 func (e *entry) holding(f *engine.Failure, p *past) *engine.Failure {
+	if f.IsFor(engine.ReasonUnreadable) {
+		return e.holdingUnreadable(f, p)
+	}
 	differs := slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return c.Is(codeDiffers) })
 	if !differs && (p == nil || !p.isGuarded) {
 		return f
 	}
 	h, reason := &engine.Hold{Differs: differs, HasUndos: e.d.Undos}, "it differs from its record"
 	if p != nil {
-		h.Differs, h.Writes = differs || p.unreached != nil, p.own.describe()
-		if e.d.IsHandedOver {
-			h.Effects = append(h.Effects, "an earlier step has changed another actor, and has handed over by a tail call")
-		}
-		for _, m := range p.standing[:min(len(p.standing), mostListed)] {
-			h.Effects = append(h.Effects, m.describe()+m.locate())
-		}
+		h.Differs, h.Writes, h.Effects = differs || p.unreached != nil, p.own.describe(), e.describeEffects(p)
 		if reason = h.Effects[0]; len(p.standing) > 0 {
 			reason = p.standing[0].describe()
-		}
-		if more := len(p.standing) - mostListed; more > 0 {
-			h.Effects = append(h.Effects, fmt.Sprintf("and %d further effects", more))
 		}
 	}
 	held := *f
@@ -191,6 +185,20 @@ func (e *entry) holding(f *engine.Failure, p *past) *engine.Failure {
 		return e.waysOut().Put(&held).Holding(h)
 	}
 	return held.Holding(h)
+}
+
+// describeEffects returns engine.Hold.Effects.
+func (e *entry) describeEffects(p *past) (effects []string) {
+	if e.d.IsHandedOver {
+		effects = append(effects, "an earlier step has changed another actor, and has handed over by a tail call")
+	}
+	for _, m := range p.standing[:min(len(p.standing), mostListed)] {
+		effects = append(effects, m.describe()+m.locate())
+	}
+	if more := len(p.standing) - mostListed; more > 0 {
+		effects = append(effects, fmt.Sprintf("and %d further effects", more))
+	}
+	return effects
 }
 
 // locate says where an operator finds an effect.

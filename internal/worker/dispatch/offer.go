@@ -128,6 +128,8 @@ type extras struct {
 	offers    []engine.Offer
 	delegates []*engine.Request // they are among the held tells too
 	starts    map[engine.ID]int // counts the starts of each run
+	givenUp   []engine.Write    // see Attempt.dropForeign
+	activated *engine.ActivatedFields
 }
 
 func (attempt *Attempt) extras() *extras {
@@ -137,14 +139,15 @@ func (attempt *Attempt) extras() *extras {
 	return attempt.mu.extras
 }
 
-// collectExtras adds the offers to the effects of the outcome, and refuses delegates that no step waits for.
+// collectExtras adds the extras to the effects of the outcome, and refuses delegates that no step waits for.
 // Attempt.mu is held.
 func (attempt *Attempt) collectExtras() *engine.Failure {
 	x := attempt.mu.extras
 	if x == nil {
 		return nil
 	}
-	attempt.eff.Offers = x.offers
+	attempt.eff.Offers, attempt.eff.Activated = x.offers, x.activated
+	attempt.eff.Writes = append(attempt.eff.Writes, x.givenUp...)
 	for _, r := range x.delegates {
 		if g := r.Delegation; g.Join.IsZero() {
 			return failureOf(attempt.errorf(engine.ErrTailMisuse,

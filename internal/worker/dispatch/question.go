@@ -197,6 +197,8 @@ func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
 	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
 	if attempt.run != nil {
 		r.Release = attempt.c.cfg.Version
+	} else if t.Method != engine.WorkflowMethod {
+		r.Release = attempt.c.releaseFor(t.To.Type, t.Payload)
 	}
 	if t.Labels != nil {
 		r.Labels = *t.Labels

@@ -69,16 +69,23 @@ func (c *Worker) copied(ctx context.Context, r *engine.Request) (*Attempt, *engi
 	if err != nil {
 		return nil, failureOf(err)
 	}
+	fields, foreign := engine.CutForeign(fields)
 	present, stored, f := c.converted(ctx, k, r, fields)
 	if f != nil {
 		return nil, f
 	}
-	inst := k.New(r.Actor.ID)
-	if err := inst.Load(present); err != nil {
+	e := &entry{actor: &actor{id: r.Actor.ID, typ: k}, d: engine.Delivery{Request: r}}
+	attempt := &Attempt{c: c, e: e, req: r, n: 1, m: k.Method(r.Method), stored: stored, read: true}
+	switch refusal, err := attempt.checkForeign(present, foreign); {
+	case err != nil:
+		return nil, failureOf(err)
+	case refusal != nil:
+		return nil, refusal
+	}
+	attempt.inst = k.New(r.Actor.ID)
+	if err := attempt.inst.Load(present); err != nil {
 		return nil, badState(r, err)
 	}
-	e := &entry{actor: &actor{id: r.Actor.ID, typ: k}, d: engine.Delivery{Request: r}}
-	attempt := &Attempt{c: c, e: e, req: r, n: 1, m: k.Method(r.Method), inst: inst, stored: stored, read: true}
 	if c.trace != nil {
 		attempt.traceFields(trace.Load, since, engine.TraceFields(fields))
 	}
@@ -126,6 +133,9 @@ func (h handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, 
 	}
 	defer attempt.close(errEnded)
 	res := attempt.invoke().Result
+	if refusal := attempt.fault(nil); refusal != nil { // its code may have caught the error
+		res = Result{Failure: refusal}
+	}
 	switch {
 	case res.Failure != nil && h.open() != nil: // the engine asks another worker
 		return nil, h.open()

@@ -216,6 +216,9 @@ func (attempt *Attempt) invoke() (end ending) {
 	if attempt.m == convertMethod {
 		return ending{Result: attempt.convertOnly()}
 	}
+	if f := attempt.yieldToSender(); f != nil {
+		return ending{Result: Result{Failure: f}}
+	}
 	if attempt.inst == nil {
 		if r, ok := attempt.activate(); !ok {
 			return ending{Result: r, how: broke}

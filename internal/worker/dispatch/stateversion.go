@@ -51,7 +51,9 @@ func (c *Worker) converted(ctx context.Context, k *hosted, r *engine.Request, re
 		return nil, nil, engine.Fail(engine.ErrUnavailable, stateversion.ErrInterrupted.Error())
 	}
 	if err != nil {
-		return nil, nil, badState(r, errors.New(err.Error()))
+		f := engine.Unreadable(err.Error())
+		f.Actor, f.Method = r.Actor.String(), r.Method
+		return nil, nil, f
 	}
 	return fields, stored, nil
 }

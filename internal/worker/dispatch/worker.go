@@ -155,6 +155,8 @@ func (c *Worker) describe() []engine.Type {
 
 func (t *Type) describe() engine.Type {
 	d := engine.Type{Name: t.Name, Identity: t.Identity, Indexes: t.Indexes, Open: t.Any != nil, ActionsOnly: t.ActionsOnly, Opaque: t.Opaque, Keep: t.Keep, OpenRuns: t.OpenRuns}
+	d.StatesFields, d.OtherNames = t.StatesFields, t.OtherNames
+	d.Fields = slices.SortedFunc(slices.Values(t.Fields), func(a, b engine.FieldName) int { return strings.Compare(a.String(), b.String()) })
 	for name, m := range t.Methods {
 		described := engine.Method{Name: name, ReadOnly: m.ReadOnly}
 		if name != m.Name {

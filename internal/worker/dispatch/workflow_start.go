@@ -61,10 +61,14 @@ func (attempt *Attempt) holdStart() error {
 
 // releaseOf returns engine.Reminder.Release for a reminder that the worker sets. An operator's change is no input of this release.
 func (c *Worker) releaseOf(r *engine.Reminder) string {
-	if r.Edited || r.Method != engine.WorkflowMethod {
-		return r.Release
+	switch {
+	case r.Edited:
+	case r.Method == engine.WorkflowMethod:
+		return c.cfg.Version
+	case r.Declared == 0: // each release declares its own input anew
+		return c.releaseFor(r.Actor.Type, r.Payload)
 	}
-	return c.cfg.Version
+	return r.Release
 }
 
 // writerOfInput returns replay.Run.Writer.

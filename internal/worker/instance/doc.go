@@ -23,5 +23,5 @@
 //	raw.go            state by names
 //	conversion.go     the conversions between the versions of state
 //	clear.go          the deletion of all state
-//	unknownfields.go  recorded JSON fields that the type of a value lacks
+//	lost.go           recorded JSON fields that the type of a value lacks
 package instance

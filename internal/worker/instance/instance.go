@@ -30,10 +30,11 @@ type progress struct {
 	recs             [][]byte // encoded values of dirty, from the last Writes
 	decoded          []Field  // durable fields with decoded values that have references
 	loose            *looseState
-	err              error  // why a write could not be encoded, which fails the method
-	depth            int32  // nesting of Activate and Invoke
-	failedToActivate bool   // the instance is about to be dropped, and gets no Deactivate
-	version          uint32 // rises when state is recorded or discarded, for open iterators
+	lost             []dispatch.Lost // of the loaded values, until the first method runs
+	err              error           // why a write could not be encoded, which fails the method
+	depth            int32           // nesting of Activate and Invoke
+	failedToActivate bool            // the instance is about to be dropped, and gets no Deactivate
+	version          uint32          // rises when state is recorded or discarded, for open iterators
 
 	// lending guards loans against actions and other goroutines of a method, which may read side by side.
 	lending sync.Mutex
@@ -59,6 +60,7 @@ var (
 // that Get cannot fail.
 func (i *Instance) Load(fields []engine.Field) (err error) {
 	i.begin()
+	i.lost = nil
 	if i.actor, err = i.make(); err != nil {
 		return err
 	}
@@ -103,7 +105,6 @@ func (i *Instance) spread(fields []engine.Field, bound []Field) error {
 	for n, c := range fields {
 		owner, ok := i.t.Keys[c.Field]
 		if !ok || c.InMap {
-			i.t.orphan(c.Field, i.id)
 			continue
 		}
 		if b := best[owner.Field]; b != 0 {
@@ -134,6 +135,10 @@ func (i *Instance) spread(fields []engine.Field, bound []Field) error {
 
 // Activate calls the actor's method Activate, if it has one.
 func (i *Instance) Activate(attempt *dispatch.Attempt) error {
+	if err := i.refuseLoss(attempt); err != nil {
+		i.failedToActivate = true
+		return err
+	}
 	hook, ok := i.actor.(interface{ Activate(context.Context) error })
 	if !ok {
 		return nil
@@ -175,6 +180,10 @@ func (i *Instance) Deactivate() {
 // Invoke runs a method.
 func (i *Instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, payload []byte) (res dispatch.Result) {
 	i.begin()
+	if err := i.refuseLoss(attempt); err != nil { // a read-only method has no Activate
+		return dispatch.Result{Failure: engine.FailureOf(err)}
+	}
+	i.rewriteAccepted(attempt)
 	i.depth++
 	defer i.ascend()
 	ended := false
@@ -288,7 +297,7 @@ func (i *Instance) Settle() {
 		if i.lent > pageSize {
 			i.loans = nil // a map never shrinks
 		}
-		i.lent = 0
+		i.lent, i.lost = 0, nil
 		progresses.Put(i.progress)
 		i.progress = nil
 	}

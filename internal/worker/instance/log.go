@@ -75,7 +75,7 @@ func (c *Log[T]) From(ctx context.Context, position int64) iter.Seq2[LogEntry[T]
 				return
 			}
 			if err == nil {
-				e.Value, err = decodeEntry[T](&c.mapField, field.Entry, field.Value)
+				e.Value, err = decodeEntry[T](r.attempt, &c.mapField, field.Entry, field.Value)
 			}
 			if !yield(e, err) || err != nil {
 				return

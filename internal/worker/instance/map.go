@@ -1,7 +1,6 @@
 package instance
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"iter"
@@ -11,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/overlay"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
 	"github.com/pawl-go/pawl/pawltype"
 )
@@ -34,7 +34,7 @@ func (c *Map[K, V]) Get(ctx context.Context, k K) (v V, ok bool, err error) {
 	if err != nil || !ok {
 		return v, false, err
 	}
-	if v, err = decodeEntry[V](&c.mapField, string(k), rec); err == nil && c.lends(ctx, r) {
+	if v, err = decodeEntry[V](r.attempt, &c.mapField, string(k), rec); err == nil && c.lends(ctx, r) {
 		v, _ = c.lend(string(k), v, rec, false)
 	}
 	return v, err == nil, err
@@ -44,20 +44,17 @@ func (c *Map[K, V]) Get(ctx context.Context, k K) (v V, ok bool, err error) {
 func (c *Map[K, V]) Set(ctx context.Context, k K, v V) {
 	c.writer(ctx)
 	c.inst.replaced(c.spec, string(k))
-	c.put(string(k), v, func(b []byte) ([]byte, error) { return c.withUnknownFields(ctx, k, b) })
+	c.put(string(k), v)
 }
 
-// put writes an entry and returns its encoding, or nil if that fails the method. keep adds the recorded fields that V lacks.
-func (c *Map[K, V]) put(key string, v V, keep func([]byte) ([]byte, error)) []byte {
+// put writes an entry and returns its encoding, or nil if that fails the method.
+func (c *Map[K, V]) put(key string, v V) []byte {
 	b, err := valuecodec.Encode(c.inst.t.Codec, v)
 	if err != nil {
 		c.inst.refuse(&pawltype.Error{Code: pawltype.ErrBadPayload, Err: fmt.Errorf("encode entry %q of %v: %w", key, c.spec, err)})
 		return nil
 	}
-	if c.inst.t.keepsUnknownFields(c.spec) {
-		b, err = keep(b)
-	}
-	if err = cmp.Or(err, c.inst.checkEntry(c.spec, key, b)); err != nil {
+	if err := c.inst.checkEntry(c.spec, key, b); err != nil {
 		c.inst.refuse(err)
 		return nil
 	}
@@ -100,7 +97,7 @@ func (c *Map[K, V]) From(ctx context.Context, k K) iter.Seq2[Entry[K, V], error]
 			v, isBorrowed := c.borrowed(ctx, field.Entry)
 			var brief *loan
 			if !isBorrowed {
-				if v, err = decodeEntry[V](&c.mapField, field.Entry, field.Value); err == nil && c.lends(ctx, r) {
+				if v, err = decodeEntry[V](r.attempt, &c.mapField, field.Entry, field.Value); err == nil && c.lends(ctx, r) {
 					v, brief = c.lend(field.Entry, v, field.Value, true)
 				}
 			}
@@ -152,22 +149,18 @@ func (c *mapField) writer(ctx context.Context) *overlay.Map {
 	return c.changed()
 }
 
-// withUnknownFields returns the next value of an entry, with the fields of its present one that V lacks.
-func (c *Map[K, V]) withUnknownFields(ctx context.Context, k K, next []byte) ([]byte, error) {
-	rec, ok, err := c.reader(ctx).get(ctx, string(k))
-	if err != nil || !ok {
-		return next, err
-	}
-	return withUnknownFields[V](c.inst, c.spec, withPresentNames[V](c.spec, rec), next)
-}
-
-func decodeEntry[V any](c *mapField, key string, rec []byte) (v V, err error) {
+func decodeEntry[V any](attempt *dispatch.Attempt, c *mapField, key string, rec []byte) (v V, err error) {
 	rec = withPresentNames[V](c.spec, rec)
 	if err := valuecodec.Decode(c.inst.t.Codec, rec, &v); err != nil {
 		var none V
 		return none, c.inst.badState(c.spec, len(rec), fmt.Errorf("entry %q: %w", key, err))
 	}
-	noteUnknownFields(c.inst, c.spec, rec, &v)
+	if lost := lostOf(c.inst.t.Codec, c.spec, rec, &v); lost != nil {
+		if err := attempt.RefuseLoss(lost...); err != nil {
+			var none V
+			return none, err
+		}
+	}
 	return v, nil
 }
 

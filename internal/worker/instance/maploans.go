@@ -53,8 +53,7 @@ func (c *Map[K, V]) endBrief(l *loan) {
 func (c *Map[K, V]) isChanged(l *loan) bool { return differs[V](c.inst.t.Codec, l) }
 
 func (c *Map[K, V]) takeChange(l *loan) {
-	keep := func(b []byte) ([]byte, error) { return withUnknownFields[V](c.inst, c.spec, l.base, b) }
-	if b := c.put(l.entry, *l.value.(*V), keep); b != nil {
+	if b := c.put(l.entry, *l.value.(*V)); b != nil {
 		l.base = b
 	}
 }

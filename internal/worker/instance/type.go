@@ -24,11 +24,9 @@ type Type struct {
 
 	PayloadLimit int // the most bytes of a value
 	Logger       *slog.Logger
-	Probe        probe.Probe             // nil outside of tests
-	Worker       func() *dispatch.Worker // returns nil before the app has started
+	Probe        probe.Probe // nil outside of tests
 
-	orphans      sync.Map // the state keys and durable fields whose misfits were logged already
-	fieldReports dispatch.FieldReports
+	conflicts sync.Map // the state keys whose conflicts were logged already
 }
 
 // Code is the part of an actor type that needs the types of package pawl.
@@ -52,18 +50,21 @@ func (t *Type) New(id string) dispatch.Instance { return &Instance{t: t, id: id}
 
 func (t *Type) actor(id string) engine.Actor { return engine.Actor{Type: t.Name, ID: id} }
 
-// orphan logs a recorded key that no durable field has, once for each key. The key is kept.
-func (t *Type) orphan(key, id string) {
-	if _, known := t.orphans.LoadOrStore(key, true); !known {
-		t.Logger.Warn("stored state has a key that matches no durable field of the actor. The value is kept. "+
-			"If you renamed the field, tag it `pawl:\"new,was=old\"`", "type", t.Name, "key", key, "first_seen_at", id)
+// conflict logs, once for each key, that a durable field has values under two of its names.
+func (t *Type) conflict(counts, hidden, id string) {
+	if _, known := t.conflicts.LoadOrStore(hidden, true); !known {
+		t.Logger.Warn("a conflict of was: a durable field has values under its old and its new name. The newer name counts, and both are kept; "+
+			"set the right value and delete the other with pawl state", "type", t.Name, "key", counts, "was", hidden, "first_seen_at", id)
 	}
 }
 
-// conflict logs, once for each key, that a durable field has values under two of its names.
-func (t *Type) conflict(counts, hidden, id string) {
-	if _, known := t.orphans.LoadOrStore(hidden, true); !known {
-		t.Logger.Warn("a conflict of was: a durable field has values under its old and its new name. The newer name counts, and both are kept; "+
-			"set the right value and delete the other with pawl state", "type", t.Name, "key", counts, "was", hidden, "first_seen_at", id)
+// Describe gives the dispatcher's type the stored names of the durable fields. A log is named by its flat field.
+func (t *Type) Describe(hosted *dispatch.Type) {
+	hosted.StatesFields, hosted.OtherNames = true, map[string][]string{}
+	for _, s := range t.Fields {
+		hosted.Fields = append(hosted.Fields, engine.FieldName{Name: s.Name, IsMap: s.InMap && !s.Log})
+		if s.Was != nil {
+			hosted.OtherNames[s.Name] = s.Was
+		}
 	}
 }

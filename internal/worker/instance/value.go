@@ -145,8 +145,15 @@ func (c *Value[T]) load(rec []byte, key string) error {
 	if err := c.decode(); err != nil {
 		return err
 	}
-	noteUnknownFields(c.inst, c.spec, rec, &c.v)
+	c.inst.lost = append(c.inst.lost, lostOf(c.inst.t.Codec, c.spec, rec, &c.v)...)
 	return nil
+}
+
+// rewrite records the value as its type encodes it.
+func (c *Value[T]) rewrite() {
+	if c.is(present) {
+		c.put(c.current())
+	}
 }
 
 // bytes returns the encoded current value.
@@ -157,11 +164,6 @@ func (c *Value[T]) bytes() ([]byte, error) {
 	b, err := valuecodec.Encode(c.inst.t.Codec, c.v)
 	if err != nil {
 		return nil, &pawltype.Error{Code: pawltype.ErrBadPayload, Err: fmt.Errorf("encode %v: %w", c.spec, err)}
-	}
-	if c.is(hasRec) && c.inst.t.keepsUnknownFields(c.spec) {
-		if b, err = withUnknownFields[T](c.inst, c.spec, c.rec(), b); err != nil {
-			return nil, err
-		}
 	}
 	return b, engine.CheckSize(c.spec, len(b), c.inst.t.PayloadLimit)
 }

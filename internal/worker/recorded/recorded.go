@@ -69,6 +69,21 @@ func NoteDecoded[T any](run *dispatch.Run, r *Reader, q *dispatch.Question, valu
 	run.LeaveIfResting()
 }
 
+// CheckInput returns an error if the code of a method or an undo would lose a field of its input.
+func (r *Reader) CheckInput(attempt *dispatch.Attempt, value []byte, t reflect.Type) error {
+	if attempt.CheckOfInput() == dispatch.CheckNone {
+		return r.CheckUndoValue(attempt, value, t)
+	}
+	if !hasFields(t) || r.custom == nil && valuecodec.DecodeStrictly(r.codec, value, t) == nil {
+		return nil
+	}
+	var lost []dispatch.Lost
+	for _, u := range exactjson.Unknowns(r.fieldsFor(value, t), t) {
+		lost = append(lost, dispatch.Lost{Of: attempt.MethodName(), IsInput: true, Path: u.Path, MayBeRenamed: u.MayBeRenamed})
+	}
+	return attempt.RefuseLoss(lost...)
+}
+
 // CheckUndoValue returns ErrBadState if the code of an undo would lose a field of its input or of its step's result.
 func (r *Reader) CheckUndoValue(attempt *dispatch.Attempt, value []byte, t reflect.Type) error {
 	if req := attempt.Request(); req.Undo == nil || req.After != nil || req.Step > 1 || attempt.Run() != nil {

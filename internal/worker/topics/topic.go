@@ -46,7 +46,7 @@ func publishStep(i *instance, attempt *dispatch.Attempt, event []byte) dispatch.
 			i.put(reachedField, []byte(reached))
 			return dispatch.Result{Tail: &dispatch.Tail{To: attempt.Self(), Method: publish, Payload: event}}
 		}
-		_, err = attempt.Tell(attempt, dispatch.Call{To: m.actor(), Method: string(m.Method), Payload: payload})
+		_, err = attempt.Tell(attempt, dispatch.Call{To: m.actor(), Method: string(m.Method), Payload: payload, FromOutside: true})
 		if err != nil {
 			return failed(err)
 		}

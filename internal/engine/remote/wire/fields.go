@@ -217,6 +217,7 @@ func effects(c *coder, m *engine.Effects) {
 	repeated(c, 12, &m.Unwanted, id)
 	number(c, 13, &m.Residue)
 	c.flag(14, &m.Commits)
+	rare(c, 15, &m.Activated)
 }
 
 func offer(c *coder, m *engine.Offer) {
@@ -289,6 +290,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(87, &m.WasHeld)
 	c.flag(88, &m.OutlastsCancel)
 	c.flag(89, &m.IsHandedOver)
+	c.flag(90, &m.HasNewerHost)
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Fields, field) }

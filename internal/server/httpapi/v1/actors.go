@@ -122,6 +122,7 @@ func (h *Handler) state(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
+	fields, _ = engine.CutForeign(fields)
 	out := Page[Field]{Items: []Field{}}
 	logs := map[string]bool{}
 	for _, c := range fields {

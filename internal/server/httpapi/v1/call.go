@@ -53,7 +53,7 @@ func (h *Handler) invoke(w http.ResponseWriter, r *http.Request) error {
 	}
 	c := dispatch.Call{
 		To: engine.Actor{Type: in.Type, ID: in.ID}, Method: in.Method,
-		Payload: in.Input, Key: in.Key,
+		Payload: in.Input, Key: in.Key, FromOutside: true,
 	}
 	err := cmp.Or(engine.CheckNames(c.To, c.Method), engine.CheckName("key", c.Key, engine.KeyLimit))
 	if err != nil {
@@ -242,7 +242,7 @@ func (h *Handler) callOf(r *http.Request) (dispatch.Call, error) {
 		return dispatch.Call{}, err
 	}
 	key, err := keyOf(r)
-	return dispatch.Call{To: to, Method: r.PathValue("method"), Payload: in, Key: key, Within: limit}, err
+	return dispatch.Call{To: to, Method: r.PathValue("method"), Payload: in, Key: key, Within: limit, FromOutside: true}, err
 }
 
 // targetOf is actorOf for requests that would create an actor: one without an id is

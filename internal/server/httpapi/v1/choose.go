@@ -40,7 +40,7 @@ func (h *Handler) choose(ctx context.Context, in *Many, b *bulk) (list []ActedOn
 		if err != nil {
 			return nil, err
 		}
-		if in.Accept == engine.AcceptWrites && report.HoldOf(info.Status, info.LastError) == nil {
+		if hold := report.HoldOf(info.Status, info.LastError); in.Accept.IsForHeld() && (hold == nil || in.Accept == engine.AcceptLoss && hold.Lost == nil) {
 			continue
 		}
 		if !b.namedReports || q.Only == engine.OpenReports || !info.Request.IsReport() {

@@ -85,7 +85,7 @@ func eventsOf(updates []live.Update) live.Events {
 
 // watch serves GET /v1/actors/{type}/{id}/watch/{method}.
 func (h *Handler) watch(w http.ResponseWriter, r *http.Request) error {
-	c := dispatch.Call{To: actorOf(r), Method: r.PathValue("method")}
+	c := dispatch.Call{To: actorOf(r), Method: r.PathValue("method"), FromOutside: true}
 	if input := r.URL.Query().Get("input"); input != "" {
 		if c.Payload = []byte(input); !json.Valid(c.Payload) {
 			return problem(CodeBadRequest, "input=%s is not JSON", input)

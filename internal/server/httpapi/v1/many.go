@@ -57,7 +57,7 @@ func (in *Resume) apply(ctx context.Context, op engine.Operator, id engine.ID) e
 	choices := engine.RedoChoices{Keep: in.Keep, Repeat: in.Repeat}
 	if choices.Empty() {
 		err := op.ResumeAccepting(ctx, id, in.Accept)
-		if in.Accept == engine.AcceptWrites {
+		if in.Accept.IsForHeld() {
 			return asConflict(err)
 		}
 		return err
@@ -214,6 +214,7 @@ func (h *Handler) plan(ctx context.Context, verb string, in *Many, chosen []Acte
 	case verb != "resume":
 		sortByStage(chosen)
 		out.Undos, out.Reach, err = h.undosOf(ctx, chosen)
+	case in.Accept == engine.AcceptLoss:
 	case in.Accept == engine.AcceptWrites:
 		out.Undos, _, err = h.undosOf(ctx, chosen)
 	default:

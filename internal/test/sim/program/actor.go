@@ -168,7 +168,6 @@ func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, arg []b
 	if isOfDigests(i.id.Type) {
 		return i.c.life.w.runDigest(attempt, func() bool { return !i.c.gone.Load() })
 	}
-	i.reportUnknownField(attempt)
 	if attempt.Method() == methodRead {
 		return dispatch.Result{Value: i.c.life.w.nextReading()}
 	}

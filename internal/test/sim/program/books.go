@@ -350,14 +350,13 @@ func (c *checker) checkUsed(s *stamp) {
 
 // readOutcomes reads how the invocations have ended, and the reports of effects.
 func (c *checker) readOutcomes() error {
-	c.listed, c.fieldReports = map[engine.Actor]bool{}, map[shardOfType][]engine.ID{}
+	c.listed = map[engine.Actor]bool{}
 	c.failures, c.failed, c.done = map[engine.ID]*engine.Failure{}, map[string]bool{}, map[string]bool{}
 	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{Since: c.since}) {
 		if err != nil {
 			return err
 		}
 		c.place(in.Request)
-		c.checkFieldReport(&in)
 		if c.listed[in.Request.Actor] = true; in.Request.IsReport() {
 			c.note("operators have the report: %s", in.Why)
 		}

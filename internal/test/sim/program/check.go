@@ -26,7 +26,6 @@ type checker struct {
 	listed       map[engine.Actor]bool         // the actors of all invocations
 	failed, done map[string]bool               // the ids of those, and of the others
 
-	fieldReports map[shardOfType][]engine.ID // the open ones
 }
 
 func (w *world) check() error {

@@ -44,8 +44,7 @@ type worker struct {
 	isOverdue  bool        // its drain has run out of time; world.mu guards it
 	diedInCode atomic.Bool // pass has given a script errDied, which no real code could handle
 
-	tried        sync.Map // has the ids of the invocations whose code has run here
-	fieldReports sync.Map // a *dispatch.FieldReports for each type
+	tried sync.Map // has the ids of the invocations whose code has run here
 }
 
 // join has a worker join for a slot. The caller makes room first.

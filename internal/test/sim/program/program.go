@@ -63,7 +63,6 @@
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
 // With [WithLapses] the program runs again after the end of Keep, with new keys, and once more on a backup, with the keys that were lost.
-// With [WithUnknownFields] its methods report a stored field that their code lacks.
 // With [WithReader] a client asks every kind of query meanwhile, among values and times at their limits.
 //
 // # Several processes
@@ -111,8 +110,6 @@ type Program struct {
 	MostSteps int       // bounds the schedule; 0 for the default. A smaller program that never ends would slow down Shrink
 
 	Lapses bool // it runs again after the end of Keep, and after a restore: see WithLapses
-
-	LacksField bool // its code lacks a stored field: see WithUnknownFields
 
 	Declares bool // an operator's redo has choices: see WithDeclarations
 

@@ -45,7 +45,7 @@ type tally struct {
 	failed                            bool
 	replies, batched, nextRuns        int
 	heldResults, choices              int
-	repeatedStarts, fieldReports      int
+	repeatedStarts                    int
 	earlyMoves, repeatedByDrains      int
 	exempted                          map[program.Exemption]int
 }
@@ -61,7 +61,6 @@ func (c *tally) add(r *program.Result) {
 	c.replies, c.batched, c.nextRuns = c.replies+r.Replies, c.batched+r.Batched, c.nextRuns+r.NextRuns
 	c.heldResults += r.HeldResults
 	c.repeatedStarts += r.RepeatedStarts
-	c.fieldReports += r.FieldReports
 	c.earlyMoves, c.repeatedByDrains = c.earlyMoves+r.EarlyMoves, c.repeatedByDrains+r.RepeatedByDrains
 	c.redos, c.choices = c.redos+r.Redos, c.choices+r.Choices
 	c.finallys += r.Holds

@@ -28,8 +28,7 @@ type Result struct {
 	Holds       int // counts the locks that were taken with a Finally
 	Renewals    int // counts the delegates that have run again after their error
 
-	FieldReports int // counts the open reports of unknown fields at the end
-	Relayed      int // counts the messages on the bus
+	Relayed int // counts the messages on the bus
 
 	Err      error // the first violation, or nil
 	Steps    int   // of the schedule

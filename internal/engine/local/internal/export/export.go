@@ -199,6 +199,9 @@ func (x *exporter) flow(f *flow.Flow) {
 	for _, r := range f.Releases {
 		x.w.Progress(record.OpWorkflow, r.Op())
 	}
+	for _, op := range f.FieldSetOps() {
+		x.w.Progress(record.OpWorkflow, op)
+	}
 	x.w.Overrides(f.Limits.Overrides)
 	x.w.Imported(flow.ImportEnd, x.endRow(f))
 	x.next()

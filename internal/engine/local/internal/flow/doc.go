@@ -80,6 +80,7 @@
 //   - Placing actors, and the actors that no worker can host: placement.go, missing.go, builds.go.
 //   - Workers that join, drain, die or return: sessions.go, draining.go, failure.go, deaths.go, reconcile.go.
 //   - Releases, and which release gets a run: releases.go, currentrelease.go, runreleases.go.
+//   - The fields of each release, and methods whose code cannot read a value: fieldsets.go, unreadable.go.
 //
 // Actions and undos:
 //   - The recorded results and failed attempts of a step: progress.go, kept.go, attempts.go, longstep.go.

@@ -91,6 +91,8 @@ type recorded struct {
 	UntoldJoins map[engine.ID]struct{}
 	// Releases has the versions of the application's code.
 	Releases Releases
+	// FieldSets has the durable fields that each type has had.
+	FieldSets map[string]FieldSets
 	// Limits has the changes that operators have made to limits.
 	Limits Limits
 	// runLimits has the limits on open runs, by workflow.

@@ -31,7 +31,9 @@ func (f *Flow) holdMethod(p *Pending, attempts uint32, fail *engine.Failure, whe
 	f.TellPause(p.Actor)
 	f.setAside(p, Parked)
 	f.passTurn(p.Request.ID)
-	p.answerClients(at)
+	if !p.seeksReader() || !f.mayContinueHeld(p) { // otherwise the method only moves
+		p.answerClients(at)
+	}
 	if p.Gone != nil {
 		close(p.Gone)
 		p.Gone = nil

@@ -2,6 +2,7 @@ package flow
 
 import (
 	"slices"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -58,6 +59,10 @@ type Member struct {
 	distant bool
 	// Permits has the worker's permits. The limiter's mutex guards it.
 	Permits limiter.Holder
+	// needed has the actors that are placed here because another release could not read a value.
+	needed map[*ActorEntry]bool
+	// foreign has the values of engine.ForeignKey, by type.
+	foreign atomic.Pointer[map[string][]byte]
 }
 
 // NewMember returns a member that has no session yet.
@@ -170,6 +175,7 @@ func (f *Flow) deliverNow(p *Pending) {
 	d.UndoDigests, d.FromNewer, d.Crowded = p.undoDigests(), f.isFromNewer(p), p.admission == admittedCrowded
 	d.NewerReleases, d.RecordsBegin = f.newerReleases(p), p.Announced == beginAnnounced
 	d.WasHeld, d.OutlastsCancel, d.IsHandedOver = p.links().wasHeld, p.links().outlastsCancel, p.isHandedOver()
+	d.HasNewerHost = d.FromNewer && f.hasHostAsNewAsSender(p)
 	d.Moves = f.belongsElsewhere(a)
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
@@ -217,6 +223,7 @@ func (f *Flow) place(a *ActorEntry) bool {
 	f.Tokens++
 	a.Worker, a.Token = best, f.Tokens
 	best.Live++
+	best.noteIfNeeded(p)
 	best.Build.run(a.Actor())
 	if begins && best.Build != nil {
 		best.Build.begun = a.Token
@@ -228,6 +235,7 @@ func (f *Flow) place(a *ActorEntry) bool {
 func (f *Flow) Unplace(a *ActorEntry) {
 	if a.Worker != nil {
 		a.Worker.Live--
+		delete(a.Worker.needed, a)
 		a.Worker = nil
 	}
 }

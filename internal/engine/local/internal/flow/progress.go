@@ -138,6 +138,8 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 	case op == record.OpWorkflow && x.Workflow == record.DescribesRelease:
 		f.applyRelease(x)
 		return nil
+	case op == record.OpWorkflow && x.Workflow == record.DescribesFields:
+		return f.applyFieldSets(x)
 	case op == record.OpWorkflow && x.Workflow == record.LimitsRuns:
 		return f.applyRunLimit(x)
 	case op == record.OpWorkflow && x.Workflow == record.SetsTicket:

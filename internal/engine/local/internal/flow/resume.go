@@ -43,6 +43,12 @@ func (f *Flow) FactsOfLongRun(id engine.ID) *repair.Record {
 // WriteResume plans an operator's resume with a decision, which may be empty, and adds the plan's notes to the record of that resume.
 // Decoded is an earlier result of FactsOfLongRun.
 func (f *Flow) WriteResume(w *record.Encoder, p *Pending, a engine.Acceptance, decoded *repair.Record) (*repair.Plan, error) {
+	if a == engine.AcceptLoss {
+		if err := f.writeLoss(w, p); err != nil {
+			return nil, err
+		}
+		a = p.acceptance()
+	}
 	if err := f.writeAcceptance(w, p, a); err != nil {
 		return nil, err
 	}

@@ -76,6 +76,9 @@ func (f *Flow) EncodeMarker() []byte {
 	f.Shard.encode(w)
 	w.Overrides(f.Limits.Overrides)
 	f.encodeReleases(w)
+	for _, op := range f.FieldSetOps() {
+		w.Progress(fieldFieldSets, op)
+	}
 	w.Uint(fieldWatchedSince, uint64(f.Reminders.watchedSince)+1)
 	for _, x := range f.Edits.newest {
 		at := w.Open(12)
@@ -137,6 +140,8 @@ func (f *Flow) DecodeMarker(b []byte) error {
 			f.Shard, d.Err = decodeShard(d.Body)
 		case fieldWatchedSince:
 			f.Reminders.watchedSince, isWatched = engine.Position(d.Num-1), true
+		case fieldFieldSets:
+			d.Err = f.decodeFieldSets(d.Body)
 		case fieldReleases:
 			d.Err = f.decodeRelease(d.Body)
 		case record.OpOverride:

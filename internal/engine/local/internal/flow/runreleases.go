@@ -67,14 +67,14 @@ func (p *Pending) fittingAmong(tried []TriedRelease, known Releases) TriedReleas
 	return first
 }
 
-// sessionMark begins the name of a session that counts as a release. Such names sort by the numbers of their sessions.
-const sessionMark = "\x00"
-
-func releaseOfSession(number uint64) string { return fmt.Sprintf("%s%020d", sessionMark, number) }
+// releaseOfSession returns the name of a session that counts as a release. Such names sort by the numbers of their sessions.
+func releaseOfSession(number uint64) string {
+	return fmt.Sprintf("%s%020d", engine.SessionMark, number)
+}
 
 // Stated returns the version that the workers of the release have stated.
 func (t TriedRelease) Stated() string {
-	if strings.HasPrefix(t.Version, sessionMark) {
+	if strings.HasPrefix(t.Version, engine.SessionMark) {
 		return ""
 	}
 	return t.Version
@@ -164,6 +164,9 @@ func (f *Flow) hostsFor(p *Pending) []Hosting {
 	if p.Request.IsRun() {
 		hosts = f.withoutRolledBack(hosts, p)
 	}
+	if p.seeksReader() {
+		hosts = possibleReaders(hosts, p)
+	}
 	hosts = withoutDraining(hosts, p.Request.Method)
 	if hosts = f.Releases.Preferred(hosts, p.Request.Method, Hosting.has); p.seeksRelease() {
 		if untried := untriedHosts(hosts, p); len(untried) > 0 {
@@ -215,7 +218,7 @@ func (f *Flow) fitsWithBug(o Hosting, p *Pending) bool {
 }
 
 func (f *Flow) mayGet(m *Member, p *Pending) bool {
-	return slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m })
+	return f.keepsNeededActor(m, p) || slices.ContainsFunc(f.hostsFor(p), func(o Hosting) bool { return o.Member == m })
 }
 
 // leaveUnsuited ends the placement of a request that is about to be delivered to a worker that hostsFor leaves out. An actor with
@@ -265,7 +268,7 @@ func (f *Flow) WriteDiffers(w *record.Encoder, p *Pending, why *engine.Failure) 
 		tried := TriedRelease{Version: releaseOf(p.Worker), Differs: true, Step: step, FitsRecord: !missesRecord(why) && p.Request.IsRun()}
 		w.Progress(record.OpWorkflow, tried.op(p.Request.ID))
 	} else if why.Holds() {
-		w.Progress(record.OpWorkflow, TriedRelease{Version: releaseOf(p.Worker), Differs: true}.op(p.Request.ID))
+		w.Progress(record.OpWorkflow, triedByHold(p, why).op(p.Request.ID))
 	} else if bug := f.BugOfFiring(p, why); bug != nil {
 		w.Progress(record.OpWorkflow, bug)
 	}

@@ -73,6 +73,8 @@ const (
 	DiffersOn
 	// AdoptsUndo is an op undo that replaces the undo of its step, or takes the place of that step among the undos.
 	AdoptsUndo
+	// DescribesFields has all sets of durable fields of the type Name in Body, as the JSON of flow.FieldSets.
+	DescribesFields
 )
 
 // The kind 50 is reserved. Formats 45 to 47 stored the edition of a run with it, which readers skip.

@@ -27,6 +27,7 @@ const verbs = {
   },
   // The decisions about a held method. The plan of the dry run says what each does.
   writes: { label: 'End with its writes', ask: n => `End ${n}, and keep the writes?`, ...deciding('writes') },
+  loss: { label: 'Lose the fields', ask: n => `Continue ${n} without the fields that the code lacks?`, ...deciding('loss') },
   recorded: { label: 'Use the recorded result', ask: n => `Continue ${n} with the recorded result?`, ...deciding('recorded') },
   anew: { label: 'Do the step again', ask: n => `Continue ${n}, and do the step again?`, ...deciding('new') },
   skip: { label: 'Skip', needs: 'parked', done: 'Skipped', effect: 'Each ends with the error canceled, and its actor continues with the next request.', undos: 'This sends' },
@@ -60,7 +61,9 @@ export const offerFor = statuses => ['retry', 'resume', 'skip', 'answer', 'cance
   .filter(verb => statuses.some(s => !isOver(s) && (offered[s] ?? ['answer', 'cancel']).includes(verb)))
 
 /** Returns the acts for a held method, which takes no plain cancel. */
-export const offerForHeld = hold => ['resume', ...(hold.differs ? ['recorded', 'anew'] : ['writes']), 'skip']
+export const offerForHeld = hold => ['resume', ...decisionsOn(hold), 'skip']
+
+const decisionsOn = hold => (hold.unreadable ? (hold.lost ? ['loss'] : []) : hold.differs ? ['recorded', 'anew'] : ['writes'])
 
 /** Shows what an act does to the effects, the writes and the undos of the held methods of a dry run. */
 const HeldPlans = ({ of }) => of.length > 0 && html`

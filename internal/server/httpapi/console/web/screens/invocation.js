@@ -92,6 +92,7 @@ function StepDetails({ row, info, first }) {
         ['Status', html`<${Status} of=${step.status} />`],
         ['Why', !step.ended && plain(info?.why)],
         ['Effects that stand', step.status === 'parked' && info?.hold?.effects?.join('; ')],
+        ['The code lacks', step.status === 'parked' && info?.hold?.lost?.join(', ')],
         ['Not recorded', step.status === 'parked' && info?.hold?.writes?.join(', ')],
         ['No answer from', asking && info?.progress?.open && html`<${Parts} of=${info.progress.open} />`],
         ['Errors from', asking && info?.progress?.failures && html`<${Parts} of=${info.progress.failures} />`],
@@ -126,7 +127,7 @@ const Report = ({ of: x }) => html`
   <${Screen} title="Report" above=${html`<a href=${link('reports')}>Reports</a>`} say=${html`A report about <${SourceLink} of=${x.report.of} look="" /> waits for your decision.`}
     tools=${html`<${ReportButtons} of=${x} on=${{ ids: [x.id] }} />`}>
     <div class="run-trouble"><${Trouble} text=${x.report.code === 'input_differs' ? x.error.detail : reportText(x.error.detail)} data=${x.error.data} /></div>
-    <${Facts} of=${[['Since', clock(x.created)], ['Undo', x.report.undo && callName(x)], ['Key', !['unused_event', 'replaced_run', 'unknown_field', 'machine_clock', 'partly_done'].includes(x.report.code) && html`<span class="mono key">${x.undoes}</span>`]]} />
+    <${Facts} of=${[['Since', clock(x.created)], ['Undo', x.report.undo && callName(x)], ['Key', !['unused_event', 'replaced_run', 'machine_clock', 'partly_done'].includes(x.report.code) && html`<span class="mono key">${x.undoes}</span>`]]} />
     ${x.input !== undefined && html`<h3>${x.report.undo ? 'Input of the undo' : 'Value'}</h3><${Json} of=${x.input} />`}
   <//>`
 

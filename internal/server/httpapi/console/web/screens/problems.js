@@ -38,7 +38,7 @@ export function ProblemActs({ of, brief }) {
   return hasOnlyRuns(of) ? html`<${Repairs} ...${selection} advice=${of.advice} />` : html`<${Acts} ...${selection} calm=${settle}>${settle}<//>`
 }
 
-/** The band of methods that have stopped after an effect. It begins with the actors that they hold. */
+/** The band of methods that have stopped after an effect, or before a value that their code cannot read. It begins with the actors that they hold. */
 const Held = ({ of }) => html`
   <article class="cause holding">
     <p class="large red">${number(of.count)}</p>

@@ -11,7 +11,7 @@ const titles = {
   unused_effect: 'an effect that was not used', unused_event: 'an event that no run has received',
   not_cleaned_up: 'something that was not cleaned up', input_differs: 'a step whose input differs',
   replaced_run: 'a failed run that the next run has replaced', failed_firing: 'a scheduled run that has failed',
-  dropped_start: 'a start that created no run', unknown_field: 'a stored field that the code lacks',
+  dropped_start: 'a start that created no run',
   partly_done: 'a method that is partly done', skipped_firing: 'firings that were skipped during a backfill',
   machine_clock: "a bundled workflow that reads the machine's clock",
 }
