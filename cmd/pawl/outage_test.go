@@ -42,7 +42,7 @@ func askProvider(_ context.Context, path string) (string, error) {
 type Profile struct{ address pawl.Value[string] }
 
 func (p *Profile) Set(ctx context.Context, address string) (string, error) {
-	_, err := pawl.ActOn(ctx, "verify", askProvider, address)
+	_, err := pawl.ActOn(ctx, "verify", askProvider, address, pawl.ReadStep)
 	if err == nil {
 		p.address.Set(ctx, address)
 	}
