@@ -17,7 +17,7 @@ export CGO_ENABLED ?= 0
 export GOFLAGS := $(shell $(GO) env GOFLAGS) -trimpath -gcflags=all=-dwarf=false '-toolexec=env GOGC=400'
 
 .DEFAULT_GOAL := help
-.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-unkind sim-wallets sim-leaders release clean
+.PHONY: help help-all test-race build demo demo20 test test-gate test-release test-release-status test-all mutants plainfiles race cross lint fmt race20 soak soak-queue soak-mesh histories orders otel philosophers shop bench fuzz spec sim sim-unattended sim-repairs sim-careless sim-unkind sim-wallets sim-evolution sim-leaders release clean
 
 USUAL := build demo shop agent test test-release lint fmt bench packages help-all
 LIST = awk -v usual=" $(USUAL) " 'BEGIN {FS = ":.*\#\# "} /^[a-z0-9-]+:.*\#\# / && (index(usual, " " $$1 " ") > 0) == $(1) {printf "  make %-14s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -226,6 +226,10 @@ sim-unkind: ## UNKIND=2000 orders whose requests take time: no undo overtakes it
 	GOGC=400 $(GO) test -vet=off ./internal/test/sim/unkind -count=1 -timeout 60m -v $(call SEEDS,$(UNKIND))
 
 WALLETS ?= 3000
+EVOLUTIONS ?= 2000
+sim-evolution: ## EVOLUTIONS=2000 programs whose actors change their arguments and state between releases: no value is lost
+	GOGC=400 $(GO) test -vet=off ./internal/test/sim/evolution -count=1 -timeout 60m $(call SEEDS,$(EVOLUTIONS))
+
 sim-wallets: ## WALLETS=3000 programs of actors whose methods fail after writes and actions: each payment is whole, or has a report
 	GOGC=400 $(GO) test -vet=off ./internal/test/sim/wallets -count=1 -timeout 60m -v $(call SEEDS,$(WALLETS))
 

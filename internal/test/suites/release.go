@@ -55,7 +55,7 @@ var release = []part{
 		"sim TESTS=Programs|Requests|NextRuns|Turns|Starts|Chains|Reads|Lapses",
 		"sim TESTS=Books",
 		"sim TESTS=Twins|Lives|Releases",
-		"sim-unattended sim-repairs sim-careless sim-unkind sim-wallets",
+		"sim-unattended sim-repairs sim-careless sim-unkind sim-wallets sim-evolution",
 	}},
 	{name: "tools", tests: slices.Concat(
 		in("internal/bench internal/devtools/counter"),

@@ -40,7 +40,7 @@ type life struct {
 	random      *rand.Rand
 	hasVersions bool
 	known       int // the number of releases that have appeared
-	most        int // and that will appear before the last one
+	most        int // and that may appear before the end
 	workers     []worker
 	accepted    map[string][]deposit // by account: the model
 	story       []string
@@ -81,7 +81,7 @@ func (l *life) deploy(r release) {
 func (l *life) step() {
 	id, at := fmt.Sprint("a", l.random.IntN(4)), l.random.IntN(len(l.workers))
 	switch w := l.workers[at]; l.random.IntN(14) {
-	case 0, 1:
+	case 0, 1, 9:
 		l.known = min(l.known+1, l.most)
 		l.deploy(releases[l.known-1])
 	case 2: // a rollback
@@ -139,7 +139,7 @@ func (l *life) look(id string) {
 		l.held++
 	}
 	newest := releases[l.known-1].name
-	canReadAll := l.known <= 2 || (newest == "yen" || newest == "final") && slices.ContainsFunc(l.workers, func(w worker) bool { return w.name == newest })
+	canReadAll := l.known <= 2 || slices.Contains([]string{"yen", "declared", "final"}, newest) && slices.ContainsFunc(l.workers, func(w worker) bool { return w.name == newest })
 	if canReadAll && len(waiting) > 0 {
 		l.wrong(errNeedlessStop, "%+v", waiting[0])
 	}
@@ -201,7 +201,7 @@ func (l *life) live() {
 func simulate(t *testing.T, seed uint64) (held int, err error) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		random := rand.New(rand.NewPCG(seed, 0))
-		l := &life{World: w, random: random, hasVersions: seed%3 > 0, most: 2 + random.IntN(len(releases)-2), accepted: map[string][]deposit{}}
+		l := &life{World: w, random: random, hasVersions: seed%3 > 0, most: 2 + random.IntN(len(releases)-1), accepted: map[string][]deposit{}}
 		if l.live(); len(l.errs) > 0 {
 			err = fmt.Errorf("%w\n%s", errors.Join(l.errs...), strings.Join(l.story, "\n"))
 		}

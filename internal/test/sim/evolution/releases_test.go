@@ -169,20 +169,49 @@ func move(ctx context.Context, from, to *pawl.Value[total]) error {
 	return nil
 }
 
-// final reads what each other release has written.
-type final struct {
+// declared reads what each earlier release has written.
+type declared struct {
 	books
 	total pawl.Value[total] `pawl:"total,was=sum"`
 	moved pawl.Value[total]
 }
 
-func (a *final) Activate(ctx context.Context) error { return move(ctx, &a.total, &a.moved) }
+func (a *declared) Activate(ctx context.Context) error { return move(ctx, &a.total, &a.moved) }
+func (a *declared) Deposit(ctx context.Context, d deposit) (pawl.None, error) {
+	return a.book(ctx, &a.moved, d)
+}
+
+func (a *declared) Euros(ctx context.Context, _ pawl.None) (int, error) {
+	return a.total.Get(ctx).Euros + a.moved.Get(ctx).Euros, nil
+}
+
+// final has the second version of the state, in which a field keeps its name and type, but counts the amounts as debts.
+type final struct {
+	books
+	moved pawl.Value[total]
+}
+
+type (
+	firstVersion  struct{ total, sum, moved total }
+	secondVersion struct{ moved total }
+)
+
+func (t total) negated() total { return total{-t.Euros, -t.Yen} }
+
+func registerFinal(app *pawl.App, opts ...pawl.TypeOption) {
+	pawl.Register[final](app, append(opts, pawl.Convert(2, func(old firstVersion) (secondVersion, error) {
+		return secondVersion{total{old.total.Euros + old.sum.Euros + old.moved.Euros, old.total.Yen + old.sum.Yen + old.moved.Yen}.negated()}, nil
+	}))...)
+}
+
 func (a *final) Deposit(ctx context.Context, d deposit) (pawl.None, error) {
+	a.moved.Update(ctx, total.negated)
+	defer a.moved.Update(ctx, total.negated)
 	return a.book(ctx, &a.moved, d)
 }
 
 func (a *final) Euros(ctx context.Context, _ pawl.None) (int, error) {
-	return a.total.Get(ctx).Euros + a.moved.Get(ctx).Euros, nil
+	return -a.moved.Get(ctx).Euros, nil
 }
 
 // statement is all that an account has stored.
@@ -193,7 +222,7 @@ type statement struct {
 }
 
 func (a *final) Statement(ctx context.Context, _ pawl.None) (s statement, err error) {
-	s.Total = a.moved.Get(ctx)
+	s.Total = a.moved.Get(ctx).negated()
 	if s.Entries, err = all(ctx, &a.entries); err == nil {
 		s.Notes, err = all(ctx, &a.notes)
 	}
@@ -240,7 +269,8 @@ var releases = []release{
 	{"yen", true, pawl.Register[yen]},
 	{"renamed", true, pawl.Register[renamed]},
 	{"moving", true, pawl.Register[moving]},
-	{"final", true, pawl.Register[final]},
+	{"declared", true, pawl.Register[declared]},
+	{"final", true, registerFinal},
 }
 
 func (r release) send(ctx context.Context, id string, d deposit, delay time.Duration) error {
