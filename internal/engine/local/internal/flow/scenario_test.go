@@ -135,6 +135,7 @@ func (s *scene) run(d *datadriven.TestData, name string, c command) {
 	if err := s.twins.check(s.flow); err != nil {
 		d.Fatalf(s.t, "after %s %v: %v", name, c, err)
 	}
+	s.client.session.Release() // takes the engine's mutex, which orders these reads before the writes of a later timer
 }
 
 func (s *scene) say(format string, args ...any) {
