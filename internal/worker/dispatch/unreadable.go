@@ -56,7 +56,7 @@ func (attempt *Attempt) CheckOfInput() Check {
 		return CheckNone
 	case r.Release == "": // it has waited, so the code may have changed since
 		return CheckRenamed
-	case r.Release == attempt.c.ownRelease():
+	case r.Release == attempt.c.ownRelease:
 		return CheckNone
 	}
 	return CheckAll
@@ -65,12 +65,9 @@ func (attempt *Attempt) CheckOfInput() Check {
 // MethodName returns the present name of the attempt's method, for Lost.Of.
 func (attempt *Attempt) MethodName() string { return attempt.m.Name }
 
-// ownRelease returns the worker's version. Without one, each session counts as a release.
-func (c *Worker) ownRelease() string {
-	if c.cfg.Version != "" {
-		return c.cfg.Version
-	}
-	return engine.SessionMark + strconv.FormatUint(c.session.Number(), 36)
+// noteRelease sets Worker.ownRelease, which is the version. Without one, each session counts as a release.
+func (c *Worker) noteRelease(s engine.Session) {
+	c.ownRelease = cmp.Or(c.cfg.Version, engine.SessionMark+strconv.FormatUint(s.Number(), 36))
 }
 
 // releaseFor returns engine.Request.Release for a request to a method. Only an input with members or several arguments needs it. A process that has neither a version
@@ -81,7 +78,7 @@ func (c *Worker) releaseFor(typ string, payload []byte) string {
 	if !hasMembers || c.cfg.Version == "" && (t == nil || t.Opaque) {
 		return ""
 	}
-	return c.ownRelease()
+	return c.ownRelease
 }
 
 // AcceptedLosses returns the names of the values that an operator has given up for this request.
