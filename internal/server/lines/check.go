@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/fit"
 	"github.com/pawl-go/pawl/internal/worker/live"
 )
@@ -40,6 +41,10 @@ func Check(ctx context.Context, s engine.Session, types map[string]*Type, ignore
 
 func compare(ctx context.Context, s engine.Session, types map[string]*Type, build fit.Build) (f Findings, _ error) {
 	f.Samples, build.Types = []Sample{}, slices.Collect(maps.Keys(types))
+	build.Versions = map[string]*stateversion.Versions{}
+	for name, t := range types {
+		build.Versions[name] = t.versions
+	}
 	build.Judge = func(typ string, uses []*report.Use) []string { return f.judge(typ, types[typ], uses) }
 	misfits, err := build.Misfits(ctx, s)
 	f.Misfits = append([]string{}, misfits...)

@@ -20,6 +20,7 @@
 // Actors:
 //   - Requests from outside of methods: outside.go.
 //   - An actor in the application's memory, and its unrecorded writes: instance.go, maps.go, numbers.go, logs.go.
+//   - The conversions between the versions of state: conversions.go.
 //   - One attempt, the effects that are recorded with its outcome, and the bound on concurrent attempts: run.go, effects.go, slots.go.
 //   - Nested calls, and calls back to the same actor: turn.go.
 //   - The clock and the random values of a method: clock.go.

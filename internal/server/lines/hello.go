@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/fate"
+	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 )
@@ -46,6 +47,11 @@ type Type struct {
 	SuspendAfter *Within `json:"suspend_after,omitempty"`
 
 	ActionsOnly bool `json:"actions_only,omitempty"`
+
+	StateVersion int   `json:"state_version,omitempty"` // 0: that of the last conversion
+	Conversions  []int `json:"conversions,omitempty"`   // the versions to which they lead
+
+	versions *stateversion.Versions // see setVersions
 
 	conflicts sync.Map // the fields whose conflict of Was has been logged
 
@@ -96,12 +102,12 @@ func (l *link) hello(m *Message) error {
 	}}
 	h.Answers = map[string]dispatch.Answer{engine.InquiryAnswer: l.tryAnswer}
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
-		if l.hosted[name] {
-			continue
-		}
-		t, err := l.typeOf(name, m.Types[name])
+		t, err := l.typeOf(name, m.Types[name], 0) // Config.Hosted gets the versions of all types
 		if err != nil {
 			return err
+		}
+		if l.hosted[name] {
+			continue
 		}
 		h.Types, l.hosted[name] = append(h.Types, t), true
 	}
@@ -159,7 +165,8 @@ func (l *link) join(h Hosting, m *Message) error {
 	return nil
 }
 
-func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
+// typeOf returns a described type. Rehearsal is the number of a check that has it, or 0.
+func (l *link) typeOf(name string, d *Type, rehearsal int64) (*dispatch.Type, error) {
 	switch {
 	case name == "" || topics.IsReserved(name):
 		return nil, errorf(engine.ErrBadMethod, "%q cannot be the name of an actor type", name)
@@ -171,7 +178,10 @@ func (l *link) typeOf(name string, d *Type) (*dispatch.Type, error) {
 	if err != nil {
 		return nil, err
 	}
-	t := &dispatch.Type{Name: name, Indexes: indexes, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
+	if err := l.setVersions(name, d, rehearsal); err != nil {
+		return nil, err
+	}
+	t := &dispatch.Type{Name: name, Indexes: indexes, Versions: d.versions, Methods: map[string]*dispatch.Method{}, IdleAfter: d.Idle.Duration()}
 	t.ActionsOnly, t.Keep, t.Stateless = d.ActionsOnly, d.Keep.Duration(), slices.Contains(d.Methods, engine.WorkflowMethod)
 	t.HasFields = d.mayHaveFields()
 	t.Linger = d.SuspendAfter.deadline()

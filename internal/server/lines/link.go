@@ -76,7 +76,7 @@ type link struct {
 
 	readers readers
 	workers workers
-	decodes sync.Map // see tryAnswer
+	decodes sync.Map // see tryAnswer and askToConvert
 
 	numbers  atomic.Int64 // of runs and instances
 	requests atomic.Int64 // from outside of methods, unanswered
@@ -168,7 +168,7 @@ func (l *link) take(m *Message) error {
 		l.takeReader(m)
 	case m.Op == "forget":
 		l.readers.forget(m.Reader)
-	case m.Op == "decoded":
+	case m.Op == "decoded" || m.Op == "converted":
 		l.decoded(m)
 	case m.Run == 0:
 		return l.outside(m)

@@ -12,6 +12,7 @@ import (
 type Body struct {
 	HelloOp
 	CheckOp
+	ConvertOp
 	RunOp
 	EndOp
 	DoneOp
@@ -81,6 +82,12 @@ type CheckOp struct {
 	Sample  string   `json:"sample,omitempty"`
 	File    *string  `json:"file,omitempty"` // the text of a saved run
 	Ignore  []string `json:"ignore,omitempty"`
+}
+
+// ConvertOp has the members of convert, which asks for one conversion of state, and of its answer converted.
+type ConvertOp struct {
+	StateVersion int      `json:"state_version,omitempty"` // to which the conversion leads
+	Reads        []string `json:"reads,omitempty"`         // the fields that it has read
 }
 
 // RunOp has the members of run, with which the engine begins an attempt.
@@ -221,7 +228,7 @@ type EntriesOp struct {
 
 // SelectOp has the members of select and count, which read an index.
 type SelectOp struct {
-	Type  string          `json:"type,omitempty"`
+	Type  string          `json:"type,omitempty"` // also of a convert
 	From  json.RawMessage `json:"from,omitempty"`
 	Below json.RawMessage `json:"below,omitempty"`
 }

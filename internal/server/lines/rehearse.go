@@ -22,7 +22,7 @@ func (l *link) release(m *Message) (*fit.Release, error) {
 	var types []*dispatch.Type
 	var unbuilt []string
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
-		t, err := l.typeOf(name, m.Types[name])
+		t, err := l.typeOf(name, m.Types[name], m.Rehearsal)
 		if err != nil {
 			return nil, err
 		}

@@ -51,7 +51,7 @@ func (ps parties) sent(m *lines.Message) {
 		ps.lend(m)
 	}
 	switch p := ps.byRun[m.Run]; {
-	case m.Op == "end" || m.Op == "decoded" || m.Op == "verdict":
+	case m.Op == "end" || m.Op == "decoded" || m.Op == "converted" || m.Op == "verdict":
 		delete(ps.byRun, m.Run)
 	case p != nil && (m.Op == "idle" || m.Op == "changes"):
 		p.owes = false
@@ -92,7 +92,7 @@ func (ps parties) received(m *lines.Message) {
 		}
 	}
 	switch p := ps.byRequest[m.N]; {
-	case m.Op == "run" || m.Op == "decode":
+	case m.Op == "run" || m.Op == "decode" || m.Op == "convert":
 		ps.byRun[m.Run] = &party{}
 	case m.Op == "idle" || m.Op == "flush" || m.Op == "cancel" && m.Suspended:
 		if asked := ps.byRun[m.Run]; asked != nil {

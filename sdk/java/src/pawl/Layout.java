@@ -44,6 +44,7 @@ class Layout {
   final List<MapCell> maps = new ArrayList<>();
   final List<LogCell> logs = new ArrayList<>();
   final List<Field> services; // they are injected, and no state
+  final Conversions conversions;
   final Message description;
 
   Layout(Class<? extends Actor> of, Predicate<Field> leftOut) {
@@ -57,7 +58,8 @@ class Layout {
           + "If the field is a constant, make it static. If it is a service, make it transient");
     }
     fields.forEach(this::add);
-    description = describe(fields);
+    conversions = new Conversions(this);
+    description = describe(fields).with(conversions.described());
   }
 
   private void checkWorkflow(List<Field> state) {

@@ -38,6 +38,7 @@ class Link {
   final Map<Long, Run> runs = new HashMap<>();
   final Map<Long, Instance> instances = new HashMap<>();
   final Map<Long, Map<String, Hosted>> rehearsals = new ConcurrentHashMap<>(); // types that the engine may run without any effect
+  final Map<Long, Map<String, Layout>> checked = new ConcurrentHashMap<>(); // those and the types without a factory, for their conversions
   private final Map<String, Hosted> types = new LinkedHashMap<>();
   final Deactivations deactivations = new Deactivations();
   private LineWriter writer; // null without a connection
@@ -272,6 +273,7 @@ class Link {
       case "idle" -> run.ifPresent(r -> r.askIdle(m));
       case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
+      case "convert" -> convert(m);
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
       case "log" -> engineLog.add(m);
       case "again", "skip" -> {} // this package has no use for them
@@ -287,6 +289,18 @@ class Link {
       }
       default -> throw new PawlError("bad_payload", "the engine sends the unknown op " + m.text("op") + ": update the dependency pawl");
     }
+  }
+
+  private void convert(Message m) {
+    Map<String, ? extends Layout> code = m.has("rehearsal") ? checked.getOrDefault(m.number("rehearsal"), Map.of()) : types;
+    Layout layout = code.get(m.text("type"));
+    var asking = writer;
+    threads.execute(() -> {
+      Message answer = Conversions.answer(layout, m);
+      synchronized (this) {
+        if (writer == asking) send(answer); // on a later connection, its number would be that of another conversion
+      }
+    });
   }
 
   private synchronized Run begin(Message m) {

@@ -62,16 +62,20 @@ final class Rehearser {
   static <T> T requestWithCode(Link link, List<? extends Layout> layouts, Message request, Class<T> answer) {
     var types = new Message();
     var code = new HashMap<String, Hosted>();
+    var checked = new HashMap<String, Layout>();
     var without = new ArrayList<String>();
     for (var layout : layouts) {
       types.with(layout.type.name, layout.description);
+      checked.put(layout.type.name, layout);
       if (layout instanceof Hosted hosted) code.put(layout.type.name, hosted);
       else without.add(layout.type.name);
     }
     long number = NUMBERS.incrementAndGet();
     link.rehearsals.put(number, code);
+    link.checked.put(number, checked);
     T found = link.request(request.with("types", types).with("rehearsal", number).with("without", without), null).value(Codec.of(answer), null);
     link.rehearsals.remove(number); // after an interrupt, further runs may come
+    link.checked.remove(number);
     return found;
   }
 }

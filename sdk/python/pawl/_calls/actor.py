@@ -1,5 +1,6 @@
 import inspect
-from collections.abc import Callable, Sequence
+import operator
+from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, TypeVar
 
 from .._running.context import context
@@ -44,11 +45,17 @@ class Actor:
     - indexes: the fields by which `find` and `count` can look up actors.
     - actions_only: your promise that the methods touch the outside world only in actions. A call then needs one commit
       instead of two.
+    - conversions: maps each version of the state, from 2, to a function that converts stored state from the version
+      before: `{2: to_cents}`. The function has a parameter for each field that it reads, and returns a dict of the
+      fields that replace those. It runs when an actor with older state is loaded, perhaps many times, so it must
+      depend only on its arguments. Code never runs on state of a newer version.
+    - state_version: the version of the state. Declare it when you delete the last conversion.
     """
 
     id: str
     __pawl_type__: ClassVar[str]
     __pawl_options__: ClassVar[Message]
+    __pawl_conversions__: ClassVar[Mapping[int, Callable[..., Mapping[str, object]]]]
     __pawl_reference__: ClassVar[type]
 
     def __init_subclass__(
@@ -58,12 +65,17 @@ class Actor:
         idle: Duration = 0,
         indexes: Sequence[str] = (),
         actions_only: bool = False,
+        conversions: Mapping[int, Callable[..., Mapping[str, object]]] | None = None,
+        state_version: int | None = None,
     ) -> None:
         super().__init_subclass__()
         cls.__pawl_type__ = type or cls.__name__
         cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str) else list(indexes)}
         if actions_only:
             cls.__pawl_options__["actions_only"] = True
+        if state_version is not None:
+            cls.__pawl_options__["state_version"] = operator.index(state_version)
+        cls.__pawl_conversions__ = conversions or {}
         cls.__pawl_reference__ = _reference_class(cls)
 
     if not TYPE_CHECKING:  # a type checker would accept assignments to any name

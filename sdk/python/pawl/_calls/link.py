@@ -320,6 +320,9 @@ class Link:
             case "decode":
                 assert self._writer
                 self.workers.in_thread(functools.partial(self._decode, m, self._writer))
+            case "convert":
+                assert self._writer
+                self.workers.in_thread(functools.partial(self._convert, m, self._writer))
             case "drop":
                 self._drop(m["obj"])
             case "log":
@@ -403,6 +406,12 @@ class Link:
     def _decode(self, m: Message, writer: Writer) -> None:
         """Tries an answer before it counts."""
         writer.add(line_of({"op": "decoded", "run": m["run"]} | verdict(m["name"], m.get("value"))))
+        writer.flush()
+
+    def _convert(self, m: Message, writer: Writer) -> None:
+        """Runs a conversion of state."""
+        types = self.rehearsals[m["rehearsal"]] if "rehearsal" in m else self.types
+        writer.add(types[m["type"]].conversions.answer(m, line_of))
         writer.flush()
 
     def _settle(self, n: int, answer: Message | BaseException) -> None:

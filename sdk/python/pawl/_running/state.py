@@ -21,6 +21,7 @@ from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message, seconds
 from .backoff import policy_of
+from .conversions import Conversions
 from .default_policy import Default
 from .log import Log
 from .map import Map
@@ -91,6 +92,7 @@ class Type:
         for path in paths:
             if (name := path.partition(".")[0]) not in self.attributes - {"id"}:
                 _warn_of_path(cls, path, f"the class has no field {name}. Begin the path with a field, or remove the declaration")
+        self.conversions = Conversions(cls, self.fields, {*self.maps, *self.logs})
         self.blank = State(self, "blank").first
         policies = {name: policy.members for name, m in self.methods.items() if (policy := policy_of(m.function))}
         plain = [name for name, m in self.methods.items() if not m.is_async]
@@ -104,6 +106,7 @@ class Type:
             "fields": [*self.fields, *self.maps],
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
+            **self.conversions.described(),
             **({"was": {name: former for name, former in was.items() if name not in paths}} if was else {}),
         }
         Default.use(f"the use of {self.name}")

@@ -5,10 +5,12 @@ import { UndoFunction } from '../calls/undofunction.js'
 import { noFields, Workflow, WorkflowRun } from '../calls/workflow.js'
 import { backoffsOf, noteDefined } from '../running/backoff.js'
 import { context } from '../running/context.js'
+import { Conversions } from '../running/conversions.js'
 import type { Hosted } from '../running/execution.js'
 import { inputOfTries } from '../running/inputs.js'
 import { limitsOf } from '../running/limit.js'
 import { LogField } from '../running/log.js'
+import { Entries } from '../running/map.js'
 import { callWorkflow } from '../running/stack.js'
 import { State } from '../running/state.js'
 import { finish } from '../running/unfinished.js'
@@ -74,6 +76,7 @@ class Type implements Hosted {
   readonly name: string
   readonly methods = new Map<string, Fn>()
   readonly description: Fields // for the hello
+  readonly conversions?: Conversions
   readonly #blank?: State
 
   constructor(readonly of: ActorClass) {
@@ -101,6 +104,8 @@ class Type implements Hosted {
       const reason = fields.includes(field) ? whyIgnored(path, former, paths, object) : `the class has no field ${field}. Begin the path with a field, or remove the declaration`
       if (reason) logOnce('warn', `was of ${this.name} ignores ${path}: ${reason}`)
     }
+    if (of.stateVersion !== undefined && !Number.isSafeInteger(of.stateVersion)) throw new TypeError(`static stateVersion of ${this.name} must be an integer`)
+    this.conversions = of.conversions && new Conversions(this.name, of.conversions, [...logs, ...fields.filter(name => object[name] instanceof Entries)])
     this.description = {
       methods: [...this.methods.keys()],
       readonly: of.readOnly,
@@ -112,6 +117,8 @@ class Type implements Hosted {
       was: of.was && Object.fromEntries(Object.entries(of.was).filter(([name]) => !paths.some(([path]) => path === name))),
       idle: of.idle && seconds(of.idle),
       actions_only: of.actionsOnly,
+      conversions: this.conversions?.versions,
+      state_version: of.stateVersion,
     }
   }
 

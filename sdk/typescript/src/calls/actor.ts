@@ -55,6 +55,15 @@ export interface ActorClass {
   idle?: Duration
   /** Promises that the methods have side effects only inside actions. A call then needs one commit instead of two, so it is faster. */
   actionsOnly?: boolean
+  /**
+   * For each version of the state, from 2, a function that converts stored state from the version before:
+   * `{ 2: ({ dollars }: { dollars: number }) => ({ cents: 100 * dollars }) }`. The fields that it reads are replaced by those that it
+   * returns, and all others stay. It runs when an actor with older state is loaded, perhaps many times, so it must depend only on its
+   * argument. Code never runs on state of a newer version.
+   */
+  conversions?: Record<number, (old: any) => object>
+  /** The version of the state. Declare it when you delete the last conversion. */
+  stateVersion?: number
 }
 
 let nextId = ''

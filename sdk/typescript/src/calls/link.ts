@@ -212,6 +212,8 @@ export class Link implements Receiver, Host {
         return
       case 'decode':
         return void this.#decode(m)
+      case 'convert':
+        return this.#convert(m)
       case 'log':
         return logOfEngine(m)
       case 'drop':
@@ -249,6 +251,17 @@ export class Link implements Receiver, Host {
     const [schema, connection] = [schemaOf(this.types, name!), this.connection]
     const error = await parsed('the answer', schema, value).then(() => undefined, problemOf)
     if (connection === this.connection) this.send({ op: 'decoded', run, error, unknown: !schema })
+  }
+
+  /** Runs a conversion of state. */
+  #convert(m: Message): void {
+    const answer = { op: 'converted', run: m.run }
+    try {
+      const types = m.rehearsal ? this.rehearsals.get(m.rehearsal)! : this.types
+      this.send({ ...answer, ...types.get(m.type!)!.conversions!.answer(m) })
+    } catch (e) {
+      this.send({ ...answer, error: { message: problemOf(e).message.slice(0, 2000) } })
+    }
   }
 
   #done(m: Message): void {

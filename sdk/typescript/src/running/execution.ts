@@ -3,6 +3,7 @@
 import { liveExceptions, logException } from './action.js'
 import type { Backoff } from './backoff.js'
 import { context, hooked } from './context.js'
+import type { Conversions } from './conversions.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
 import { errorOf, Failure, InDoubt, isRefusal, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
@@ -42,6 +43,7 @@ export interface Hosted extends Signature {
   }
   /** For the hello. */
   readonly description: Fields
+  readonly conversions?: Conversions
   make(id: string): State
 }
 

@@ -73,6 +73,8 @@ export interface Message extends Target {
   input?: unknown
   value?: unknown
   state?: Fields
+  type?: string // of a convert
+  state_version?: number // to which it leads
   error?: Problem
   read?: boolean
   answer?: boolean
