@@ -48,7 +48,7 @@ func (c *commands) actorsCommand() *cobra.Command {
 		c.actorAct("pause", "Pause actors: start no method on them until you unpause them", "paused", (*client.Client).Pause),
 		c.actorAct("unpause", "Let paused actors continue", "unpaused", (*client.Client).Unpause),
 		c.actorAct("deactivate", "Remove actors from memory; their durable state stays", "deactivated", (*client.Client).Deactivate),
-		c.purgeCommand(), c.eraseCommand(),
+		c.convertCommand(), c.purgeCommand(), c.eraseCommand(),
 	)
 }
 

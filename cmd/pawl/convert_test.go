@@ -81,6 +81,7 @@ func TestConvertAllActors(t *testing.T) {
 	s.says(`^400`, "call coupon/5 Balance")
 	fails("converted 248 of 250 actors of coupon to version 2", "coupon/0: the conversion to version 2 has failed: a debt", "Keep the conversions")
 	s.says(`nothing is failing`, "problems")
+	s.says(`convert .*coupon.*partial`, "audit")
 	s.says(`(?s)@pawl.version +2\ncents +900\n$`, "state ls coupon/10") // Activate has not run
 	s.reaches(`coupon/10`, "actors ls coupon --where cents=900")
 

@@ -96,6 +96,10 @@ func TestMessagesOfActors(t *testing.T) {
 			s.deploy("", vouchers())
 			return errorOf(pawl.Call(s.Context(), annsVoucher, (*voucher).Peek, ""))
 		},
+		"The check finds state whose conversion was deleted": func(s *userSite) string {
+			fillVoucher(s.World)
+			return errorOf("", s.Check(vouchers(pawl.StateVersion(2))))
+		},
 		"A read-only method runs an action": func(s *userSite) string {
 			return errorOf(pawl.Call(s.host(acting("charge", "1")).Context(), shopKiosk, (*Kiosk).Total, pawl.None{}))
 		},

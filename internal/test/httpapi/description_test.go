@@ -329,6 +329,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{409, "POST", inv + "/settle", held[3] + "/settle", ""},
 		{400, "POST", inv + "/settle", held[3] + "/settle", `{"step": "charge", "new_key": true}`},
 		{409, "POST", inv + "/skip", held[3] + "/skip", ""},
+		{409, "POST", "/v1/actors:convert", "/v1/actors:convert", `{"type": "Box"}`},
 		{404, "POST", "/v1/components/{name}/drain", "/v1/components/nobody/drain", ""},
 	} {
 		i := slices.IndexFunc(d.routes, func(o *operation) bool { return o.method == c.method && o.path == c.path })

@@ -129,6 +129,8 @@ func describeBody(act *audit.Act, in any) (dryRun bool) {
 		describeSelection(act, in.IDs, in.Filter)
 	case *SettleMany:
 		describeSelection(act, nil, in.Filter)
+	case *Convert:
+		act.Objects = []audit.Object{{Type: in.Type}}
 	case *PurgeMany:
 		for _, id := range in.IDs {
 			act.Objects = append(act.Objects, audit.Object{Type: in.Type, ID: id})

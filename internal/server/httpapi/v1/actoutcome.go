@@ -74,6 +74,12 @@ func objectsOfAnswer(act *audit.Act, answer any) (changed []audit.Object, refuse
 			changed = append(changed, o)
 		}
 		refused = answer.Refused
+	case Converted:
+		typ := act.Objects[0].Type
+		refused, object = answer.Refused, func(id string) audit.Object { return audit.Object{Type: typ, ID: id} }
+		if answer.Converted > 0 { // the type stands for its converted actors
+			changed = []audit.Object{{Type: typ}}
+		}
 	case Redone:
 		for _, plan := range answer.Items {
 			o := objectOfID(plan.Run)

@@ -61,6 +61,7 @@ var actions = map[string]action{
 	"POST /v1/invocations:redo":          {"redo", always},
 
 	"POST /v1/actors:purge":                        {"purge", always},
+	"POST /v1/actors:convert":                      {"convert", always},
 	"DELETE" + actorRoute:                          {"purge", always},
 	"POST" + actorRoute + "/erase":                 {actionErase, always},
 	"POST" + actorRoute + "/pause":                 {"pause", always},
@@ -95,7 +96,7 @@ var actions = map[string]action{
 const actionErase = "erase"
 
 // actsInAllShards has the actions that may write to each shard. The subscriptions of an actor, and the records of messages to it, may be in any shard.
-var actsInAllShards = []string{actionErase, "purge", "use-release", "bar-release", "unbar-release"}
+var actsInAllShards = []string{actionErase, "purge", "convert", "use-release", "bar-release", "unbar-release"}
 
 // actionOf returns the action of a route. A changing route that the table lacks is always recorded, under its path.
 func actionOf(d *described) action {

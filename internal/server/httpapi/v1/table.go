@@ -81,6 +81,7 @@ func (h *Handler) table() []described {
 		{"GET", actor + "/history", h.report(engine.SubjectActor), "The actor's queue, its last steps, and the writer of each value", "all", nil, report.ActorHistory{}, 0},
 		{"GET", actor, h.getActor, "One actor that has state or requests, or is paused", "", nil, Actor{}, 0},
 		{"POST", "/v1/actors:purge", h.purgeMany, "Purge actors by ids or by idle time, or list which would be purged", "", PurgeMany{}, Acted{}, 0},
+		{"POST", "/v1/actors:convert", h.convertMany, "Convert the state of a page of actors to the newest version of their type", "", Convert{}, Converted{}, 0},
 		{"DELETE", actor, h.purge, "Purge: cancel pending invocations, drop state, reminders and subscriptions", "", nil, nil, 204},
 		{"POST", actor + "/erase", h.erase, "Purge, and remove the actor's invocations from lists, history, later backups and the files", "", nil, engine.Erasure{}, 0},
 		{"POST", actor + "/cancel", h.cancelHolders, "Cancel softly the invocations that hold the actor or wait there for answers", "or_wait", Reason{}, Acted{}, 0},

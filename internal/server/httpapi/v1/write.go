@@ -96,6 +96,9 @@ func (h *Handler) writeState(w http.ResponseWriter, r *http.Request, k *engine.K
 			return err
 		}
 	}
+	if writes, err = h.withVersion(r.Context(), a, writes); err != nil {
+		return err
+	}
 	if err := h.rt.Session().Operator().Write(r.Context(), a, writes); err != nil {
 		return refused(err)
 	}

@@ -21,6 +21,11 @@ func (c *Client) PurgeMany(ctx context.Context, in v1.PurgeMany) (v1.Acted, erro
 	return posted[v1.Acted](ctx, c, "/v1/actors:purge", in)
 }
 
+// Convert converts the state of a page of actors.
+func (c *Client) Convert(ctx context.Context, in v1.Convert) (v1.Converted, error) {
+	return posted[v1.Converted](ctx, c, "/v1/actors:convert", in)
+}
+
 // Redo plans or does the redo of runs.
 func (c *Client) Redo(ctx context.Context, in v1.Redo) (v1.Redone, error) {
 	return posted[v1.Redone](ctx, c, "/v1/invocations:redo", in)
