@@ -23,7 +23,7 @@ import (
 //
 // The conversion runs when an actor with older state is loaded, also for a read-only method, and is recorded with the
 // next method that succeeds. It may run many times and concurrently, so it must depend only on its argument. If it
-// fails or panics, the method does not run, and the state is unchanged.
+// fails or panics, the method does not run, and the state is unchanged. See docs/guides/state-versions.md.
 func Convert[Old, New any](to int, convert func(Old) (New, error)) TypeOption {
 	return typeFunc(func(r *registration) {
 		if convert == nil {

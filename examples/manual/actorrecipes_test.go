@@ -17,28 +17,24 @@ func init() { pawl.RegisterError("no_funds", ErrNoFunds) }
 
 // snippet: convert-state
 type GiftCard struct {
-	dollars pawl.Value[int] // earlier releases stored the balance here
-	cents   pawl.Value[int]
+	cents pawl.Value[int]
 }
 
-func (g *GiftCard) Activate(ctx context.Context) error {
-	if dollars, ok := g.dollars.Lookup(ctx); ok {
-		g.cents.Set(ctx, g.cents.Get(ctx)+100*dollars)
-		g.dollars.Delete(ctx)
-	}
-	return nil
+type (
+	inDollars struct{ dollars int }
+	inCents   struct{ cents int }
+)
+
+func toCents(old inDollars) (inCents, error) {
+	return inCents{cents: 100 * old.dollars}, nil
 }
 
-func (g *GiftCard) Spend(ctx context.Context, cents int) (int, error) {
-	if cents > g.cents.Get(ctx) {
-		return 0, ErrNoFunds
-	}
-	return g.cents.Update(ctx, func(n int) int { return n - cents }), nil
+func registerGiftCards(app *pawl.App) {
+	pawl.Register[GiftCard](app, pawl.Convert(2, toCents))
 }
 
-// Balance is registered with pawl.ReadOnly, so it may run before the balance is converted.
-func (g *GiftCard) Balance(ctx context.Context, _ pawl.None) (int, error) {
-	return g.cents.Get(ctx) + 100*g.dollars.Get(ctx), nil
+func (g *GiftCard) Add(ctx context.Context, cents int) (int, error) {
+	return g.cents.Update(ctx, func(n int) int { return n + cents }), nil
 }
 
 // snippet: drop-duplicates
@@ -85,18 +81,12 @@ func (r *Room) Expire(ctx context.Context, _ pawl.None) (pawl.None, error) {
 
 // end of snippet
 
-// Fill writes as the earlier release did.
-func (g *GiftCard) Fill(ctx context.Context, dollars int) (pawl.None, error) {
-	g.dollars.Set(ctx, dollars)
-	return pawl.None{}, nil
-}
-
 func (r *Room) Read(ctx context.Context, _ pawl.None) ([]string, error) {
 	return r.messages.Last(ctx, 10)
 }
 
 func hostActorRecipes(app *pawl.App) {
-	pawl.Register[GiftCard](app, pawl.ReadOnly((*GiftCard).Balance))
+	registerGiftCards(app)
 	pawl.Register[Revenue](app)
 	pawl.Register[Room](app)
 }
@@ -106,16 +96,11 @@ var actorRecipes = []struct {
 	name  string
 	scene func(context.Context, *pawltest.World) []any
 }{
-	{"convert state", func(ctx context.Context, w *pawltest.World) (seen []any) {
+	{"convert state", func(ctx context.Context, w *pawltest.World) []any {
 		card := pawl.Actor[*GiftCard]("ann")
-		balance := func() int { return must(pawl.Call(ctx, card, (*GiftCard).Balance, pawl.None{})) }
-		must(pawl.Call(ctx, card, (*GiftCard).Fill, 50))
+		before := must(pawl.Call(ctx, card, (*GiftCard).Add, must(toCents(inDollars{50})).cents))
 		w.Advance(time.Hour) // the actor leaves memory
-		seen = append(seen, balance())
-		if _, err := pawl.Call(ctx, card, (*GiftCard).Spend, 9000); !errors.Is(err, ErrNoFunds) {
-			w.Errorf("the first request ends with %v", err)
-		}
-		return append(seen, balance(), must(pawl.Call(ctx, card, (*GiftCard).Spend, 150)), balance())
+		return []any{before, must(pawl.Call(ctx, card, (*GiftCard).Add, 150))}
 	}},
 	{"drop duplicates", func(ctx context.Context, w *pawltest.World) (seen []any) {
 		for _, id := range []string{"r1", "r1", "r2", "r1"} { // the last comes after 33 days

@@ -11,23 +11,18 @@ import pawl.*;
 
 // snippet: convert-state
 class GiftCard extends Actor {
-  int dollars; // earlier releases stored the balance here
+  record InDollars(int dollars) {}
+  record InCents(int cents) {}
+
   int cents;
 
-  @Override
-  protected void activate() {
-    cents += 100 * dollars;
-    dollars = 0;
+  @Conversion(to = 2)
+  static InCents toCents(InDollars old) {
+    return new InCents(100 * old.dollars());
   }
 
-  public int spend(int amount) {
-    if (amount > cents) throw new Failure("not enough funds");
-    return cents -= amount;
-  }
-
-  @ReadOnly
-  public int balance() {
-    return cents + 100 * dollars; // the balance may not be converted yet
+  public int add(int amount) {
+    return cents += amount;
   }
 }
 
@@ -70,14 +65,6 @@ class Room extends Actor {
 
 /** Runs the recipes for actors. */
 class ActorRecipes {
-  @Name("GiftCard")
-  static class FilledGiftCard extends GiftCard {
-    /** Writes as the earlier release did. */
-    public void fill(int amount) {
-      dollars = amount;
-    }
-  }
-
   @Name("Room")
   static class ReadRoom extends Room {
     public long size() {
@@ -87,16 +74,11 @@ class ActorRecipes {
 
   static void main() {
     play("convert state", () -> {
-      var card = ref(FilledGiftCard.class, "ann");
-      card.call(FilledGiftCard::fill, 50);
+      var card = ref(GiftCard.class, "ann");
+      int before = card.call(GiftCard::add, GiftCard.toCents(new GiftCard.InDollars(50)).cents());
       advance(Duration.ofHours(1)); // the actor leaves memory
-      int before = card.call(GiftCard::balance);
-      try {
-        card.call(GiftCard::spend, 9000);
-      } catch (Failure declined) {
-        System.out.println(before + " " + card.call(GiftCard::balance) + " " + card.call(GiftCard::spend, 150) + " " + card.call(GiftCard::balance));
-      }
-    }, FilledGiftCard.class);
+      System.out.println(before + " " + card.call(GiftCard::add, 150));
+    }, GiftCard.class);
     play("drop duplicates", () -> {
       var totals = new StringJoiner(" ");
       for (String id : List.of("r1", "r1", "r2", "r1")) {

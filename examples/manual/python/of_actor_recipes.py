@@ -9,23 +9,16 @@ from stand_ins import play
 
 
 # snippet: convert-state
-class GiftCard(pawl.Actor):
-    dollars: int = 0  # earlier releases stored the balance here
+def to_cents(dollars: int) -> dict[str, int]:
+    return {"cents": 100 * dollars}
+
+
+class GiftCard(pawl.Actor, conversions={2: to_cents}):
     cents: int = 0
 
-    def activate(self) -> None:
-        self.cents += 100 * self.dollars
-        self.dollars = 0
-
-    def spend(self, cents: int) -> int:
-        if cents > self.cents:
-            raise pawl.Failure("not enough funds")
-        self.cents -= cents
+    def add(self, cents: int) -> int:
+        self.cents += cents
         return self.cents
-
-    @pawl.read_only
-    def balance(self) -> int:
-        return self.cents + 100 * self.dollars  # the balance may not be converted yet
 
 
 # snippet: drop-duplicates
@@ -68,28 +61,18 @@ class Room(pawl.Actor):
 # end of snippet
 
 
-class FilledGiftCard(GiftCard, type="GiftCard"):
-    def fill(self, dollars: int) -> None:
-        """Writes as the earlier release did."""
-        self.dollars = dollars
-
-
 class ReadRoom(Room, type="Room"):
     def size(self) -> int:
         return len(self.messages)
 
 
 def main() -> None:
-    @play("convert state", FilledGiftCard)
+    @play("convert state", GiftCard)
     def _() -> None:
-        card = FilledGiftCard.ref("ann")
-        card.fill(50)
+        card = GiftCard.ref("ann")
+        before = card.add(to_cents(50)["cents"])
         advance("1h")  # the actor leaves memory
-        before = card.balance()
-        try:
-            card.spend(9000)
-        except pawl.Failure:
-            print(before, card.balance(), card.spend(150), card.balance())
+        print(before, card.add(150))
 
     @play("drop duplicates", Revenue)
     def _() -> None:

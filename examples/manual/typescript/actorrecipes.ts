@@ -1,28 +1,19 @@
 // The recipes for actors, and their scenes.
 
-import assert from 'node:assert/strict'
-import { Actor, clearState, Failure, later, log, map, schedule } from 'pawl'
+import { Actor, clearState, later, log, map, schedule } from 'pawl'
 import { advance } from 'pawl/testing'
 import { play } from './partners.js'
 
 // snippet: convert-state
 class GiftCard extends Actor {
-  static readOnly = ['balance']
-  dollars = 0 // earlier releases stored the balance here
+  static conversions = {
+    2: ({ dollars }: { dollars: number }) => ({ cents: 100 * dollars }),
+  }
+
   cents = 0
 
-  activate(): void {
-    this.cents += 100 * this.dollars
-    this.dollars = 0
-  }
-
-  spend(cents: number): number {
-    if (cents > this.cents) throw new Failure('not enough funds')
-    return (this.cents -= cents)
-  }
-
-  balance(): number {
-    return this.cents + 100 * this.dollars // the balance may not be converted yet
+  add(cents: number): number {
+    return (this.cents += cents)
   }
 }
 
@@ -61,15 +52,6 @@ class Room extends Actor {
 
 // end of snippet
 
-class FilledGiftCard extends GiftCard {
-  static type = 'GiftCard'
-
-  /** Writes as the earlier release did. */
-  fill(dollars: number): void {
-    this.dollars = dollars
-  }
-}
-
 class ReadRoom extends Room {
   static type = 'Room'
 
@@ -79,13 +61,11 @@ class ReadRoom extends Room {
 }
 
 export async function main(): Promise<void> {
-  await play('convert state', [FilledGiftCard], async () => {
-    const card = FilledGiftCard.ref('ann')
-    await card.fill(50)
+  await play('convert state', [GiftCard], async () => {
+    const card = GiftCard.ref('ann')
+    const before = await card.add(GiftCard.conversions[2]({ dollars: 50 }).cents)
     await advance('1h') // the actor leaves memory
-    const before = await card.balance()
-    await assert.rejects(card.spend(9000), Failure)
-    console.log(before, await card.balance(), await card.spend(150), await card.balance())
+    console.log(before, await card.add(150))
   })
   await play('drop duplicates', [Revenue], async () => {
     const totals: number[] = []
