@@ -66,6 +66,10 @@ func (v *voucher) Do(ctx context.Context, words string) (string, error) {
 	return fmt.Sprint(v.cents.Get(ctx), keys, hasDollars), errors.Join(err, errOfKeys)
 }
 
+func (v *voucher) Fill(ctx context.Context, dollars int) (int, error) {
+	return v.cents.Update(ctx, func(n int) int { return n + 100*dollars }), nil
+}
+
 func (v *voucher) Peek(ctx context.Context, words string) (string, error) { return v.Do(ctx, words) }
 
 type (
@@ -210,6 +214,9 @@ func TestOlderCodeNeverRunsOnANewerVersion(t *testing.T) {
 		wantNoError(w, pawl.Tell(w.Context(), old, (*voucherV1).Fill, 1))
 		w.Advance(time.Minute)
 		wantStoredVoucher(w, `cents=4850 owner="ann"`)
+		second.Restart() // the request has waited for it
+		w.Settle()
+		wantStoredVoucher(w, `cents=4950 owner="ann"`)
 		first.Kill()
 	})
 }
@@ -233,13 +240,13 @@ func TestAConversionLosesNothing(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			fillVoucher(w)
 			wantMisfits(w, w.Check(vouchers(opt)), want)
-			w.Host(vouchers(opt))
-			ctx, cancel := context.WithTimeout(w.Context(), time.Minute)
-			defer cancel()
-			if got, err := pawl.Call(ctx, annsVoucher, (*voucher).Do, "spend"); err == nil {
-				w.Errorf("%s: the method returns %s", want, got)
-			}
+			broken := w.Host(vouchers(opt))
+			wantNoError(w, pawl.Tell(w.Context(), annsVoucher, (*voucher).Do, "spend"))
+			w.Advance(time.Minute)
 			wantStoredVoucher(w, voucherInDollars)
+			broken.Drain()
+			w.Host(vouchers(dollarsToCents))
+			wantVoucher(w, "", "4850 [cents owner] false") // the request has waited for the fix
 		})
 	}
 }
