@@ -100,6 +100,12 @@ func TestMessagesOfActors(t *testing.T) {
 			fillVoucher(s.World)
 			return errorOf("", s.Check(vouchers(pawl.StateVersion(2))))
 		},
+		"A release renames a durable field": func(s *userSite) string {
+			s.deploy("", func(app *pawl.App) { pawl.Register[euroTill](app) })
+			_, _ = tills{World: s.World}.pay(500)
+			s.deploy("", func(app *pawl.App) { pawl.Register[renamedTill](app) })
+			return errorOf(tills{World: s.World}.pay(10))
+		},
 		"A read-only method runs an action": func(s *userSite) string {
 			return errorOf(pawl.Call(s.host(acting("charge", "1")).Context(), shopKiosk, (*Kiosk).Total, pawl.None{}))
 		},
