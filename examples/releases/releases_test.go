@@ -314,22 +314,27 @@ func TestRenamedCell(t *testing.T) {
 	wish("second", map[string]string{"first": "blue"})
 	wish("third", map[string]string{"first": "blue", "second": "blue"})
 	wish("second", map[string]string{"first": "blue", "second": "blue", "third": "blue"})
-	wish("first", map[string]string{"first": "blue", "second": "blue", "third": ""})
+	wish("first", map[string]string{"first": "blue", "second": "blue"})
+	if v, err := pawl.Call(s.ctx, order("third"), (*Order).Look, pawl.None{}); !errors.Is(err, pawl.ErrOutcomeUnknown) {
+		t.Errorf("the first release reads the data of the third: %+v, %v", v, err)
+	}
 }
 
 // TestNewCellAndField: an old release does not change a cell that it does not know. It
-// keeps an unknown field when it writes the cell.
+// leaves a value with a field that it lacks to the newer release.
 func TestNewCellAndField(t *testing.T) {
 	s := open(t)
-	s.start("third")
-	s.fill(1)
+	s.start("second")
+	s.only("third")
+	s.fill(2)
 	s.raw("1", "Place", `{"article":"tea","wish":{"text":"soft","color":"blue"}}`)
-	s.raw("1", "Wrap", "")
+	s.place("2", "soft")
+	s.raw("2", "Wrap", "")
 	s.only("second")
-	if v := s.look("1"); v.Wish.Text != "soft" {
-		t.Errorf("the second release sees %+v", v)
+	try(s, order("2"), (*Order).Change, "hard")
+	if _, err := pawl.Call(s.ctx, order("1"), (*Order).Change, "hard"); !errors.Is(err, pawl.ErrOutcomeUnknown) {
+		t.Errorf("the second release has changed the wish: %v", err)
 	}
-	try(s, order("1"), (*Order).Change, "hard")
 	s.only("third")
 	if got := s.raw("1", "Wrapped", ""); got != "true" {
 		t.Errorf("the new cell: %s", got)
