@@ -336,7 +336,7 @@ func TestNewCellAndField(t *testing.T) {
 		t.Errorf("the second release has changed the wish: %v", err)
 	}
 	s.only("third")
-	if got := s.raw("1", "Wrapped", ""); got != "true" {
+	if got := s.raw("2", "Wrapped", ""); got != "true" {
 		t.Errorf("the new cell: %s", got)
 	}
 	if got := s.raw("1", "Change", `"hard"`); got != `{"text":"hard","color":"blue"}` {
