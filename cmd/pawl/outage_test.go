@@ -49,7 +49,10 @@ func (p *Profile) Set(ctx context.Context, address string) (string, error) {
 	return address, err
 }
 
-func (*Profile) Forward(ctx context.Context, to string) (string, error) {
+// Mailroom has no durable fields, so a parked callee does not make it hold its actor.
+type Mailroom struct{}
+
+func (*Mailroom) Forward(ctx context.Context, to string) (string, error) {
 	return pawl.Call(ctx, pawl.Actor[*Profile](to), (*Profile).Set, "forwarded", pawl.Once("set"))
 }
 
@@ -74,6 +77,7 @@ func openOutage(t *testing.T, url string) outage {
 	succeeds(t, err)
 	pawl.DefaultPolicy(app, pawl.Backoff{Attempts: 1})
 	pawl.Register[Profile](app)
+	pawl.Register[Mailroom](app)
 	pawl.RegisterWorkflow(app, purchase, purchaseCode)
 	pawl.RegisterUndo(app, putBack, func(ctx context.Context, _, _ string, _ *string) error {
 		_, err := askProvider(ctx, "refunds")
@@ -142,7 +146,7 @@ func TestOneOutageHasOneAct(t *testing.T) {
 	for _, address := range []string{"first", "second", "third"} {
 		s.set("cy", address)
 	}
-	s.output("tell", "Profile/di", "Forward", `"ed"`)
+	s.output("tell", "Mailroom/di", "Forward", `"ed"`)
 	s.reaches(`parked +7\n`, "invocations count")
 	first := strings.Fields(s.output("invocations", "ls", "--id", "cy", "-o", "id"))[2]
 	s.output("invocations", "resume", first) // it is parked again, as the newest of the list
@@ -190,7 +194,7 @@ func TestAdviceLeavesOutPassedRequests(t *testing.T) {
 func TestACallerSharesTheMarkOfItsCall(t *testing.T) {
 	s := beginOutage(t)
 	for i, to := range []string{"ann", "bo", "bo", "bo"} {
-		s.output("tell", fmt.Sprint("Profile/", i), "Forward", strconv.Quote(to))
+		s.output("tell", fmt.Sprint("Mailroom/", i), "Forward", strconv.Quote(to))
 		s.reaches(fmt.Sprintf(`parked +%d\n`, 2*i+2), "invocations count")
 	}
 	providerDown.Store(false)
