@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/shell"
@@ -25,16 +26,20 @@ func describeHeld(p *report.Problem) string {
 		verb, them, selection = "are", "them", "--cause "+shell.Word(p.Cause)
 	}
 	text := fmt.Sprintf("%s %s held by %s, and %d request(s) wait for %s. %s %s", actors, verb, methodName(p.Name), p.Held, them, p.Advice.Cause, p.Advice.Text)
-	return cli.Visible(text) + "\n  " + strings.Join(waysOut(p.Advice, selection), "\n  ")
+	return cli.Visible(text) + "\n  " + strings.Join(waysOut(p.Hold, p.Advice, selection), "\n  ")
 }
 
 // waysOut returns the commands for the held methods that some arguments select. Those that decide about the books only show their plan.
-func waysOut(a *report.Advice, selection string) (commands []string) {
+func waysOut(h *engine.Hold, a *report.Advice, selection string) (commands []string) {
 	resume := "pawl invocations resume " + selection
-	switch a.Act {
-	case report.Settle:
+	switch {
+	case h.Lost != nil:
+		commands = []string{resume + " --accept loss --dry-run"}
+	case h.IsUnreadable:
+		commands = []string{resume}
+	case a.Act == report.Settle:
 		commands = []string{"pawl invocations settle " + cmp.Or(a.Callee, selection)}
-	case report.Choose:
+	case a.Act == report.Choose:
 		commands = []string{resume + " --accept recorded --dry-run", resume + " --accept new --dry-run"}
 	default:
 		commands = []string{resume, resume + " --accept writes --dry-run"}
@@ -46,7 +51,8 @@ func waysOut(a *report.Advice, selection string) (commands []string) {
 func describeHold(line func(name, value string), in *v1.Invocation) {
 	line("effects", cli.Visible(strings.Join(in.Hold.Effects, "; ")))
 	line("unrecorded", cli.Visible(strings.Join(in.Hold.Writes, ", ")))
-	line("advice", cli.Visible(in.Advice.Cause+" "+in.Advice.Text)+"\n  "+strings.Join(waysOut(in.Advice, in.ID), "\n  "))
+	line("lacks", cli.Visible(strings.Join(in.Hold.Lost, ", ")))
+	line("advice", cli.Visible(in.Advice.Cause+" "+in.Advice.Text)+"\n  "+strings.Join(waysOut(in.Hold, in.Advice, in.ID), "\n  "))
 }
 
 // mostPlans bounds the held methods whose plans a note shows.

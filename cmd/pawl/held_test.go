@@ -81,6 +81,7 @@ func openSpending(t *testing.T) *spending {
 	s := &spending{outage: outage{&subscriptions{T: t, app: app, url: url}}, waiting: make(chan struct{}, 1), goOn: make(chan struct{})}
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Minute})
 	pawl.RegisterFunc(app, func(string) *spender { return &spender{world: s} })
+	pawl.Register[purse](app)
 	succeeds(t, app.Start(t.Context()))
 	t.Cleanup(func() { close(s.goOn); app.Close() })
 	return s
@@ -205,4 +206,27 @@ func TestOnlyForceEndsAMethodAfterItsEffect(t *testing.T) {
 	s.reaches(`input +4711\n`, "invocations show "+id)
 	s.output("invocations", "skip", id)
 	s.reaches("nothing is failing", "problems")
+}
+
+// purse is an actor whose stored value an operator gives a further field.
+type purse struct {
+	money pawl.Value[struct{ Cents int }]
+}
+
+func (p *purse) Add(ctx context.Context, n int) (int, error) {
+	p.money.Edit(ctx, func(m *struct{ Cents int }) { m.Cents += n })
+	return p.money.Get(ctx).Cents, nil
+}
+
+func TestThePlanOfALossNamesItsValues(t *testing.T) {
+	s := openSpending(t)
+	s.output("state", "set", "purse/ann", "money", `{"Cents":5,"Currency":"JPY"}`)
+	if out, exit := command(t, "--engine", s.url, "call", "purse/ann", "Add", "1"); exit != v1.ExitOutcomeUnknown {
+		t.Fatalf("exit %d: %s", exit, out)
+	}
+	problems := s.output("problems")
+	s.prints(problems, `purse/ann is held`, `has the field "Currency"`)
+	s.prints(s.paste(problems, "resume .*--accept loss", ""), `Lost for good.*: money\.Currency`)
+	s.output("invocations", "resume", "--status", "parked", "--accept", "loss", "--yes")
+	s.reaches(`"Cents": ?6\s*}`, "state get purse/ann money")
 }

@@ -114,7 +114,7 @@ func (n *Notice) sentence(r room) string {
 	return fmt.Sprintf("%s: %s: %s\npawl %s ls --cause %s --status parked", plain(n.App), subject, plain(n.Error), list, n.Cause)
 }
 
-// eventHeld is the event for methods that have stopped after an effect.
+// eventHeld is the event for methods that hold their actors.
 const eventHeld = "held"
 
 func (n *Notice) heldSentence() string {

@@ -33,7 +33,7 @@ type Many struct {
 // Resume is the body of POST /v1/invocations/{inv}/resume.
 type Resume struct {
 	// Accept is "recorded" or "new", for a run or a held method that differs from its record. With "writes", an error ends a held method and
-	// keeps its writes. A filter then selects only held methods.
+	// keeps its writes. With "loss", a held method runs without the fields that its code lacks. For these two, a filter selects only held methods.
 	Accept engine.Acceptance `json:"accept,omitempty"`
 	// Keep and Repeat answer the question of a run that has to go back over undeclared steps.
 	Keep   []string `json:"keep,omitempty"`
