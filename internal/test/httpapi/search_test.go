@@ -3,6 +3,7 @@ package httpapi_test
 import (
 	"context"
 	"log/slog"
+	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl"
@@ -10,11 +11,13 @@ import (
 )
 
 type Invoice struct {
-	ref pawl.Value[string] `pawl:",index"`
+	ref    pawl.Value[string] `pawl:",index"`
+	digits pawl.Value[int]    `pawl:",index"`
 }
 
 func (i *Invoice) Set(ctx context.Context, ref string) (pawl.None, error) {
 	i.ref.Set(ctx, ref)
+	i.digits.Set(ctx, len(ref))
 	return pawl.None{}, nil
 }
 
@@ -45,6 +48,19 @@ func TestDigitsFindAString(t *testing.T) {
 		}
 		if got != want {
 			t.Errorf("%s finds %q", where, got)
+		}
+	}
+
+	var overHTTP, inGo error
+	for _, overHTTP = range c.FindActors(t.Context(), map[string]string{"type": "Invoice", "where": `digits="4"..`}, 0) {
+		break
+	}
+	for _, inGo = range pawl.Find[*Invoice](app.Context(t.Context()), "digits", pawl.Range{From: "4"}) {
+		break
+	}
+	for _, err := range []error{overHTTP, inGo} {
+		if err == nil || !strings.Contains(err.Error(), `Invoice.digits has numbers`) {
+			t.Errorf("a string as the bound of a number gives %v", err)
 		}
 	}
 }

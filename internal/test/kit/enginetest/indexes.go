@@ -53,6 +53,27 @@ var indexes = []test{
 		n.finds(engine.Search{Value: []byte("[1]")}, "!bad_payload")
 		n.finds(engine.Search{Cursor: "nonsense"}, "!bad_payload")
 	}},
+	{"a search with a value of another kind than the index has is refused", func(w *World) {
+		w.indexed(true)
+		n := w.Node()
+		n.finds(engine.Search{From: []byte(`"9"`)}, "")
+		n.Ask("A/a", "set", "10")
+		n.Ask("A/b", "set", "null")
+		n.finds(engine.Search{From: []byte(`"9"`)}, "!bad_payload")
+		n.finds(engine.Search{Below: []byte(`"2030-01-01T00:00:00Z"`)}, "!bad_payload")
+		n.finds(engine.Search{From: []byte("1"), Below: []byte(`"9"`)}, "!bad_payload")
+		n.finds(engine.Search{Value: []byte(`"10"`), Count: true}, "!bad_payload")
+		n.finds(engine.Search{From: []byte("11")}, "")
+		n.finds(engine.Search{Value: []byte(`"none"`)}, "") // a field may hold a number or a word
+
+		n.Ask("A/a", "set", `"none"`)
+		n.finds(engine.Search{From: []byte("9")}, "")
+		n.finds(engine.Search{Value: []byte("10")}, "")
+
+		n.Ask("A/a", "set", `"10"`)
+		n.finds(engine.Search{From: []byte("9")}, "!bad_payload")
+		n.finds(engine.Search{Value: []byte("10")}, "!bad_payload")
+	}},
 	{"an index has recorded values only, also after a purge and a crash", func(w *World) {
 		w.indexed(true)
 		w.On("A.fail", func(s *Scene) dispatch.Result { s.Set("v", "7"); s.Pass("set"); return failure("no") })
