@@ -17,7 +17,7 @@ import (
 //
 //	a write to an indexed durable field   leaves a note in memory                      internal/flow/indexes.go
 //	the indexer                  moves notes into the store, and builds       index_writer.go, internal/store/index_rows.go
-//	Find                         moves the remaining notes, reads the store   this file, internal/store/index_find.go
+//	Find                         moves the remaining notes, reads the store   this file, internal/store/index_find.go, internal/store/index_kinds.go
 //
 // A checkpoint moves the notes too, and a replay makes the later ones again. Notes are needed because the old value is in the store.
 

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"net/http"
+	"slices"
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -65,9 +66,9 @@ func asStrings(ctx context.Context, op engine.Operator, s engine.Search) engine.
 	if !changed {
 		return s
 	}
-	// Booleans and numbers lie between false and the empty string.
-	others, err := op.Find(ctx, engine.Search{Type: s.Type, Index: s.Index, From: []byte("false"), Below: []byte(`""`), Limit: 1})
-	if err != nil || len(others.Items) > 0 {
+	// Null, booleans and numbers lie below the empty string.
+	others, err := op.Find(ctx, engine.Search{Type: s.Type, Index: s.Index, From: []byte("null"), Below: []byte(`""`), Count: true, Limit: 2})
+	if err != nil || slices.ContainsFunc(others.Items, func(h engine.Hit) bool { return string(h.Value) != "null" }) {
 		return s
 	}
 	return quoted

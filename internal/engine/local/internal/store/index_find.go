@@ -72,5 +72,13 @@ func (s *Store) Find(x *flow.Index, search *engine.Search) (engine.Hits, error) 
 		size += len(found.value)
 		page.Items = append(page.Items, engine.Hit{ID: string(id), Value: found.value, Count: found.n, Cursor: base64.RawURLEncoding.EncodeToString(key)})
 	}
-	return page, ReadFailed(it.Close())
+	if err := it.Close(); err != nil {
+		return page, ReadFailed(err)
+	}
+	if search.Cursor == "" && (len(page.Items) == 0 || mixesKinds(search)) {
+		if err := s.checkKinds(x, search); err != nil {
+			return engine.Hits{}, err
+		}
+	}
+	return page, nil
 }
