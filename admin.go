@@ -173,7 +173,7 @@ func (a *Admin) Purge(ctx context.Context, typ, id string) error {
 func (a *Admin) Erase(ctx context.Context, typ, id string) (filesBy time.Time, err error) {
 	err = a.onActor(typ, id, "erase", func(_ engine.Operator, actor engine.Actor) error {
 		done, err := topics.Of(a.app.comp.Load()).Erase(ctx, actor)
-		filesBy = done.FilesBy
+		filesBy = done.FilesBy.UTC()
 		return err
 	})
 	return filesBy, err

@@ -111,7 +111,7 @@ func (a *Admin) Offers(ctx context.Context, q QuestionQuery) iter.Seq2[UnusedOff
 			var page []engine.Offer
 			page, query.From, err = engine.Offers(ctx, op, query)
 			for i := range page {
-				if !yield(UnusedOffer(view.OfferOf(&page[i])), nil) {
+				if !yield(UnusedOffer(view.InUTC(view.OfferOf(&page[i]))), nil) {
 					return
 				}
 			}
@@ -180,7 +180,7 @@ func (a *Admin) Questions(ctx context.Context, q QuestionQuery) iter.Seq2[OpenQu
 			var page []engine.Ask
 			page, query.From, err = op.Questions(ctx, query)
 			for i := range page {
-				if !yield(OpenQuestion(view.QuestionOf(&page[i])), nil) {
+				if !yield(OpenQuestion(view.InUTC(view.QuestionOf(&page[i]))), nil) {
 					return
 				}
 			}

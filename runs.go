@@ -89,7 +89,7 @@ func (w Workflow[In, Out]) Steps(ctx context.Context, id string) ([]Step, error)
 	t, err := dispatch.Timeline[report.Timeline](ctx, o.comp, w.Ref(id).actor())
 	var steps []Step
 	for _, s := range t.Steps {
-		steps = append(steps, Step(s))
+		steps = append(steps, Step(view.InUTC(s)))
 	}
 	return steps, err
 }
@@ -142,7 +142,7 @@ func (w Workflow[In, Out]) Page(ctx context.Context, q Query) (RunPage[In, Out],
 	next, err := view.ReadPage(ctx, o.comp.Invocations, eq, view.RunPageBytes, func(in *engine.Info) (size int, err error) {
 		run := ListedRun[In, Out]{
 			ID: in.Request.Actor.ID, Status: in.Status, Why: in.Why, Labels: view.LabelsOf(in),
-			At: in.At, Release: in.Release, Created: in.Request.Created, Ended: in.Ended,
+			At: in.At, Release: in.Release, Created: in.Request.Created.UTC(), Ended: in.Ended.UTC(),
 		}
 		if q.Values {
 			err = view.AddInput(ctx, o.comp.Session().Operator(), in)
@@ -349,7 +349,7 @@ func (q Query) forEngine(s engine.Session) (engine.Query, error) {
 }
 
 func invocationOf(info *engine.Info) Invocation {
-	inv := Invocation(view.Of(info))
+	inv := Invocation(view.InUTC(view.Of(info)))
 	if o := info.Outcome; o != nil && o.Failure != nil {
 		inv.Err = errorOf(o.Failure)
 	}

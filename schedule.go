@@ -74,12 +74,22 @@ func Months(n int, zone string) Periodic { return Periodic{byMonths: true, month
 // Due returns the time for which the invocation of ctx was scheduled: that of a reminder's firing,
 // or of a [Delay]. It stays the same however late the invocation runs, and over its tail calls. For
 // other invocations, and outside of methods, it is the zero time.
+//
+// The time is in UTC. For the day in the zone of a schedule, convert it with [time.Time.In].
 func Due(ctx context.Context) time.Time {
-	if attempt := dispatch.From(ctx); attempt != nil {
-		return attempt.Request().NotBefore.Round(0)
+	attempt := dispatch.From(ctx)
+	if attempt == nil || attempt.Request().NotBefore.IsZero() {
+		return time.Time{}
 	}
-	return time.Time{}
+	due := attempt.Request().NotBefore
+	if run := runOf(ctx); run != nil && !run.Adopts(dueInUTC) {
+		return due.Round(0)
+	}
+	return due.UTC()
 }
+
+// dueInUTC is stored in a run. Pawl 0.10 gave the time in the worker's zone, and a replay must give what its steps have recorded.
+const dueInUTC = "the due time in UTC"
 
 // From sets the time of the first firing of [Every] and [Months], or the earliest one of [Cron]. If t is in the
 // past, the firings since then count as missed.
@@ -300,7 +310,7 @@ func (p Periodic) schedule(r *engine.Reminder) (err error) {
 }
 
 func reminderOf(r *engine.Reminder) Reminder {
-	return Reminder{r.Actor.Type, r.Actor.ID, r.Name, r.Method, r.Next(), r.Last, r.Every, r.Cron, r.Zone, r.Paused, r.Edited, Overlap(r.Overlap), r.Within}
+	return Reminder{r.Actor.Type, r.Actor.ID, r.Name, r.Method, r.Next().UTC(), r.Last.UTC(), r.Every, r.Cron, r.Zone, r.Paused, r.Edited, Overlap(r.Overlap), r.Within}
 }
 
 func changeReminder(ctx context.Context, o origin, ch engine.ReminderChange) error {

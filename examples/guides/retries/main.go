@@ -28,7 +28,7 @@ func (*Customer) Bill(ctx context.Context, amount int) (pawl.None, error) {
 	if pawl.Attempt(ctx) == 1 {
 		return pawl.None{}, errBusy // the method's policy retries
 	}
-	day, requests := pawl.Due(ctx).UTC(), 0
+	day, requests := pawl.Due(ctx), 0
 	_, err := pawl.Act(ctx, "charge", func(context.Context) (pawl.None, error) {
 		if requests++; requests == 1 || day.Month() == time.February {
 			return pawl.None{}, errBusy

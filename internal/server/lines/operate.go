@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
@@ -63,6 +64,9 @@ type runName struct {
 
 func stepsOfRun(ctx context.Context, c *dispatch.Worker, run *runName) (any, error) {
 	t, err := dispatch.Timeline[report.Timeline](ctx, c, engine.Actor{Type: run.Workflow, ID: run.ID})
+	for i, step := range t.Steps {
+		t.Steps[i] = view.InUTC(step)
+	}
 	return t.Steps, err
 }
 

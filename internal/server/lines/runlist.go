@@ -97,7 +97,7 @@ func readRuns(ctx context.Context, c *dispatch.Worker, q engine.Query, mostBytes
 	page.Next, err = view.ReadPage(ctx, c.Invocations, q, mostBytes, func(in *engine.Info) (int, error) {
 		run := listedRun{
 			ID: in.Request.Actor.ID, Status: in.Status, Why: in.Why, Labels: view.LabelsOf(in),
-			At: append([]string{}, in.At...), Release: in.Release, Created: in.Request.Created, Ended: in.Ended,
+			At: append([]string{}, in.At...), Release: in.Release, Created: in.Request.Created.UTC(), Ended: in.Ended.UTC(),
 		}
 		if !q.WithoutValues {
 			if err := view.AddInput(ctx, c.Session().Operator(), in); err != nil {

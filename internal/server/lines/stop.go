@@ -49,7 +49,7 @@ func status(c *dispatch.Worker, m *Message) waiter {
 		if err != nil {
 			return nil, err
 		}
-		inv := view.Of(&info)
+		inv := view.InUTC(view.Of(&info))
 		inv.Input, inv.Value = nil, nil
 		return answerOfQuery(inv)
 	}

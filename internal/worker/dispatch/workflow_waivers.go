@@ -14,6 +14,8 @@ import (
 type waivers struct {
 	waived  []string
 	accepts bool // an operator has resumed the run with engine.AcceptRecorded, so this attempt waives each cause that it meets
+	// declined has the rules that Adopts has refused in this attempt.
+	declined []string
 }
 
 // The bounds of the waivers of a run. A further waiver holds only for its attempt.
@@ -58,6 +60,24 @@ func (r *Run) waive(cause string) {
 		r.keepLater(&engine.Result{ID: r.waiverID(len(r.waived)), Note: engine.NoteRead, Outcome: engine.Outcome{Value: []byte(cause)}})
 		r.waived = append(r.waived, cause)
 	}
+}
+
+// Adopts reports whether the run follows a rule that earlier releases of Pawl lacked. A run adopts the rule when it first asks, unless it is
+// replaying then: its record was made without the rule.
+func (r *Run) Adopts(rule string) bool {
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	switch {
+	case slices.Contains(r.waived, rule):
+	case slices.Contains(r.declined, rule):
+		return false
+	case r.replay.Behind() || r.inherits():
+		r.declined = append(r.declined, rule)
+		return false
+	default:
+		r.waive(rule)
+	}
+	return true
 }
 
 // Passes reports whether the run continues despite a cause, and waives a cause that an operator has just accepted.
