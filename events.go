@@ -25,7 +25,9 @@ import (
 // Offer sends an event (signal) to a run or an actor. Pawl buffers the event until the code waits for it with [Receive]
 // or [Ask]. That suits a webhook, which may arrive early or twice:
 //
-//	err := pawl.Offer(ctx, Order.Ref("17"), "paid", event, pawl.Key(event.ID))
+//	err := pawl.Offer(ctx, Order.Ref("17"), Paid, event, pawl.Key(event.ID))
+//
+// The name is an [Event], with which the compiler checks the type of the value, or a plain string.
 //
 // Pass a [Key] to drop duplicates: of the events with the same target, name and key only the first counts, whatever its
 // value, and the others return nil. The other options are [UnlessEnded], [Workflow.OrStart], [NextRun] and a
@@ -33,7 +35,7 @@ import (
 //
 // Events with the same target and name are received in order, each once, by the oldest wait for that name. A wait skips
 // an event that does not have the shape that it expects. If a late event must not end a later wait, put the provider's
-// id into the name, as in "paid/"+event.Charge.
+// id into the name, as in Paid.For(event.Charge).
 //
 // An event for a [Workflow], and its key, are kept while the run is open. If the run ends without receiving the event,
 // or has already ended, Pawl lists an unused_event in `pawl problems`, and no later run receives it. Other events and
@@ -41,12 +43,12 @@ import (
 //
 // In a client, Offer returns when the event is committed, or [ErrOverloaded] if [Limits.Pending] events are already
 // buffered. In a method, the event is sent when the method succeeds, like a tell, and one step can send at most 100.
-func Offer[A any](ctx context.Context, to Ref[A], name string, answer any, opts ...TellOption) error {
+func Offer[A, T any, N EventName[T]](ctx context.Context, to Ref[A], name N, answer T, opts ...TellOption) error {
 	o, err := originOf(ctx)
 	if err != nil {
 		return err
 	}
-	offer, err := newOffer(&o, to.actor(), name, answer, opts)
+	offer, err := newOffer(&o, to.actor(), string(name), answer, opts)
 	if err != nil {
 		return err
 	}
@@ -129,8 +131,10 @@ func (a *Admin) Offers(ctx context.Context, q QuestionQuery) iter.Seq2[UnusedOff
 //
 // If the sender may repeat itself, as a webhook or a web page does, use [AnswerID] or [Offer]. A repeated Answer could
 // otherwise end a later wait with the same name.
-func Answer[A any](ctx context.Context, of Ref[A], name string, answer any) error {
-	return sendAnswer(ctx, answer, func(op engine.Operator, b []byte) error { return engine.ReplyByName(ctx, op, of.actor(), name, b) })
+func Answer[A, T any, N EventName[T]](ctx context.Context, of Ref[A], name N, answer T) error {
+	return sendAnswer(ctx, answer, func(op engine.Operator, b []byte) error {
+		return engine.ReplyByName(ctx, op, of.actor(), string(name), b)
+	})
 }
 
 // AnswerID sends an event to the one wait that has this [Question.ID], and returns when the event is committed. Only
@@ -247,18 +251,18 @@ func (a *App) AnswerHandler() http.Handler {
 // effect.
 //
 // In a method, call Request inside an action ([Act]), with the action's key.
-func Request[Reply, In, Out any](ctx context.Context, to Ref[Workflow[In, Out]], name string, value any, opts ...TellOption) (reply Reply, err error) {
+func Request[Reply, In, Out, T any, N EventName[T]](ctx context.Context, to Ref[Workflow[In, Out]], name N, value T, opts ...TellOption) (reply Reply, err error) {
 	if o, err := originOf(ctx); actionOf(ctx) == nil && o.run() != nil {
 		if err != nil {
 			return reply, err
 		}
-		return requestAsStep[Reply](ctx, o, to.actor(), name, value, opts)
+		return requestAsStep[Reply](ctx, o, to.actor(), string(name), value, opts)
 	}
 	o, err := answerOrigin(ctx, "a request")
 	if err != nil {
 		return reply, err
 	}
-	offer, err := newOffer(&o, to.actor(), name, value, opts)
+	offer, err := newOffer(&o, to.actor(), string(name), value, opts)
 	if err != nil {
 		return reply, err
 	}
@@ -284,12 +288,12 @@ func Request[Reply, In, Out any](ctx context.Context, to Ref[Workflow[In, Out]],
 //
 // Waiting and later requests get [ErrNotFound]. That holds across tail calls, until the run waits for the name again. A
 // repeat of an earlier request still gets its reply, and an event from [Offer] is still buffered.
-func RefuseRequests(ctx context.Context, name string) error {
+func RefuseRequests[N ~string](ctx context.Context, name N) error {
 	o, err := stepOrigin(ctx, "RefuseRequests")
 	if err != nil {
 		return err
 	}
-	err = o.attempt.RefuseRequests(name)
+	err = o.attempt.RefuseRequests(string(name))
 	o.run().LeaveIfResting()
 	return o.app.placed(err)
 }

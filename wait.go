@@ -52,15 +52,15 @@ func Timer(ctx context.Context, name string, end Delay) *Question[None] {
 }
 
 // Receive waits for an event (signal) with the given name, and returns its value. Send the event with [Offer]; an event
-// that arrived earlier is returned at once.
+// that arrived earlier is returned at once. The name is an [Event] of T, or a plain string.
 //
-//	payment, err := pawl.Receive[Payment](ctx, "paid", pawl.Within(7*24*time.Hour))
+//	payment, err := pawl.Receive[Payment](ctx, Paid, pawl.Within(7*24*time.Hour))
 //	if errors.Is(err, pawl.ErrExpired) { ... }
 //
 // A workflow waits on disk, for as long as it takes. For a timeout use [Within], not a context deadline. To wait for
 // one of several things, use [Ask] with [Any]. In a method of an actor, see [Question.Wait].
-func Receive[T any](ctx context.Context, name string, opts ...AskOption) (T, error) {
-	return ask[T](ctx, (*dispatch.Attempt).AskForWait, name, nil, opts).Wait(ctx)
+func Receive[T any, N EventName[T]](ctx context.Context, name N, opts ...AskOption) (T, error) {
+	return ask[T](ctx, (*dispatch.Attempt).AskForWait, string(name), nil, opts).Wait(ctx)
 }
 
 // Awaitable is a [Question] of any type: the result of [Ask], [Timer] or [Delegate].
@@ -156,8 +156,8 @@ func (q *Question[T]) Close(ctx context.Context) error {
 // arrived. If Ask fails, [Question.Wait] and [Question.Err] return the error.
 //
 // A method of an actor can end with [OnAnswer] instead of blocking. Its other open waits are withdrawn when it ends.
-func Ask[T any](ctx context.Context, name string, subject any, opts ...AskOption) *Question[T] {
-	return ask[T](ctx, (*dispatch.Attempt).Ask, name, subject, opts)
+func Ask[T any, N EventName[T]](ctx context.Context, name N, subject any, opts ...AskOption) *Question[T] {
+	return ask[T](ctx, (*dispatch.Attempt).Ask, string(name), subject, opts)
 }
 
 // AskOption is the result of [Within]. It is an option of [Ask] and [Receive], and a [SendOption].
@@ -166,7 +166,7 @@ type AskOption struct{ within time.Duration }
 // Within sets a timeout on a wait for an event. If no event arrives within d, by the wall clock, the wait returns
 // [ErrExpired]. A d of 0 or less expires at once. Without Within, the wait never expires.
 //
-//	payment, err := pawl.Receive[Payment](ctx, "paid", pawl.Within(24*time.Hour))
+//	payment, err := pawl.Receive[Payment](ctx, Paid, pawl.Within(24*time.Hour))
 //
 // On a call, a tell or the start of a run, Within is a deadline: Pawl cancels the invocation ([Future.Cancel]) d after
 // the request, or d after the end of its delay. The deadline survives tail calls and restarts.
@@ -274,15 +274,15 @@ type Batch struct {
 // A batch counts as one step, however many events it has. Further events wait for the next batch. With [Within], the
 // batch ends by that time, and the error is [ErrExpired] if it has no event. If some events do not decode as T,
 // ReceiveBatch returns the others together with [ErrBadPayload].
-func ReceiveBatch[T any](ctx context.Context, name string, b Batch, opts ...AskOption) ([]T, error) {
+func ReceiveBatch[T any, N EventName[T]](ctx context.Context, name N, b Batch, opts ...AskOption) ([]T, error) {
 	return AskBatch[T](ctx, name, b, opts...).Wait(ctx)
 }
 
 // AskBatch is [ReceiveBatch] without blocking. Use it to pass the wait to [Any], or to reply with [Question.Reply].
-func AskBatch[T any](ctx context.Context, name string, b Batch, opts ...AskOption) *Question[[]T] {
+func AskBatch[T any, N EventName[T]](ctx context.Context, name N, b Batch, opts ...AskOption) *Question[[]T] {
 	q := ask[T](ctx, func(attempt *dispatch.Attempt, ctx context.Context, name string, subject, example []byte, within time.Duration) (*dispatch.Question, error) {
 		return attempt.AskBatch(ctx, name, subject, example, within, engine.Batch(b))
-	}, name, nil, opts)
+	}, string(name), nil, opts)
 	return &Question[[]T]{app: q.app, q: q.q, err: q.err, decodeBatch: decodeBatch[T]}
 }
 

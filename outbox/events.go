@@ -27,13 +27,13 @@ const (
 //
 // To start the run together with the event, [Tell] the workflow's Run in the same transaction. To get the run's reply,
 // call pawl.Request with the same key after the commit.
-func Offer[A any](ctx context.Context, tx Tx, to pawl.Ref[A], name string, value any, key string) error {
-	return offer(ctx, tx.ExecContext, to, offerMethod, value, map[string]string{"name": name, "key": key})
+func Offer[A, T any, N pawl.EventName[T]](ctx context.Context, tx Tx, to pawl.Ref[A], name N, value T, key string) error {
+	return offer(ctx, tx.ExecContext, to, offerMethod, value, map[string]string{"name": string(name), "key": key})
 }
 
 // OfferPgx is [Offer] for a transaction of pgx.
-func OfferPgx[A, Tag any](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[A], name string, value any, key string) error {
-	return offer(ctx, tx.Exec, to, offerMethod, value, map[string]string{"name": name, "key": key})
+func OfferPgx[A, Tag, T any, N pawl.EventName[T]](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[A], name N, value T, key string) error {
+	return offer(ctx, tx.Exec, to, offerMethod, value, map[string]string{"name": string(name), "key": key})
 }
 
 func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], method string, value any, labels map[string]string) error {
@@ -46,13 +46,13 @@ func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, .
 
 // OfferOrStartNext is like [Offer], but starts a new run with the input in unless an open run receives the event. It
 // corresponds to the options OrStart(in) and pawl.NextRun.
-func OfferOrStartNext[In, Out any](ctx context.Context, tx Tx, to pawl.Ref[pawl.Workflow[In, Out]], name string, value any, key string, in In) error {
-	return offerOrStartNext(ctx, tx.ExecContext, to, name, value, key, in)
+func OfferOrStartNext[In, Out, T any, N pawl.EventName[T]](ctx context.Context, tx Tx, to pawl.Ref[pawl.Workflow[In, Out]], name N, value T, key string, in In) error {
+	return offerOrStartNext(ctx, tx.ExecContext, to, string(name), value, key, in)
 }
 
 // OfferOrStartNextPgx is [OfferOrStartNext] for a transaction of pgx.
-func OfferOrStartNextPgx[In, Out, Tag any](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[pawl.Workflow[In, Out]], name string, value any, key string, in In) error {
-	return offerOrStartNext(ctx, tx.Exec, to, name, value, key, in)
+func OfferOrStartNextPgx[In, Out, Tag, T any, N pawl.EventName[T]](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[pawl.Workflow[In, Out]], name N, value T, key string, in In) error {
+	return offerOrStartNext(ctx, tx.Exec, to, string(name), value, key, in)
 }
 
 func offerOrStartNext[In, Out, Tag any](

@@ -124,12 +124,12 @@ func Undone[A, In, Out any](ctx context.Context, m func(A, context.Context, In) 
 // is none. ctx must come from [Context].
 //
 // To simulate the event, call the next method with a pawl.Result. A method that blocks for the event needs a [World].
-func Asked[Subject any](ctx context.Context, name string) (subject Subject) {
+func Asked[Subject any, N ~string](ctx context.Context, name N) (subject Subject) {
 	r := rigOf(ctx)
 	r.t.Helper()
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	i := slices.IndexFunc(r.asks, func(a *engine.Ask) bool { return a.Name == name })
+	i := slices.IndexFunc(r.asks, func(a *engine.Ask) bool { return a.Name == string(name) })
 	if i < 0 {
 		r.t.Fatalf("Asked: the method did not call pawl.Ask with the name %q", name)
 	}

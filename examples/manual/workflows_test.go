@@ -14,7 +14,10 @@ import (
 
 // snippet: trial
 
-const Trial pawl.Workflow[string, string] = "trial"
+const (
+	Trial pawl.Workflow[string, string] = "trial"
+	Paid  pawl.Event[string]            = "paid"
+)
 
 func trial(ctx context.Context, email string) (string, error) {
 	if err := pawl.Sleep(ctx, "trial", 3*day); err != nil {
@@ -24,7 +27,7 @@ func trial(ctx context.Context, email string) (string, error) {
 		if _, err := pawl.ActOn(ctx, "remind", remind, email); err != nil {
 			return "", err
 		}
-		plan, err := pawl.Receive[string](ctx, "paid", pawl.Within(7*day))
+		plan, err := pawl.Receive[string](ctx, Paid, pawl.Within(7*day))
 		if !errors.Is(err, pawl.ErrExpired) {
 			return plan, err
 		}
@@ -192,7 +195,7 @@ func (s stage) workflows() {
 		w.Advance(11 * day)
 		eventID := "e1"
 		// snippet: offer
-		err := pawl.Offer(ctx, Trial.Ref("ann"), "paid", "pro", pawl.Key(eventID))
+		err := pawl.Offer(ctx, Trial.Ref("ann"), Paid, "pro", pawl.Key(eventID))
 		// end of snippet
 		check(err)
 		say(must(run.Wait(ctx)))

@@ -13,6 +13,9 @@ import (
 )
 
 func TestEventOfAnotherTypeDoesNotCompile(t *testing.T) {
+	if testing.Short() {
+		t.Skip("runs the go command, whose inputs the cache of test results does not see")
+	}
 	t.Parallel()
 	source, err := os.ReadFile("testdata/mistyped/events.go")
 	must(t, err)
