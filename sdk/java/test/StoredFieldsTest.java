@@ -60,9 +60,29 @@ class StoredFieldsTest {
   static class HoldsOlder extends Holder<Older> {
     public void fill(Older next) { put(next); }
 
+    public void touch() {}
+
+    public void careless() {
+      try {
+        entries.get("k");
+      } catch (PawlError e) {
+        entries.clear();
+      }
+    }
+
+    public int count() { return log.last(10).size(); }
+
     @ReadOnly
     public String read() { return shown(); }
   }
+
+  @Name("Holder")
+  @Removed({"value.usage.size", "value.messages.secret"})
+  static class HoldsOlderValue extends HoldsOlder {}
+
+  @Name("Holder")
+  @Removed({"entries.usage.size", "entries.messages.secret", "log.usage.size", "log.messages.secret"})
+  static class HoldsOlderEverywhere extends HoldsOlderValue {}
 
   record Cents(int cents) {}
 
@@ -79,6 +99,8 @@ class StoredFieldsTest {
   static class HoldsAmount extends Holder<Amount> {
     public void fill(Amount next) { put(next); }
 
+    public void touch() {}
+
     @ReadOnly
     public String read() { return shown(); }
   }
@@ -87,6 +109,9 @@ class StoredFieldsTest {
   static class HoldsWasCents extends Holder<WasCents> {
     public void fill(WasCents next) { put(next); }
 
+    public void touch() {}
+
+    @ReadOnly
     public String read() { return shown(); }
   }
 
@@ -158,72 +183,82 @@ class StoredFieldsTest {
     return new String(new ProcessBuilder(command).start().getInputStream().readAllBytes());
   }
 
-  /** Checks that each cell has one report with a text, and that nothing else is parked. */
-  void assertReports(String text, String... cells) throws Exception {
-    String problems = cli("problems", "-o", "json").replace("\\\"", "'");
-    var errors = Stream.of(problems.split("\"")).filter(part -> part.startsWith("unknown_field: ")).sorted().toList();
-    assertTrue(problems.replaceAll("\\s", "").contains("\"parked\":" + cells.length + ",") && errors.size() == cells.length, problems);
-    for (int i = 0; i < cells.length; i++) assertTrue(errors.get(i).contains("Holder." + cells[i]) && errors.get(i).contains(text), errors.get(i));
+  /** Waits until an invocation is held for a reason, and returns its id. */
+  String assertHeld(Invocation<?, ?> invocation, String reason) throws Exception {
+    while (!cli("invocations", "ls", "--status", "parked", "-o", "id").contains(invocation.id())) Thread.sleep(5);
+    String shown = cli("invocations", "show", invocation.id());
+    assertTrue(shown.contains(reason), shown);
+    return invocation.id();
+  }
+
+  String storedValue(String id) throws Exception {
+    return cli("state", "get", "Holder/" + id, "value").replaceAll("[\\s\"]", "");
   }
 
   static String inEachCell(Object value) {
     return List.of(value, value, value).toString();
   }
 
-  void checkRollback(Newer stored, Older written, String member) throws Exception {
+  static final Newer NEWER = new Newer(List.of(new SecretMessage("hi", "s3")), new MeteredUsage(7, 500));
+  static final Older OLDER = new Older(List.of(new Message("hi")), new Usage(7));
+
+  @Test
+  void afterARollbackOnlyReadsGetANewerValueUntilTheLossIsAccepted() throws Exception {
     deploy(HoldsNewer.class);
-    for (String id : List.of("a", "b", "c")) ref(HoldsNewer.class, id).call(HoldsNewer::fill, stored);
+    ref(HoldsNewer.class, "a").call(HoldsNewer::fill, NEWER);
     deploy(HoldsOlder.class);
-    ref(HoldsOlder.class, "a").call(HoldsOlder::read);
-    assertReports("");
-    for (String id : List.of("a", "b")) ref(HoldsOlder.class, id).call(HoldsOlder::fill, written);
-    deploy(HoldsOlder.class);
-    ref(HoldsOlder.class, "c").call(HoldsOlder::fill, written);
-    assertReports(member, "entries", "value");
+    var a = ref(HoldsOlder.class, "a");
+    assertEquals(inEachCell(OLDER), a.call(HoldsOlder::read));
+    cli("invocations", "resume", assertHeld(a.start(HoldsOlder::touch), "@Removed(\"value.messages.secret\")"), "--accept", "loss");
+    a.call(HoldsOlder::touch);
+    assertEquals("{messages:[{text:hi}],usage:{calls:7}}", storedValue("a"));
   }
 
   @Test
-  void theOnlyMessageOfAListIsReplaced() throws Exception {
-    checkRollback(new Newer(List.of(new SecretMessage("hi", "s3")), null), new Older(List.of(new Message("bye")), null), "'secret'");
+  void anEntryStopsTheMethodThatReadsItUnlessItsFieldsAreRemoved() throws Exception {
+    deploy(HoldsNewer.class);
+    for (String id : List.of("map", "log")) {
+      ref(HoldsNewer.class, id).call(HoldsNewer::fill, new Newer(List.of(), null));
+      ref(HoldsNewer.class, id).call(HoldsNewer::fill, NEWER);
+    }
+    deploy(HoldsOlderValue.class);
+    assertHeld(ref(HoldsOlderValue.class, "map").start(HoldsOlderValue::careless), "the stored Holder.entries has the field");
+    assertHeld(ref(HoldsOlderValue.class, "log").start(HoldsOlderValue::count), "the stored Holder.log has the field");
+    assertEquals(inEachCell(OLDER), ref(HoldsOlderValue.class, "map").call(HoldsOlderValue::read));
+    assertEquals(2, check(List.of(HoldsOlderValue.class)).size());
+    assertEquals(List.of(), check(List.of(HoldsOlderEverywhere.class)));
+    deploy(HoldsOlderEverywhere.class);
+    assertEquals(2, ref(HoldsOlderEverywhere.class, "log").call(HoldsOlderEverywhere::count));
   }
 
   @Test
-  void aUsageIsSetToZero() throws Exception {
-    checkRollback(new Newer(List.of(), new MeteredUsage(7, 500)), new Older(List.of(), new Usage(0)), "'size'");
-  }
-
-  @Test
-  void aUsageThatLooksLikeZeroIsSetToZero() throws Exception {
-    checkRollback(new Newer(List.of(), new MeteredUsage(0, 500)), new Older(List.of(), new Usage(0)), "'size'");
-  }
-
-  @Test
-  void anEmptyFieldIsNotReported() throws Exception {
+  void anEmptyFieldDoesNotCount() {
     deploy(HoldsNewer.class);
     ref(HoldsNewer.class, "a").call(HoldsNewer::fill, new Newer(List.of(), new MeteredUsage(7, 0)));
     deploy(HoldsOlder.class);
-    ref(HoldsOlder.class, "a").call(HoldsOlder::fill, new Older(List.of(), new Usage(8)));
-    assertReports("");
+    ref(HoldsOlder.class, "a").call(HoldsOlder::fill, OLDER);
+    assertEquals(2, ref(HoldsOlder.class, "a").call(HoldsOlder::count));
   }
 
   @Test
-  void aRenamedFieldIsReportedAndItsFormerNameComesLate() throws Exception {
+  void aRenamedFieldStopsReadsTooAndItsFormerNameComesLate() throws Exception {
     deploy(HoldsCents.class);
-    ref(HoldsCents.class, "both").call(HoldsCents::fill, new Cents(500));
+    ref(HoldsCents.class, "old").call(HoldsCents::fill, new Cents(500));
     deploy(HoldsAmount.class);
-    assertEquals(inEachCell(new Amount(0)), ref(HoldsAmount.class, "both").call(HoldsAmount::read));
-    assertReports("@Was('cents') on amount", "entries", "log", "value");
-    ref(HoldsAmount.class, "both").call(HoldsAmount::fill, new Amount(10));
+    assertEquals("bad_state", assertThrows(PawlError.class, () -> ref(HoldsAmount.class, "old").call(HoldsAmount::read)).code());
+    assertHeld(ref(HoldsAmount.class, "old").start(HoldsAmount::touch), "@Was(\"cents\")");
     ref(HoldsAmount.class, "new").call(HoldsAmount::fill, new Amount(20));
-    for (String id : cli("invocations", "ls", "--status", "parked", "-o", "id").split("\\s+")) cli("invocations", "skip", id);
 
     deploy(HoldsWasCents.class);
+    ref(HoldsWasCents.class, "old").call(HoldsWasCents::touch);
+    assertEquals(inEachCell(new WasCents(500)), ref(HoldsWasCents.class, "old").call(HoldsWasCents::read));
     assertEquals(inEachCell(new WasCents(20)), ref(HoldsWasCents.class, "new").call(HoldsWasCents::read));
     ref(HoldsWasCents.class, "new").call(HoldsWasCents::fill, new WasCents(30));
-    assertEquals("{\"cents\":30}", cli("state", "get", "Holder/new", "value").replaceAll("\\s", ""));
-    assertReports("");
-    assertEquals(List.of(new WasCents(500), new WasCents(500), new WasCents(10)).toString(), ref(HoldsWasCents.class, "both").call(HoldsWasCents::read));
-    assertReports("both 'cents' and 'amount'", "entries", "value");
+    assertEquals("{cents:30}", storedValue("new"));
+    cli("state", "set", "Holder/both", "value", "{\"cents\":500,\"amount\":10}");
+    cli("invocations", "resume", assertHeld(ref(HoldsWasCents.class, "both").start(HoldsWasCents::touch), "has the field \"amount\""), "--accept", "loss");
+    ref(HoldsWasCents.class, "both").call(HoldsWasCents::touch);
+    assertEquals("{cents:500}", storedValue("both"));
   }
 
   @Test
@@ -240,7 +275,6 @@ class StoredFieldsTest {
     holder.call(HoldsNestedWasCents::fill, 510);
     deploy(HoldsNestedCents.class);
     assertEquals(inEachCell(Nested.of(new Cents(510))), ref(HoldsNestedCents.class, "a").call(HoldsNestedCents::read));
-    assertReports("");
   }
 
   @Test

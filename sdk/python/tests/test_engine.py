@@ -246,6 +246,6 @@ class Engine(unittest.TestCase):
         self.assertEqual(check(Sale), [])
         self.assertIn("the field Sale.charge is gone", check(Next)[0])
         self.assertEqual(check(Next, "Sale.charge"), [
-            "Sale.totals does not fit the state of Sale/a: totals[0].cents would be lost",
+            "Sale.totals does not fit the state of Sale/a: totals.cents would be lost",
             "Sale.pay does not fit a request for Sale/a: input is ..., not str",
         ])  # fmt: skip

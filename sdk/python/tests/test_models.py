@@ -3,6 +3,7 @@
 import itertools
 import json
 import unittest
+import uuid
 from collections.abc import Iterable
 from datetime import datetime
 from ipaddress import IPv4Address
@@ -11,12 +12,14 @@ from zoneinfo import ZoneInfo
 
 import pawl
 from pawl._values.data import codec
+from test_lacks import lost
 from test_replay import Explored, seen
 from test_values import VIENNA, OnEngine, Store, inside
 
 try:
     from openai.types.chat import ChatCompletionMessageParam
     from pydantic import (
+        AliasChoices,
         AliasPath,
         BaseModel,
         Field,
@@ -25,6 +28,7 @@ try:
         computed_field,
         field_serializer,
         field_validator,
+        model_validator,
     )
 except ImportError:
     raise unittest.SkipTest("pydantic or openai is not installed") from None
@@ -258,3 +262,39 @@ class InWorkflows(Explored):
 
     def test_a_set_has_the_same_order_in_each_process(self):
         self.assertEqual(codec(Trip).encode(self.trip)["Stops"], list("abcdefghij"))
+
+
+class LostMembers(unittest.TestCase):
+    def test_a_member_that_a_model_reads_or_computes_is_not_lost(self) -> None:
+        class Aliased(BaseModel):
+            amount: int = Field(5, validation_alias=AliasChoices("amount", "cents"))
+            id: uuid.UUID = Field(default_factory=uuid.uuid4)
+
+        class Migrating(BaseModel):
+            names: list[str] = Field(default_factory=list)
+
+            @model_validator(mode="before")
+            @classmethod
+            def split(cls, given: Any) -> Any:
+                return {"names": given["name"].split()} if "name" in given else given
+
+        class Computing(BaseModel):
+            net: int
+
+            @computed_field
+            def gross(self) -> int:
+                return 2 * self.net
+
+        class Allowing(BaseModel, extra="allow"):
+            net: int
+
+        class Forbidding(BaseModel, extra="forbid"):
+            net: int = Field(alias="Net")
+
+        self.assertEqual(lost(Aliased, {"cents": 5}), {})
+        self.assertEqual(lost(Aliased, {"cents": 500, "note": "hi"}), {"note": True})
+        self.assertEqual(lost(Migrating, {"name": "Ann Lee"}), {})
+        self.assertEqual(lost(Computing, {"net": 1, "gross": 2}), {})
+        self.assertEqual(lost(Computing, {"net": 1, "gross": 2, "tip": 3}), {"tip": False})
+        self.assertEqual(lost(Allowing, {"net": 1, "tip": 3}), {})
+        self.assertEqual(lost(Forbidding, {"Net": 1, "tip": 3}), {"tip": False})

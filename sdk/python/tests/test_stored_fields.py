@@ -1,13 +1,12 @@
 """Releases meet stored values whose fields they lack, or have renamed."""
 
-import importlib.util
+import contextlib
 import json
 import os
 import subprocess
-import unittest
+from collections.abc import Sequence
 from dataclasses import dataclass, field
-from typing import Any
-from unittest import mock
+from typing import Any, TypedDict
 
 import pawl
 from program import Program
@@ -66,6 +65,19 @@ class NestedAmount:
     by_key: dict[str, Amount] = field(default_factory=dict)
 
 
+@dataclass
+class RequiredAmount:
+    amount: int
+
+
+class Totals(TypedDict):
+    net: MeteredUsage
+
+
+class FewerTotals(TypedDict):
+    net: Usage
+
+
 CELLS = ["entries", "log", "value"]
 
 
@@ -73,10 +85,10 @@ def in_each_cell(former_names: dict[str, str]) -> dict[str, str]:
     return {f"{cell}.{path}": former for cell in CELLS for path, former in former_names.items()}
 
 
-def holder(kind: Any, was: dict[str, str] | None = None) -> Any:
+def holder(kind: Any, was: dict[str, str] | None = None, removed: Sequence[str] = ()) -> Any:
     """Returns a class with a value of one release's type in each kind of field."""
 
-    class Holder(pawl.Actor, was=was):
+    class Holder(pawl.Actor, was=was, removed=removed):
         value: kind | None = None
         entries: pawl.Map[str, kind]
         log: pawl.Log[kind]
@@ -86,6 +98,17 @@ def holder(kind: Any, was: dict[str, str] | None = None) -> Any:
             self.value = self.entries["k"] = value
             self.log.append(value)
 
+        def touch(self) -> None:
+            pass
+
+        def careless(self) -> None:
+            with contextlib.suppress(pawl.PawlError):
+                self.entries.get("k")
+            self.entries.clear()
+
+        def count(self) -> int:
+            return len(list(self.log))
+
         @pawl.read_only
         def read(self) -> list[kind]:
             return [self.value, self.entries["k"], *self.log.last(1)]
@@ -94,53 +117,95 @@ def holder(kind: Any, was: dict[str, str] | None = None) -> Any:
 
 
 class StoredFields(Program):
-    def serve(self, kind: Any, was: dict[str, str] | None = None) -> Any:
-        self.deploy(hosted := holder(kind, was))
+    def serve(self, kind: Any, was: dict[str, str] | None = None, removed: Sequence[str] = ()) -> Any:
+        self.deploy(hosted := holder(kind, was, removed))
         return hosted
 
     def cli(self, *arguments: str) -> str:
         return subprocess.check_output([os.environ["PAWL_BIN"], *arguments, "--engine", self.data], text=True)
 
-    def assert_reports(self, text: str, cells: list[str]) -> None:
-        problems = json.loads(self.cli("problems", "-o", "json"))["items"]
-        self.assertEqual(sorted((p["method"], p["count"]) for p in problems), [(cell, 1) for cell in cells])
-        for p in problems:
-            self.assertEqual(p["report"]["code"], "unknown_field")
-            self.assertIn(f"Holder.{p['method']}", p["error"])
-            self.assertIn(text.replace("CELL", p["method"]), p["error"])
+    def assert_held(self, method: Any, *texts: str) -> str:
+        """Starts a method, and returns the id of its invocation once that waits for a reason with some texts."""
+        id: str = pawl.start(method).id
+        self.eventually(lambda: id in self.cli("invocations", "ls", "--status", "parked", "-o", "id"))
+        shown = self.cli("invocations", "show", id)
+        for text in texts:
+            self.assertIn(text, shown)
+        return id
 
-    def check_rollback(self, new: Any, stored: Any, old: Any, written: Any, member: str) -> None:
-        hosted = self.serve(new)
-        for id in "abc":
-            hosted.ref(id).fill(stored)
-        hosted = self.serve(old)
-        hosted.ref("a").read()
-        self.assert_reports("", [])
-        hosted.ref("a").fill(written)
-        hosted.ref("b").fill(written)
-        self.serve(old).ref("c").fill(written)
-        self.assert_reports(f'"{member}"', ["entries", "value"])
+    def test_after_a_rollback_only_reads_get_a_newer_value(self) -> None:
+        self.serve(list[SecretMessage]).ref("a").fill([SecretMessage("hi", "s3")])
+        a = self.serve(list[Message]).ref("a")
+        self.assertEqual(a.read(), [[Message("hi")]] * 3)
+        self.assert_held(a.touch, 'the stored Holder.value has the field "secret"', 'removed=["value.secret"]')
+        self.assertEqual(self.serve(list[SecretMessage]).ref("a").read(), [[SecretMessage("hi", "s3")]] * 3)
 
-    def test_the_only_message_of_a_list_is_replaced(self) -> None:
-        self.check_rollback(list[SecretMessage], [SecretMessage("hi", "s3")], list[Message], [Message("bye")], "secret")
+    def test_an_entry_stops_the_method_that_reads_it(self) -> None:
+        hosted = self.serve(MeteredUsage)
+        for id in "map", "log":
+            hosted.ref(id).fill(MeteredUsage(7, 0))
+            hosted.ref(id).fill(MeteredUsage(7, 500))
+        hosted = self.serve(Usage, removed=["value.size"])
+        hosted.ref("map").touch()
+        self.assert_held(hosted.ref("map").careless, 'the stored Holder.entries has the field "size"')
+        self.assert_held(hosted.ref("log").count, 'the stored Holder.log has the field "size"')
+        self.assertEqual(hosted.ref("map").read(), [Usage(7)] * 3)
 
-    def test_a_usage_is_set_to_zero(self) -> None:
-        self.check_rollback(MeteredUsage, MeteredUsage(7, 500), Usage, Usage(), "size")
+    def test_an_empty_field_does_not_count(self) -> None:
+        self.serve(MeteredUsage).ref("a").fill(MeteredUsage(7, 0))
+        a = self.serve(Usage).ref("a")
+        a.fill(Usage(8))
+        self.assertEqual(a.count(), 2)
 
-    def test_a_usage_that_looks_like_zero_is_set_to_zero(self) -> None:
-        self.check_rollback(MeteredUsage, MeteredUsage(0, 500), Usage, Usage(), "size")
+    def test_a_removed_field_is_declared_without_indexes_and_keys(self) -> None:
+        self.serve(dict[str, list[Totals]]).ref("a").fill({"ann": [{"net": MeteredUsage(7, 500)}]})
+        fewer, removed = dict[str, list[FewerTotals]], [f"{cell}.net.size" for cell in CELLS]
+        self.assertEqual(len(pawl.check(holder(fewer))), 3)
+        self.assertEqual(pawl.check(holder(fewer, removed=removed)), [])
+        a = self.serve(fewer, removed=removed).ref("a")
+        a.fill({"ann": [{"net": Usage(8)}]})
+        self.assertEqual(a.count(), 2)
 
-    def test_a_field_that_is_empty_or_dropped_on_purpose_is_not_reported(self) -> None:
-        for size, ignore in (0, ""), (500, "Holder.value,Holder.entries"):
-            with mock.patch.dict(os.environ, PAWL_CHECK_IGNORE=ignore):
-                self.serve(MeteredUsage).ref("a").fill(MeteredUsage(7, size))
-                self.serve(Usage).ref("a").fill(Usage(8))
-                self.assert_reports("", [])
+    def test_an_accepted_loss_is_recorded_by_a_method_that_changes_nothing(self) -> None:
+        self.serve(MeteredUsage).ref("a").fill(MeteredUsage(7, 500))
+        a = self.serve(Usage).ref("a")
+        self.cli("invocations", "resume", self.assert_held(a.touch), "--accept", "loss")
+        a.touch()
+        self.assertEqual(json.loads(self.cli("state", "get", "Holder/a", "value")), {"calls": 7})
 
-    def test_a_renamed_field_is_reported(self) -> None:
-        self.serve(dict[str, list[Cents]]).ref("a").fill({"ann": [Cents(500)]})
-        self.assertEqual(self.serve(dict[str, list[Amount]]).ref("a").read(), [{"ann": [Amount()]}] * 3)
-        self.assert_reports('was = {"CELL.*.amount": "cents"}', CELLS)
+    def test_a_renamed_field_stops_reads_too(self) -> None:
+        for id, kind in ("optional", Amount), ("required", RequiredAmount):
+            self.serve(dict[str, list[Cents]]).ref(id).fill({"ann": [Cents(500)]})
+            renamed = self.serve(dict[str, list[kind]]).ref(id)
+            self.assertRaisesRegex(pawl.PawlError, 'has the field "cents"', renamed.read)
+            self.assert_held(renamed.touch, 'was={"value.*.NEW": "cents"}')
+
+    def test_an_input_of_another_release_keeps_its_fields(self) -> None:
+        def send(name: str, id: str) -> str:
+            self.deploy(version="v2")
+            sent: str = pawl.start(getattr(Newer.ref(id), name), MeteredUsage(7, 500)).id
+            return sent
+
+        class Newer(pawl.Actor, type="Meter"):
+            def add(self, usage: MeteredUsage) -> None: ...
+            def reset(self, usage: MeteredUsage) -> None: ...
+
+        class Older(pawl.Actor, type="Meter"):
+            def add(self, usage: Usage) -> None: ...
+            def reset(self) -> None: ...
+
+        class Declared(Older, type="Meter", removed=["add.size", "reset.calls", "reset.size"]):
+            pass
+
+        self.deploy(Newer, version="v2")
+        sent = {"size": send("add", "a"), "calls": send("reset", "b")}
+        self.deploy(Older, version="v1")
+        for member, id in sent.items():
+            self.eventually(lambda id=id, text=f'has the field "{member}"': text in self.cli("invocations", "show", id))
+        self.deploy(Declared, version="v3")
+        self.eventually(
+            lambda: set(self.cli("invocations", "ls", "--status", "done", "-o", "id").split()) >= set(sent.values())
+        )
 
     def test_a_field_has_a_former_name(self) -> None:
         def old(n: int) -> NestedCents:
@@ -159,22 +224,19 @@ class StoredFields(Program):
         self.assertEqual(next(iter(pawl.follow(hosted.ref("a").log))).value, new(500))
         hosted.ref("a").fill(new(510))
         self.assertEqual(self.serve(NestedCents).ref("a").read(), [old(510)] * 3)
-        self.assert_reports("", [])
 
     def test_a_former_name_comes_one_release_late(self) -> None:
-        self.serve(Cents).ref("both").fill(Cents(500))
-        hosted = self.serve(Amount)
-        hosted.ref("both").fill(Amount(10))
-        hosted.ref("new").fill(Amount(20))
-        for id in self.cli("invocations", "ls", "--status", "parked", "-o", "id").split():
-            self.cli("invocations", "skip", id)
+        hosted = self.serve(Both)
+        hosted.ref("both").fill(Both(amount=10, cents=500))
+        self.serve(Amount).ref("new").fill(Amount(20))
         hosted = self.serve(Amount, in_each_cell({"amount": "cents"}))
         self.assertEqual(hosted.ref("new").read(), [Amount(20)] * 3)
         hosted.ref("new").fill(Amount(30))
         self.assertEqual(json.loads(self.cli("state", "get", "Holder/new", "value")), {"cents": 30})
-        self.assert_reports("", [])
-        self.assertEqual(hosted.ref("both").read(), [Amount(500), Amount(500), Amount(10)])
-        self.assert_reports('both "cents" and "amount"', ["entries", "value"])
+        self.assertRaisesRegex(pawl.PawlError, 'has the field "amount"', hosted.ref("both").read)
+        self.cli("invocations", "resume", self.assert_held(hosted.ref("both").touch), "--accept", "loss")
+        hosted.ref("both").touch()
+        self.assertEqual(json.loads(self.cli("state", "get", "Holder/both", "value")), {"cents": 500})
 
     def test_a_path_that_cannot_work_is_ignored(self) -> None:
         stored = [{"amount": 1, "cents": 2, "remark": "hi"}]
@@ -202,13 +264,3 @@ class StoredFields(Program):
         self.assertIn("shown", self.cli("call", "Holder/a", "show"))
         hosted.ref("a").fill(Amount(1))
         self.assertEqual(hosted.ref("a").read(), [Amount(1)] * 3)
-
-    @unittest.skipUnless(importlib.util.find_spec("pydantic"), "needs pydantic")
-    def test_a_field_that_an_alias_reads_does_not_count_as_renamed(self) -> None:
-        pydantic = importlib.import_module("pydantic")
-        alias = pydantic.Field(0, validation_alias=pydantic.AliasChoices("amount", "cents"))
-        aliased = pydantic.create_model("Aliased", amount=(int, alias))
-        self.serve(Cents).ref("a").fill(Cents(500))
-        hosted = self.serve(aliased)
-        self.assertEqual([value.amount for value in hosted.ref("a").read()], [500] * 3)
-        self.assert_reports("", [])

@@ -13,7 +13,6 @@ from dataclasses import dataclass, field
 from datetime import UTC, date, datetime, time, timedelta, timezone
 from decimal import Decimal
 from typing import Any, Literal, NamedTuple
-from unittest import mock
 from zoneinfo import ZoneInfo
 
 import pawl
@@ -273,64 +272,17 @@ class Values(OnEngine):
         inside("log", lambda s: [s.lines.append("old"), s.lines.clear(), s.lines.append("new")])
         self.assertEqual(inside("log", lambda s: list(s.lines.items())), [(2, "new")])
 
-    def test_a_write_keeps_the_members_that_the_type_lacks(self):
-        def write(id, recorded, script):
-            self.cli("state", "set", f"Store/{id}", "row", json.dumps(recorded))
-            inside(id, script)
-            return json.loads(self.cli("state", "get", f"Store/{id}", "row"))
-
-        def seat(n, **more):
-            return {"n": n, "below": None, **more}
-
-        row = [seat(1, aisle=True), seat(2, aisle=False)]
-        self.assertEqual(write("moved", row, lambda s: s.row.reverse()), row[::-1])
-        self.assertEqual(write("changed", row, lambda s: setattr(s.row[1], "n", 3)), [row[0], seat(3, aisle=False)])
-        self.assertEqual(write("slid", row, lambda s: setattr(s, "row", [s.row[1], Seat(3)])), [row[1], seat(3)])
-        inside("changed", lambda s: setattr(s.row[1], "n", 4))
-        self.assertEqual(json.loads(self.cli("state", "get", "Store/changed", "row"))[1], seat(4, aisle=False))
-        with self.assertRaisesRegex(pawl.PawlError, "PAWL_CHECK_IGNORE=Store.row") as caught:
-            write("unclear", row, lambda s: setattr(s, "row", [Seat(8), Seat(9)]))
-        self.assertEqual(caught.exception.code, "parked")
-        with mock.patch.dict(os.environ, PAWL_CHECK_IGNORE="Store.row"):
-            self.assertEqual(write("dropped", row, lambda s: s.row.pop()), [seat(1)])
-
-    def test_a_write_of_an_entry_keeps_them_too(self):
-        class Newer(pawl.Actor, type="Store"):
-            seats: pawl.Map[int, dict[str, Any]]
-
-            def swap(self, seat: dict[str, Any]):
-                self.seats[1], old = seat, self.seats.get(1)
-                return old
-
-        def swap():
-            pawl.close()
-            pawl.serve(Newer)
-            try:
-                return Newer.ref("entry").swap({"n": 1, "aisle": True})
-            finally:
-                self.restart()
-
-        swap()
-        inside("entry", lambda s: s.seats.__setitem__(1, Seat(s.seats[1].n + 1)))
-        self.assertEqual(swap(), {"n": 2, "below": None, "aisle": True})
-
-    def test_serve_and_a_load_log_what_they_do_not_understand(self):
+    def test_serve_logs_what_it_does_not_understand(self):
         self.cli("state", "set", "Store/renamed", "seat", '{"number":7}')
         self.cli("state", "set", "Store/renamed", "sum", "7")
         pawl.serve(Debt)
         Debt.ref("a").add()
         with self.assertLogs("pawl") as logs:
             self.restart()
-            inside("renamed", id)
             for thread in threading.enumerate():
                 if thread.name == "pawl check":
                     thread.join()
-        for says in (
-            "Store.sum is gone",
-            "types now: Debt",
-            "seat.number would be lost",
-            "Store.seat.number is recorded",
-        ):
+        for says in "Store.sum is gone", "types now: Debt", "seat.number would be lost":
             self.assertIn(says, "\n".join(logs.output))
 
     def test_an_answer_must_fit_the_declared_type(self):

@@ -223,38 +223,16 @@ class ValuesTest {
   }
 
   @Test
-  void serveAndALoadLogWhatTheyDoNotUnderstand() throws Exception {
+  void serveLogsWhatItDoesNotUnderstand() throws Exception {
     cli("state", "set", "Store/renamed", "seat", "{\"number\":7}");
     cli("state", "set", "Store/renamed", "sum", "7");
     var said = new StringBuffer();
     var logger = Logger.getLogger("pawl");
     logger.setFilter(line -> said.append(line.getMessage()).isEmpty());
     restart();
-    inside("renamed", s -> null);
     for (var thread : Thread.getAllStackTraces().keySet()) if (thread.getName().equals("pawl check")) thread.join();
     logger.setFilter(null);
-    for (String says : List.of("Store.sum is gone", "seat.number would be lost", "Store.seat.number is recorded")) assertTrue(said.indexOf(says) >= 0, said::toString);
-  }
-
-  @Test
-  void aWriteKeepsTheMembersThatATypeLacks() throws Exception {
-    cli("state", "set", "Store/newer", "spare", "{\"n\":1,\"tax\":11}");
-    cli("state", "set", "Store/newer", "seats", "7", "{\"n\":2,\"tax\":12}");
-    cli("state", "set", "Store/newer", "row", "[{\"n\":3,\"tax\":13},{\"n\":4,\"tax\":14},{\"n\":5,\"tax\":15}]");
-    for (int i = 0; i < 2; i++) {
-      inside("newer", s -> {
-        Seat entry = s.seats.get(7);
-        entry.n += 10;
-        s.seats.put(7, entry);
-        s.row.get(1).n += 10;
-        return s.spare.n += 10;
-      });
-    }
-    inside("newer", s -> s.row.remove(0));
-    String state = (cli("state", "get", "Store/newer", "spare") + cli("state", "get", "Store/newer", "seats", "7") + cli("state", "get", "Store/newer", "row")).replaceAll("[\\s\"]", "");
-    assertEquals("{n:21,tax:11}{n:22,tax:12}[{n:24,tax:14},{n:5,tax:15}]", state);
-    var parked = assertThrows(PawlError.class, () -> inside("newer", s -> s.row.get(0).n++ + s.row.get(1).n++));
-    assertTrue(parked.code().equals("parked") && parked.getMessage().contains("PAWL_CHECK_IGNORE=Store.row"), parked::toString);
+    for (String says : List.of("Store.sum is gone", "seat.number would be lost")) assertTrue(said.indexOf(says) >= 0, said::toString);
   }
 
   @Test
