@@ -23,7 +23,7 @@ type Type struct {
 	Fields   []string `json:"fields,omitzero"`    // maps included; nil if the SDK cannot know that there are none
 	Logs     []string `json:"logs,omitempty"`     // further fields; typeOf adds them to Fields
 	Maps     []string `json:"maps,omitzero"`      // some of Fields; nil if the SDK does not know all fields
-	// Forms holds the stored first values of the fields, in a language without types. Their members stand for those of a type.
+	// Forms holds the first values of the fields, in a language without types. Their members stand for those of a type.
 	Forms map[string]json.RawMessage `json:"forms,omitempty"`
 	// Removed is that of dispatch.Type.
 	Removed []string           `json:"removed,omitempty"`

@@ -3,6 +3,7 @@ package lines
 import (
 	"encoding/json"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/fate"
@@ -45,7 +46,7 @@ func (r *run) takeActivated(m *Message) {
 
 // stateFields gives a hosted type the stored names of its fields. An SDK that cannot tell its maps from its other fields states none.
 func (t *Type) stateFields(hosted *dispatch.Type) {
-	hosted.Removed, hosted.IsUntyped = t.Removed, hosted.Language == fate.TypeScript
+	hosted.Removed, hosted.IsUntyped = t.removedNames(), hosted.Language == fate.TypeScript
 	if hosted.StatesFields = t.Maps != nil; !hosted.StatesFields {
 		return
 	}
@@ -60,6 +61,17 @@ func (t *Type) stateFields(hosted *dispatch.Type) {
 			hosted.OtherNames[stored] = []string{name}
 		}
 	}
+}
+
+// removedNames returns Removed. A path into a renamed field also appears under that field's stored name, by which the engine knows its members.
+func (t *Type) removedNames() []string {
+	names := slices.Clone(t.Removed)
+	for _, name := range t.Removed {
+		if field, path, isPath := strings.Cut(name, "."); isPath && t.Field(field) != field {
+			names = append(names, t.Field(field)+"."+path)
+		}
+	}
+	return names
 }
 
 // membersOf returns the paths of the members of a JSON object, and of the objects in it.

@@ -24,6 +24,8 @@ type Lost struct {
 	IsInput bool   `json:"input,omitempty"`
 	// Path leads from the value to the member, with dots. It has no indexes and no keys of maps. It is "" for a whole durable field.
 	Path string `json:"path,omitempty"`
+	// Place is Path with * for each key of a map, in a language that declares a former name by such a path. It may be "".
+	Place string `json:"place,omitempty"`
 	// MayBeRenamed is true if the member's object lacks a member that the code has.
 	MayBeRenamed bool `json:"renamed,omitempty"`
 }
@@ -144,7 +146,7 @@ func shown(name string) string {
 }
 
 func (l Lost) describe(typ string, words *wording.Spelling) string {
-	what, rename := fmt.Sprintf("the stored %s.%s has the field %q", typ, l.Of, shown(l.Path)), words.FormerMember(l.Of, shown(l.Path))
+	what, rename := fmt.Sprintf("the stored %s.%s has the field %q", typ, l.Of, shown(l.Path)), words.FormerMember(l.Of, shown(cmp.Or(l.Place, l.Path)))
 	switch {
 	case l.IsInput:
 		what, rename = fmt.Sprintf("the input of %s.%s has the field %q", typ, l.Of, shown(l.Path)), "keep its former name in JSON"
