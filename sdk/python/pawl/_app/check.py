@@ -13,12 +13,9 @@ from .._calls.workflow import Workflow
 from .._running.run import log
 from .._running.state import Type
 from .._running.waiting import block
-from .._values.codec import uncompared
-from .._values.compare import lost
 from .._values.data import Mismatch, at
-from .._values.former import as_declared
+from .._values.lacks import lacks_of
 from .._values.quoted import without_values
-from .._values.unknown import changed_on_purpose
 from .._wire.marks import restore
 from .._wire.messages import Message
 from .rehearse import reading_link, request_with_code
@@ -47,7 +44,7 @@ def check(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction", ignore: S
 
 def warn_of_misfits(own: Link, hosted: list[Type]) -> None:
     """Logs a warning for the stored data that is not compatible with the newly hosted types."""
-    ignore = changed_on_purpose()
+    ignore = os.environ.get("PAWL_CHECK_IGNORE", "").replace(",", " ").split()
 
     def warn() -> None:
         try:
@@ -79,12 +76,13 @@ def _decode_strictly(of: Type, sample: Message) -> None:
     value, name = restore(sample["value"], sample.get("marks", "")), sample.get("field", "input")
     if "method" in sample:
         method = of.methods[sample["method"]]
-        kept = method.input(method.arguments({"input": value}), {}).get("input")
+        method.arguments({"input": value})
+        codec = method.parameter_codec
     elif sample.get("map", False) != (name in of.maps or name in of.logs):
         raise Mismatch("one release declares it as a Map or a Log, and the other does not")
     else:
         codec = of.maps[name][1] if name in of.maps else of.logs.get(name) or of.fields[name]
-        kept = uncompared(name, codec.whole or codec, at(name, codec.decode, value))
-        value = as_declared(codec, value)
-    for path in lost(name, value, kept):
-        raise Mismatch(f"{path} would be lost")
+        at(name, codec.decode, value)
+    owner = sample.get("method", name)
+    for lack in lacks_of(codec, value, is_excused=lambda lack: f"{owner}.{lack.path}" in of.removed, counts_empty=True):
+        raise Mismatch(f"{name}.{lack.path} would be lost")

@@ -41,6 +41,9 @@ class Actor:
     - type: the name under which the actors are stored. Default: the name of the class. Set it if you rename the class.
     - was: maps the current names of fields and methods to their former names, so that stored data is still found. It
       also works inside a value: `{"account.amount": "cents"}`.
+    - removed: the fields that the code lacks on purpose, as in `["note", "money.coupon", "deposit.source"]`: a durable
+      field, a field inside its value, or a field of a method's input. Pawl does not run the class on a value with any
+      other field that it lacks: the request goes to another release, or waits.
     - idle: how long an unused actor stays in memory.
     - indexes: the fields by which `find` and `count` can look up actors.
     - actions_only: your promise that the methods touch the outside world only in actions. A call then needs one commit
@@ -65,6 +68,7 @@ class Actor:
         idle: Duration = 0,
         indexes: Sequence[str] = (),
         actions_only: bool = False,
+        removed: Sequence[str] = (),
         conversions: Mapping[int, Callable[..., Mapping[str, object]]] | None = None,
         state_version: int | None = None,
     ) -> None:
@@ -73,6 +77,8 @@ class Actor:
         cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str) else list(indexes)}
         if actions_only:
             cls.__pawl_options__["actions_only"] = True
+        if removed:
+            cls.__pawl_options__["removed"] = [removed] if isinstance(removed, str) else list(removed)
         if state_version is not None:
             cls.__pawl_options__["state_version"] = operator.index(state_version)
         cls.__pawl_conversions__ = conversions or {}

@@ -27,6 +27,7 @@ from .recorded import park_if_input_is_lossy, parsed_arguments
 from .replay import Replay
 from .run import Host, Run, TailCall, line_of
 from .state import State, Type
+from .unreadable import check_input, refuse_loss
 from .waiting import Work, block, running_loop
 
 
@@ -43,7 +44,7 @@ class Instance:
 class Execution(Run):
     def __init__(self, link: Host, writer: Writer, of: Type, instance: Instance, message: Message) -> None:
         super().__init__(link, writer, of.name, of.methods, message)
-        self.type, self.instance = of, instance
+        self.type, self.instance, self.removed = of, instance, of.removed
         self.guard: Guard | None = None
         self._begun = False
         self._unactivated: State | None = None  # that of an object whose activate has failed
@@ -84,6 +85,8 @@ class Execution(Run):
                 self.guard.enter(self)
             if self.instance.state is None or "state" in m:
                 await self._activate()
+            elif self.instance.state.lacks:
+                self._refuse_loss(self.instance.state)
             self.actor = self._state().actor
             if (method := self.type.methods.get(m["method"])) is None:
                 raise PawlError("no_method", f"{self.type.name} has no method {m['method']}")
@@ -122,6 +125,7 @@ class Execution(Run):
         if not self.is_workflow:
             if "key" in m and "answer" not in m:
                 check_undo_argument(self, "input", method.parameter_codec, m.get("input"))
+            check_input(self, method)
             return method.arguments(m)
         arguments = await parsed_arguments(self, method) if method.parser else method.arguments(m)
         if "from_newer" in m:
@@ -143,8 +147,6 @@ class Execution(Run):
         self.awaitables.clear()
 
     def _end(self, line: bytes, at_once: bool) -> None:
-        while self.instance.state and self.instance.state.findings:
-            self.report_unknown(*self.instance.state.findings.popitem())
         self.ended = True
         if self.guard:
             self.guard.runs.remove(self)
@@ -161,7 +163,10 @@ class Execution(Run):
         if new and "obj" in self.message:
             await self.link.deactivations.wait_for(instance.actor)
         state = instance.state or State(self.type, self.message["to"][1])
-        state.load(self.message.get("state", instance.recorded))
+        try:
+            state.load(self.message.get("state", instance.recorded))
+        finally:  # a member that the type lacks explains a value that does not fit
+            self._refuse_loss(state)
         instance.state, self.actor = state, state.actor
         if not new or "obj" not in self.message:
             return
@@ -171,6 +176,11 @@ class Execution(Run):
             await self._run_hook()
         if has_hook or state.has_own_first_value():  # the engine must not take these changes for the method's own
             self.writer.add(self._with_changes(state, {"op": "activated", "run": self.message["run"]}, {}))
+
+    def _refuse_loss(self, state: State) -> None:
+        refuse_loss(self, state.lacks)
+        if "read" not in self.message:
+            state.give_up_lacks()
 
     async def _run_hook(self) -> None:
         if self.clock:

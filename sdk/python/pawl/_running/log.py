@@ -1,15 +1,16 @@
 """A field that grows at its end. The engine keeps its bounds."""
 
+import contextlib
 from collections.abc import AsyncIterator, Iterator
 from typing import Generic, TypeVar
 
 from .._values.codec import Codec, Mismatch, at, to_record, uncompared
-from .._values.unknown import unknown_of
 from .._wire.marks import restore
 from .._wire.messages import Message
 from .context import acting_context, running
 from .misuse import misuse
 from .run import Run, line_of
+from .unreadable import check_entry
 from .waiting import Work, block, tracked
 
 T = TypeVar("T")
@@ -80,19 +81,19 @@ class Log(Generic[T]):
         """Returns entries before end, the position of the next page if there is one, and end."""
         page = await self._read(position, _PAGE)
         end = end or int(page["next"])
-        found = [(p, at(f"{self._name}[{p}]", self._entry.decode, restore(*v))) for p, *v in page["entries"] if p < end]
-        if found:  # it encodes only the oldest entry again, which a renamed field affects first
-            self._look_for_renamed(found[0][1], restore(*page["entries"][0][1:]))
+        found = [(p, self._decode(p, restore(*v))) for p, *v in page["entries"] if p < end]
         return found, found[-1][0] + 1 if found and found[-1][0] + 1 < end else None, end
 
-    def _look_for_renamed(self, value: T, recorded: object) -> None:
-        run = self._run()
+    def _decode(self, position: int, recorded: object) -> T:
         try:
-            known = uncompared(self._name, self._entry, value)
-        except Mismatch:  # a read needs only the decoder
-            return
-        if unknown := unknown_of(f"{run.type_name}.{self._name}", run.actor.id, self._entry, value, recorded, known):
-            run.report_unknown(self._name, unknown.finding_of_read(value))
+            value: T = at(f"{self._name}[{position}]", self._entry.decode, recorded)
+        except Mismatch:
+            check_entry(self._run(), self._name, self._entry, recorded)  # a renamed field may be the cause
+            raise
+        if recorded.__class__ in (list, dict):
+            with contextlib.suppress(Mismatch):  # a read needs only the decoder
+                check_entry(self._run(), self._name, self._entry, recorded, uncompared(self._name, self._entry, value))
+        return value
 
     async def _last(self, n: int) -> list[T]:
         values: list[T] = []

@@ -1,15 +1,15 @@
 from collections.abc import AsyncIterator, Iterator
 from typing import Any, Generic, TypeVar, cast, overload
 
-from .._values.codec import to_record, uncompared
+from .._values.codec import Mismatch, to_record, uncompared
 from .._values.copies import Copies
 from .._values.data import Codec, at
-from .._values.unknown import unknown_of
 from .._wire.marks import restore
 from .._wire.messages import Message, text
 from .context import running
 from .misuse import misuse
 from .run import Run
+from .unreadable import check_entry
 from .waiting import Work, block, tracked
 
 K = TypeVar("K")
@@ -42,15 +42,10 @@ class Map(Generic[K, V]):
 
     def __setitem__(self, key: K, value: V) -> None:
         m, plain = self._about("put", key), to_record(f"{self._name}[{key!r}]", self._value, value)
-        unknown = self._copies().unknown.get((self._name, m["key"]))
-        m["value"] = unknown.kept_in(plain) if unknown else plain
-        self._write(m).watch(self._name, m["key"], self._value, value, plain)
-        if unknown:
-            self._run().report_unknown(self._name, unknown.finding_of_write(m["value"], plain))
+        self._write(m | {"value": plain}).watch(self._name, m["key"], self._value, value, plain)
 
     def __delitem__(self, key: K) -> None:
-        m = self._about("remove", key)
-        self._write(m).unknown.pop((self._name, m["key"]), None)
+        self._write(self._about("remove", key))
 
     def clear(self) -> None:
         """Deletes all entries. Like any write, it is recorded when the method succeeds."""
@@ -68,12 +63,14 @@ class Map(Generic[K, V]):
 
     def _read(self, key: str, recorded: Any) -> Any:
         path, run = f"{self._name}[{key!r}]", self._run()
-        value = at(path, self._value.decode, recorded)
+        try:
+            value = at(path, self._value.decode, recorded)
+        except Mismatch:
+            check_entry(run, self._name, self._value, recorded)  # a renamed field may be the cause
+            raise
         if recorded.__class__ in (list, dict):
             plain = uncompared(path, self._value, value)
-            if unknown := unknown_of(f"{run.type_name}.{self._name}", run.actor.id, self._value, value, recorded, plain):
-                self._copies().unknown[self._name, key] = unknown
-                run.report_unknown(self._name, unknown.finding_of_read(value))
+            check_entry(run, self._name, self._value, recorded, plain)
             self._copies().watch(self._name, key, self._value, value, plain)
         return value
 

@@ -73,6 +73,7 @@ class Method:
                 f"name it _{function.__name__}"
             )
         self._parameter = parameters[0] if parameters else None
+        self.has_parameter = bool(parameters)
         hints = hints_of(function)
         hint = hints.get(parameters[0].name, Any) if parameters else Any
         is_list = typing.get_origin(hint) in (list, Sequence)

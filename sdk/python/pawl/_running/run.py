@@ -4,7 +4,7 @@ import asyncio
 import functools
 import logging
 import threading
-from collections.abc import Callable, Coroutine, Mapping
+from collections.abc import Callable, Container, Coroutine, Mapping
 from dataclasses import dataclass
 from typing import Any, NoReturn, Protocol
 
@@ -80,7 +80,7 @@ class Run:
         self.mistake: PawlError | None = None  # it fails the method, even if that catches it
         self.actor: Any = None
         self.copies: Copies | None = None  # once the method uses a map
-        self._unknown_fields: set[str] = set()  # the fields of the actor whose findings were sent
+        self.removed: Container[str] = ()  # the names that the class lacks on purpose
         self.delegates = 0  # so far
         self.requests: list[int] = []
         self.awaitables: list[tuple[str, str, Coroutine[Any, Any, Any]]] = []  # with their descriptions and places
@@ -184,15 +184,6 @@ class Run:
         self.writer.add(line_of(self.link.addressed(m, self)))
         if self.is_workflow and m["op"] != "delegate":  # a child leaves with the next wait
             self.writer.flush()
-
-    def report_unknown(self, field: str, finding: Message | None) -> None:
-        """Tells the engine that a stored value has a field that its type lacks.
-
-        The engine reports that to operators.
-        """
-        if finding and field not in self._unknown_fields:
-            self._unknown_fields.add(field)
-            self.writer.add(line_of({"op": "unknown_field", "run": self.message["run"], "name": field, **finding}))
 
     async def report(self, m: Message) -> Message:
         """Sends a message that gets no answer, and returns it as the engine would send it back.

@@ -16,7 +16,7 @@ from .._values.annotations import annotations_of
 from .._values.codec import as_state, to_record, uncompared
 from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, hints_of, key_codec
 from .._values.former import paths_into, with_former_names
-from .._values.unknown import Unknown, unknown_of
+from .._values.lacks import UNKNOWN, Lack, lacks_of
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message, seconds
@@ -25,7 +25,7 @@ from .conversions import Conversions
 from .default_policy import Default
 from .log import Log
 from .map import Map
-from .method import WORKFLOW, method_of
+from .method import UNDO, WORKFLOW, method_of
 from .misuse import log_once
 
 
@@ -92,6 +92,7 @@ class Type:
         for path in paths:
             if (name := path.partition(".")[0]) not in self.attributes - {"id"}:
                 _warn_of_path(cls, path, f"the class has no field {name}. Begin the path with a field, or remove the declaration")
+        self.removed = frozenset[str](cls.__pawl_options__.get("removed", ()))
         self.conversions = Conversions(cls, self.fields, {*self.maps, *self.logs})
         self.blank = State(self, "blank").first
         policies = {name: policy.members for name, m in self.methods.items() if (policy := policy_of(m.function))}
@@ -104,6 +105,7 @@ class Type:
             **({"threads": plain} if plain else {}),
             **({"backoff": policies} if policies else {}),
             "fields": [*self.fields, *self.maps],
+            **({} if UNDO in self.methods else {"maps": list(self.maps)}),
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
             **self.conversions.described(),
@@ -143,9 +145,8 @@ class State:
                 self._values[name] = copy.deepcopy(default)
         of.cls.__init__(self.actor)
         self._inexact: set[str] = set()  # fields whose recorded values would be refused; they pass while unchanged
-        self._unknown: dict[str, Unknown] = {}  # by field of the actor: stored values with parts that their types lack
-        self._decoded: dict[str, Any] = {}  # the objects of those fields, to notice one that an equal object replaces
-        self.findings: dict[str, Message] = {}  # by the actor's field, until a run has sent them
+        self.lacks: list[tuple[str, Lack]] = []  # the members of the loaded fields that their types lack
+        self._rewritten: set[str] = set()  # fields that the next commit records, even if they are unchanged
         self.first = self._texts = self._encode_all()
         self._unrecorded = set(of.fields)
         self._cleared = False  # by the present method, which must not record the new first values unless it changes a field
@@ -173,7 +174,7 @@ class State:
         self._cleared = False
         try:
             self._inexact.clear()
-            self._unknown.clear()
+            self.lacks.clear()
             self._texts = {name: self._load(name, state) for name in self._type.fields}
         except Mismatch as e:
             raise PawlError("bad_state", f"the recorded {e}") from None
@@ -183,25 +184,34 @@ class State:
         """Gives the fields the first values of a new object, since those of this object may be random, or a time."""
         self.first = State(self._type, self._values["id"]).first
         self.load({})
+        self._rewritten.clear()
         self._cleared = True
 
     def _load(self, name: str, state: Message) -> str:
         path, field = f"{self._type.name}.{name}", self._type.fields[name]
         recorded = state[name] if name in state else from_text(self.first[name])
-        value = self._values[name] = at(path, field.decode, recorded)
+        try:
+            value = self._values[name] = at(path, field.decode, recorded)
+        except Mismatch:
+            self._note_lacks(name, recorded, UNKNOWN)  # a renamed field may be the cause
+            raise
         try:
             plain = to_record(path, field, value)
         except Mismatch:
             plain = uncompared(path, field, value)
             self._inexact.add(name)
-        if unknown := unknown_of(path, self._values["id"], field, value, recorded, plain):
-            self._unknown[name], self._decoded[name] = unknown, value
-            self._note(name, unknown.finding_of_read(value))
+        if name in state:
+            self._note_lacks(name, recorded, plain)
         return text_of(plain)
 
-    def _note(self, name: str, finding: Message | None) -> None:
-        if finding:
-            self.findings.setdefault(name, finding)
+    def _note_lacks(self, name: str, recorded: Any, known: Any) -> None:
+        lacks = lacks_of(self._type.fields[name], recorded, known, lambda lack: f"{name}.{lack.path}" in self._type.removed)
+        self.lacks += [(name, lack) for lack in lacks]
+
+    def give_up_lacks(self) -> None:
+        """Has the fields written without the members that they lack, so that later requests do not stop for those."""
+        self._rewritten.update(name for name, _ in self.lacks)
+        self.lacks.clear()
 
     def texts(self) -> dict[str, str]:
         return self._encode_all()
@@ -216,44 +226,33 @@ class State:
     def commit(self, m: Message, line_of: Callable[[Message, str], bytes]) -> bytes:
         """Returns the line of a message with the changes; afterwards they count as recorded."""
         texts = self._encode_all()
-        for name, old in self._unknown.items():
-            if texts[name] == self._texts[name] and self._values[name] is not self._decoded[name]:
-                self._note(name, old.finding_of_write(old.recorded, old.known))
-            self._decoded[name] = self._values[name]
-        changes, unknown = self._changes(texts)
+        changes = self._changes(texts)
         self._cleared = False
         if not changes:
             return line_of(m, "")
-        for name, kept in unknown.items():
-            self._note(name, kept.finding_of_write(kept.recorded, kept.known))
         line = line_of(*_with_changes(m, changes))
         self._texts = texts
-        self._unknown |= unknown
         self._unrecorded.clear()
+        self._rewritten.clear()
         return line
 
     def peek(self, m: Message, line_of: Callable[[Message, str], bytes]) -> bytes:
         """Is `commit` for changes that do not count as recorded."""
-        changes, _ = self._changes(self._encode_all())
+        changes = self._changes(self._encode_all())
+        if m["op"] == "activated" and (unchanged := [name for name, text in changes.items() if text == self._texts[name]]):
+            m = m | {"unchanged": unchanged}
         return line_of(*_with_changes(m, changes)) if changes else line_of(m, "")
 
-    def _changes(self, texts: dict[str, str]) -> tuple[dict[str, str], dict[str, Unknown]]:
-        """Returns the texts to record, and those of their values that keep parts which their types lack.
+    def _changes(self, texts: dict[str, str]) -> dict[str, str]:
+        """Returns the texts to record.
 
         First values are recorded with the first change, or at once if they differ from object to object.
         """
-        changes: dict[str, str] = {}
-        unknown: dict[str, Unknown] = {}
-        if texts == self._texts and (self._cleared or not self._unrecorded or not self.has_own_first_value()):
-            return changes, unknown
-        for name, text in texts.items():
-            if text != self._texts[name] or name in self._unrecorded:
-                if old := self._unknown.get(name):
-                    known = from_text(text)
-                    unknown[name] = old._replace(recorded=old.kept_in(known), known=known)
-                    text = text_of(unknown[name].recorded)
-                changes[name] = text
-        return changes, unknown
+        is_due = self._rewritten or not self._cleared and self._unrecorded and self.has_own_first_value()
+        if texts == self._texts and not is_due:
+            return {}
+        also = self._unrecorded | self._rewritten
+        return {name: text for name, text in texts.items() if text != self._texts[name] or name in also}
 
     def roll_back(self) -> None:
         """Undoes the changes since the last commit."""
@@ -266,8 +265,6 @@ class State:
             except Exception:
                 pass  # it holds something that is not data
             self._values[name] = self._type.fields[name].decode(from_text(text))
-            if name in self._decoded:
-                self._decoded[name] = self._values[name]
 
 
 def _with_changes(m: Message, changes: dict[str, str]) -> tuple[Message, str]:

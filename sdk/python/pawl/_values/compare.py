@@ -2,7 +2,6 @@
 
 import dataclasses
 import functools
-import logging
 from collections import deque
 from collections.abc import Iterator
 from datetime import datetime
@@ -73,18 +72,3 @@ def lost(path: str, recorded: Any, kept: Any) -> Iterator[str]:
     elif recorded.__class__ is kept.__class__ is list:
         for i, pair in enumerate(zip(recorded, kept)):
             yield from lost(f"{path}[{i}]", *pair)
-
-
-_warned: set[tuple[str, str]] = set()
-
-
-def warn_of_lost(field: str, id: str, recorded: Any, kept: Any) -> None:
-    """Logs each field of a stored value that its type lacks, once for each name."""
-    for path in lost(field, recorded, kept) if recorded != kept else ():
-        if (key := (field, path.rpartition(".")[2])) not in _warned and len(_warned) < 1000:
-            _warned.add(key)
-            text = (
-                "%s is recorded for the actor %r, but its type lacks that field. Pawl keeps the value when it saves "
-                "the actor. To drop it, add %s to PAWL_CHECK_IGNORE"
-            )
-            logging.getLogger("pawl").warning(text, path, id, field)

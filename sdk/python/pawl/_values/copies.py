@@ -6,7 +6,6 @@ from typing import Any, NamedTuple
 
 from . import stored_texts
 from .codec import Codec, Mismatch, uncompared
-from .unknown import Unknown
 
 _WATCHED = 1024  # so many unchanged copies are watched, so that an iteration needs the memory of a few pages
 
@@ -24,7 +23,6 @@ class Copies:
     """The values of maps that one run holds."""
 
     def __init__(self) -> None:
-        self.unknown: dict[tuple[str, str], Unknown] = {}  # the entries read with fields that their type lacks
         self._all: dict[int, _Copy] = {}
         self._written: dict[tuple[str, str | None], int] = {}  # when an entry was written, or its map cleared
         self._clock = itertools.count(1)
@@ -32,8 +30,6 @@ class Copies:
 
     def write(self, map: str, key: str | None) -> None:
         self._written[map, key] = next(self._clock)
-        if key is None:
-            self.unknown = {entry: unknown for entry, unknown in self.unknown.items() if entry[0] != map}
 
     def watch(self, map: str, key: str, codec: Codec, value: Any, plain: Any) -> None:
         """Watches a value, which an entry has now."""

@@ -23,8 +23,10 @@ class FormerNames:
         self._former[name], self._present[former] = former, name
 
     def pairs(self) -> dict[str, str]:
-        """Returns the former names at any depth, by the present ones."""
-        return {name: former for below in self._below.values() for name, former in below.pairs().items()} | self._former
+        """Returns the present names at any depth, by the former ones."""
+        return {
+            former: name for below in self._below.values() for former, name in below.pairs().items()
+        } | self._present
 
     def apply(self, plain: Any, stores: bool) -> Any:
         """Converts JSON to the recorded names, or back. If an object has both names, they swap, so the former one counts."""
@@ -47,6 +49,7 @@ class FormerNames:
 @dataclasses.dataclass(frozen=True)
 class _Renaming(Codec):
     names: FormerNames = dataclasses.field(default_factory=FormerNames)
+    inner: Codec | None = None
 
 
 def paths_into(field: str, hint: Any, cls: Any) -> tuple[dict[str, str], dict[str, str]]:
@@ -76,15 +79,12 @@ def with_former_names(inner: Codec, paths: dict[str, str]) -> Codec:
         lambda plain: inner.decode(names.apply(plain, stores=False)),
         inner.whole and with_former_names(inner.whole, paths),
         names,
+        inner,
     )
 
 
-def as_declared(codec: Codec, recorded: Any) -> Any:
-    """Returns a recorded value with the names that its codec would write."""
-    if isinstance(codec, _Renaming):
-        return codec.names.apply(codec.names.apply(recorded, stores=False), stores=True)
-    return recorded
-
-
-def former_names_of(codec: Codec) -> dict[str, str]:
-    return codec.names.pairs() if isinstance(codec, _Renaming) else {}
+def without_former_names(codec: Codec, recorded: Any) -> tuple[Codec, Any, dict[str, str]]:
+    """Returns a codec and a recorded value with the present names, and those names by the former ones."""
+    if isinstance(codec, _Renaming) and codec.inner:
+        return codec.inner, codec.names.apply(recorded, stores=False), codec.names.pairs()
+    return codec, recorded, {}

@@ -161,6 +161,13 @@ def _names(name: str, field: Any) -> tuple[str, list[Any]]:
     return field.serialization_alias or name, getattr(alias, "path", [alias])
 
 
+def json_names(name: str, field: Any) -> list[str]:
+    """Returns the name under which a field of a model is written, and then all names under which it may be read."""
+    alias: Any = field.validation_alias or name
+    read = [getattr(choice, "path", [choice])[0] for choice in getattr(alias, "choices", [alias])]
+    return [_names(name, field)[0], name, *read]
+
+
 @functools.cache
 def _has_one_way_alias(model: Any) -> bool:
     waiting, seen = [model], {model}
