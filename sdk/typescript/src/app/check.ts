@@ -8,7 +8,6 @@ import type { Link } from '../calls/link.js'
 import type { Hosted } from '../running/execution.js'
 import { LogField } from '../running/log.js'
 import { Entries } from '../running/map.js'
-import { changedOnPurpose } from '../running/unknownfields.js'
 import { logLine } from '../wire/logging.js'
 import { restore } from '../wire/marks.js'
 import type { Fields } from '../wire/messages.js'
@@ -55,7 +54,7 @@ const patience = 1000
 
 /** @internal Logs the misfits of classes that a link now hosts. */
 export async function warnOfMisfits(own: Link, classes: Servable[]): Promise<void> {
-  const ignore = changedOnPurpose()
+  const ignore: string[] = process.env['PAWL_CHECK_IGNORE']?.match(/[^\s,]+/g) ?? []
   if (ignore.includes('*') || classes.length === 0 || own.failure) return
   const logged = misfitsOfHosted(own, classes, ignore).then(
     misfits => misfits.forEach(text => logLine('warn', text)),

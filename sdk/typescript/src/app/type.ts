@@ -16,6 +16,7 @@ import { State } from '../running/state.js'
 import { finish } from '../running/unfinished.js'
 import { received } from '../values/data.js'
 import { pathsOf, whyIgnored } from '../values/former.js'
+import { sharedForms } from '../values/forms.js'
 import { logOnce } from '../wire/logging.js'
 import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
 
@@ -113,6 +114,9 @@ class Type implements Hosted {
       backoff: of.retried && backoffsOf(of.retried),
       fields: fields.filter(name => !logs.includes(name)),
       logs: logs.length > 0 ? logs : undefined,
+      maps: fields.filter(name => object[name] instanceof Entries),
+      forms: sharedForms(this.#blank.forms(), () => this.make('another blank').forms()),
+      removed: of.removed,
       indexes: of.indexes,
       was: of.was && Object.fromEntries(Object.entries(of.was).filter(([name]) => !paths.some(([path]) => path === name))),
       idle: of.idle && seconds(of.idle),

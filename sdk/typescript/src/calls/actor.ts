@@ -49,6 +49,12 @@ export interface ActorClass {
    * value, use a path: `{ 'account.amount': 'cents' }`.
    */
   was?: Record<string, string>
+  /**
+   * Declares the fields that the code lacks on purpose, as in `['note', 'money.coupon', 'deposit.source']`: a durable field, a field inside
+   * its value, or a field of a method's input. If a value has any other field that this release has dropped or renamed, Pawl does not run
+   * the class on it: the request goes to another release, or waits.
+   */
+  removed?: readonly string[]
   /** A schema (Zod or another Standard Schema) for each method name. The method gets the parsed input; an invalid input fails with `bad_payload`. */
   input?: Record<string, Schema>
   /** How long an unused actor stays in memory. Default: 5 minutes. */

@@ -18,7 +18,7 @@ import { Run, TailCall, type Host, type Signature, type Work } from './run.js'
 import { ownLabels, rejectUnparsed } from './schemas.js'
 import type { Schema } from '../values/shape.js'
 import type { State } from './state.js'
-import { reportUnknown } from './unknownfields.js'
+import { checkInput, loadChecked } from './unreadable.js'
 import { logLine } from '../wire/logging.js'
 import { restored } from '../wire/marks.js'
 import { undoMethod, type Fields, type Fn, type Message } from '../wire/messages.js'
@@ -38,6 +38,7 @@ export interface Instance {
 export interface Hosted extends Signature {
   readonly of: {
     input?: Record<string, Schema>
+    removed?: readonly string[]
     limits?: Record<string, Limit>
     retried?: Record<string, Backoff>
   }
@@ -77,7 +78,7 @@ export class Execution extends Run {
     const { instance, message: m } = this
     const state = instance.state ?? this.type.make(m.to[1])
     if (instance.state) (this.guard = instance.guard)?.enter(this)
-    if (m.state || !instance.state) state.load(m.state ?? instance.recorded, (name, found) => reportUnknown(this, name, found))
+    if (m.state || !instance.state) loadChecked(this, state, m.state ?? instance.recorded, this.type.description)
     if (!instance.state && m.obj) (this.guard = instance.guard = new Guard(state)).enter(this)
     this.#state = state
     this.actor = state.object
@@ -140,6 +141,7 @@ export class Execution extends Run {
     received('input', input)
     if (!schema) return use(input)
     const needsEveryMember = m.method === undoMethod || (m.from_newer && !this.inWorkflow)
+    if (m.check_input && !needsEveryMember && !m.answer && !m.answers) return checkInput(this, schema).then(() => parsedOnce(this, schema, input)).then(use)
     return (needsEveryMember ? parsedWhole(this, schema, input) : parsedOnce(this, schema, input)).then(use)
   }
 

@@ -6,7 +6,7 @@ import { restore } from '../wire/marks.js'
 import { context, running } from './context.js'
 import { misuse } from './misuse.js'
 import type { Run } from './run.js'
-import { entryOf } from './unknownfields.js'
+import { entryOf } from './unreadable.js'
 
 /**
  * An append-only field of an actor, such as the messages of a chat. Appending costs the same at any length. Positions start at 1, and

@@ -6,7 +6,7 @@ import { errorOf } from '../wire/errors.js'
 import { restore } from '../wire/marks.js'
 import { misuse } from './misuse.js'
 import type { Run } from './run.js'
-import { entryOf } from './unknownfields.js'
+import { entryOf } from './unreadable.js'
 import { text } from '../wire/messages.js'
 
 /**

@@ -37,7 +37,7 @@ export interface Host {
 
 /** The name and the methods of a type of actors. */
 export interface Signature {
-  readonly of: { input?: Record<string, Schema> }
+  readonly of: { input?: Record<string, Schema>; removed?: readonly string[] }
   readonly name: string
   readonly methods: Map<string, Fn>
   /** The file that defines a workflow. */

@@ -1,7 +1,8 @@
 // The state of an actor is its fields. Changes are found by comparing them with their recorded text.
 
-import { data, isRecord, received } from '../values/data.js'
-import { findRenamed, FormerNames, type UnknownField } from '../values/former.js'
+import { data, received } from '../values/data.js'
+import { FormerNames, type OnBoth } from '../values/former.js'
+import { formOf } from '../values/forms.js'
 import { PawlError } from '../wire/errors.js'
 import { LogField } from './log.js'
 import { Entries } from './map.js'
@@ -38,9 +39,9 @@ interface Field {
   codec?: Codec
   names?: FormerNames
   first?: string // the text of its first value
-  form?: Fields // in a blank state: that value, if it is an object without a class
   text?: string // as the engine has it, or first
   recorded: boolean
+  rewrites?: boolean // the next commit records it, even if it is unchanged
 }
 
 type Change = [name: string, field: Field, text: string | undefined]
@@ -76,7 +77,6 @@ export class State {
       }
       const field: Field = { codec: codecOf(value), names, recorded: false }
       field.first = field.text = this.#encode(name, field)
-      if (!blank && isRecord(value)) field.form = value
       this.#fields.set(name, field)
     }
   }
@@ -88,7 +88,7 @@ export class State {
     return textOf(data(`${this.type}.${name}`, names ? names.stored(value) : value, advice, !!codec))
   }
 
-  #assign(name: string, { codec, names }: Field, stored: unknown, onBoth?: (found: UnknownField) => void): void {
+  #assign(name: string, { codec, names }: Field, stored: unknown, onBoth?: OnBoth): void {
     const value = codec && stored != null && !codec.is(stored) ? codec.in(stored) : stored
     this.object[name] = names ? names.present(value, onBoth) : value
   }
@@ -99,21 +99,32 @@ export class State {
     return this.#fields
   }
 
-  /** Replaces the fields by the recorded ones. It passes on the fields of their values that the code may miss. */
-  load(state: Fields, report?: (name: string, found: UnknownField) => void): void {
+  /** Replaces the fields by the recorded ones. `drops` decides about each value with both names of a field. */
+  load(state: Fields, drops?: (name: string, steps: string[]) => boolean): void {
     this.#cleared = false
     for (const name in state) if (!(name in this.object)) this.object[name] = undefined
     for (const [name, field] of this.#all()) {
       field.recorded = Object.hasOwn(state, name)
+      field.rewrites = false
       try {
-        this.#assign(name, field, field.recorded ? received('it', state[name]) : valueOf(field.first), found => report?.(name, found))
+        this.#assign(name, field, field.recorded ? received('it', state[name]) : valueOf(field.first), drops && (steps => drops(name, steps)))
         field.text = this.#encode(name, field)
-        const renamed = field.recorded && this.blank && findRenamed(this.blank.#fields.get(name)?.form, this.object[name])
-        if (renamed) report?.(name, renamed)
       } catch (e) {
         throw new PawlError('bad_state', `the recorded ${this.type}.${name} cannot be read: ${(e as Error).message}`)
       }
     }
+  }
+
+  /** Has the next commit record a loaded field, which has lost a part. */
+  rewrite(name: string): void {
+    const field = this.#fields.get(name)
+    if (field?.recorded) field.rewrites = true
+  }
+
+  /** Returns the forms of the values that have fields. A renamed field has both names, since the code reads both. */
+  forms(): Map<string, Fields> {
+    const forms = [...this.#fields].map(([name, { names }]) => [name, formOf(this.object[name], names?.stored(this.object[name]))] as const)
+    return new Map(forms.flatMap(([name, form]) => (form && Object.keys(form).length > 0 ? [[name, form] as const] : [])))
   }
 
   names(): string[] {
@@ -147,12 +158,16 @@ export class State {
     for (const [, field, text] of changes) {
       field.text = text
       field.recorded = true
+      field.rewrites = false
     }
   }
 
   /** Is `commit` for changes that do not count as recorded. */
   peek(m: Fields, send: (members: string) => void): void {
-    send(membersOf(this.#changes(), m))
+    const changes = this.#changes()
+    const unchanged = m['op'] === 'activated' ? changes.filter(([, field, text]) => text === field.text).map(([name]) => name) : []
+    if (unchanged.length > 0) m['unchanged'] = unchanged
+    send(membersOf(changes, m))
   }
 
   /** First values are recorded with the first change, or at once if they differ from object to object. */
@@ -161,8 +176,8 @@ export class State {
     let due = false
     for (const [name, field] of this.#all()) {
       const text = this.#encode(name, field)
-      if (text === field.text && (field.recorded || text === undefined)) continue
-      due ||= text !== field.text || (!this.#cleared && text !== this.blank!.#fields.get(name)?.first)
+      if (text === field.text && !field.rewrites && (field.recorded || text === undefined)) continue
+      due ||= field.rewrites || text !== field.text || (!this.#cleared && text !== this.blank!.#fields.get(name)?.first)
       changes.push([name, field, text])
     }
     if (due) this.#requireDeclaredField(changes[0]![0])

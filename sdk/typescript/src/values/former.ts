@@ -5,13 +5,8 @@ import type { Fields } from '../wire/messages.js'
 import { isRecord } from './data.js'
 import { isEmpty } from './members.js'
 
-/** The fields of the op unknown_field. */
-export interface UnknownField {
-  stored: string
-  own: string
-  both?: true
-  path?: string
-}
+/** Gets the path to the present name of a field whose object also has its former name. It returns true to drop that value. */
+export type OnBoth = (steps: string[]) => boolean
 
 /** Returns the entries of `was` that are paths. A field or a method may have a dot in its own name. */
 export const pathsOf = (was: Record<string, string> | undefined, actor: Fields): [string, string][] =>
@@ -65,21 +60,23 @@ export class FormerNames {
   }
 
   /** Returns a copy of a recorded value with the present names. If an object has both names, they swap, so the former one counts. */
-  present<V>(recorded: V, onBoth?: (found: UnknownField) => void): V {
+  present<V>(recorded: V, onBoth?: OnBoth): V {
     return this.#apply(recorded, false, onBoth) as V
   }
 
-  #apply(value: unknown, stores: boolean, onBoth?: (found: UnknownField) => void): unknown {
-    const below = (name: unknown, member: unknown): unknown =>
-      [...new Set([name, '*'])].map(step => this.#below.get(step)).reduce((v, names) => (names ? names.#apply(v, stores, onBoth) : v), member)
+  #apply(value: unknown, stores: boolean, onBoth?: OnBoth): unknown {
+    const below = (name: unknown, member: unknown): unknown => [...new Set([name, '*'])].reduce((v, step) => {
+      const names = this.#below.get(step)
+      return names ? names.#apply(v, stores, onBoth && (steps => onBoth([step as string, ...steps]))) : v
+    }, member)
     if (Array.isArray(value)) return value.map(item => this.#apply(item, stores, onBoth))
     if (types.isSet(value)) return new Set([...value].map(item => this.#apply(item, stores, onBoth)))
     if (types.isMap(value)) return new Map([...value].map(([key, member]) => [key, below(key, member)]))
     if (!isRecord(value)) return value
-    const members = Object.entries(value).map(([name, member]) => {
+    const members = Object.entries(value).flatMap(([name, member]) => {
       const other = this.#otherName(value, name, stores)
-      if (this.#former.get(name) === other && !isEmpty(member)) onBoth?.({ stored: name, own: other, both: true })
-      return [other, below(stores ? name : other, member)]
+      const isDropped = this.#former.get(name) === other && !isEmpty(member) && onBoth?.([name])
+      return isDropped ? [] : [[other, below(stores ? name : other, member)]]
     })
     return Object.setPrototypeOf(Object.fromEntries(members), Object.getPrototypeOf(value))
   }
@@ -89,21 +86,4 @@ export class FormerNames {
     if (former === undefined) return this.#present.get(name) ?? name
     return stores || Object.hasOwn(object, former) ? former : name // a release without the declaration has recorded the present name alone
   }
-}
-
-/**
- * Looks for a field that may have been renamed. Types do not exist at run time, so it compares a recorded value with the first value of its
- * field: the recorded object lacks a field, and has a further one of the same type. Another form of a union differs in a text such as its kind.
- */
-export function findRenamed(first: unknown, recorded: unknown, path = ''): UnknownField | undefined {
-  if (!isRecord(first) || !isRecord(recorded)) return undefined
-  const names = Object.keys(first).filter(name => first[name] !== undefined)
-  const shared = names.filter(name => Object.hasOwn(recorded, name))
-  if (shared.some(name => typeof first[name] === 'string' && first[name] && first[name] !== recorded[name])) return undefined
-  for (const own of names.filter(name => !shared.includes(name))) {
-    const mayBeOwn = (name: string) => !Object.hasOwn(first, name) && !isEmpty(recorded[name]) && (first[own] === null || typeof first[own] === typeof recorded[name])
-    const stored = Object.keys(recorded).find(mayBeOwn)
-    if (stored !== undefined) return { stored, own, path }
-  }
-  return shared.map(name => findRenamed(first[name], recorded[name], `${path}.${name}`)).find(Boolean)
 }

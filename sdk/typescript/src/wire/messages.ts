@@ -97,6 +97,8 @@ export interface Message extends Target {
   other?: boolean // with guess: the placeholder is that of the second pass
   dry?: boolean // the run is a dry pass of this worker
   from_newer?: boolean // a newer release has started the run, or has recorded the undo
+  check_input?: 'all' | 'renamed' // which fields of the input the schema must not strip
+  accepted?: string[] // the fields of values that an operator has given up
   level?: string // of a log line
   text?: string
   attributes?: [name: string, value: string][]
