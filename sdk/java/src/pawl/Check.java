@@ -3,7 +3,6 @@ package pawl;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 
@@ -12,6 +11,8 @@ final class Check {
   private record Sample(String type, String field, String method, boolean map, String where, Json value) {}
 
   private record Result(List<String> misfits, List<Sample> samples, String summary) {}
+
+  private record NoInput() {}
 
   private Check() {}
 
@@ -44,7 +45,7 @@ final class Check {
   }
 
   /** Returns the names in PAWL_CHECK_IGNORE. */
-  static List<String> changedOnPurpose() {
+  private static List<String> changedOnPurpose() {
     return Stream.of(System.getenv().getOrDefault("PAWL_CHECK_IGNORE", "").split("[\\s,]+")).filter(name -> !name.isEmpty()).toList();
   }
 
@@ -90,11 +91,10 @@ final class Check {
   private static void decodeStrictly(Layout layout, Sample sample) {
     String path = Objects.requireNonNullElse(sample.field, "input");
     Codec codec = sample.field == null ? layout.type.named(sample.method).input() : codecOfField(layout, sample);
-    Json kept = codec == null ? Json.of(Map.of()) : codec.recode(path, sample.value);
-    if (sample.value == null) return;
-    UnknownMembers.find(path, (codec == null ? sample.value : codec.asDeclared(sample.value)).tree(), kept.tree(), member -> {
-      throw new PawlError("bad_state", member + " would be lost");
-    });
+    if (codec != null) codec.read(path, sample.value);
+    String owner = Objects.requireNonNullElse(sample.field, sample.method);
+    var lacks = (codec == null ? Codec.of(NoInput.class) : codec).lacks(sample.value, member -> layout.removed.contains(owner + "." + member), value -> true);
+    if (!lacks.isEmpty()) throw new PawlError("bad_state", path + "." + lacks.getFirst().path() + " would be lost");
   }
 
   private static Codec codecOfField(Layout layout, Sample sample) {

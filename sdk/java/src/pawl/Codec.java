@@ -7,9 +7,11 @@ import java.time.ZoneId;
 import java.time.ZonedDateTime;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Converts the values of one declared type to trees of JSON and back, and checks both. */
@@ -29,7 +31,9 @@ final class Codec {
   };
 
   final Class<?> type;
+  private final Shape shape;
   private final Pair pair;
+  private volatile Outline outline; // null until it is needed
   private boolean ofField;
   private FormerNames names; // null unless the values are state with renamed fields
 
@@ -37,6 +41,7 @@ final class Codec {
   private Codec(Shape shape, Map<Shape, Codec> made) {
     made.put(shape, this);
     Function<Shape, Codec> part = s -> made.containsKey(s) ? made.get(s) : new Codec(s, made);
+    this.shape = shape;
     type = shape.raw();
     pair = Jackson.of(shape).or(() -> Scalars.of(type)).or(() -> Containers.of(shape, part)).or(() -> Structs.of(shape, part))
         .orElseThrow(() -> new Mismatch(" has the type " + type.getName() + ", which is not data" + advice(type)));
@@ -97,14 +102,16 @@ final class Codec {
     return writeUncompared(path, read(path, recorded));
   }
 
-  /** Returns a recorded value, which may be null, with the names that this codec would write. */
-  Json asDeclared(Json recorded) {
-    return names == null || recorded == null ? recorded : Json.of(names.stored(names.present(recorded.tree())), true);
+  /** Returns the members of a recorded value, which may be null, that are not empty and that the type lacks. It leaves out the excused paths. */
+  List<Lack> lacks(Json recorded, Predicate<String> isExcused) {
+    return lacks(recorded, isExcused, member -> !LostMembers.isEmpty(member));
   }
 
-  /** Returns the former name of a field at any depth, or null. */
-  String formerName(String field) {
-    return names == null ? null : names.pairs.get(field);
+  /** Is lacks for the members whose values count. */
+  List<Lack> lacks(Json recorded, Predicate<String> isExcused, Predicate<Object> counts) {
+    if (recorded == null || !recorded.hasParts()) return List.of();
+    if (outline == null) outline = Outline.of(shape);
+    return outline.lacks(names == null ? recorded.tree() : names.present(recorded.tree()), isExcused, counts);
   }
 
   /** Encodes a value that has no declared type, by the classes of its parts. */

@@ -94,9 +94,8 @@ final class Conversions {
   }
 
   private static Object decodeWhole(Codec codec, Json recorded) {
-    UnknownMembers.find("state", codec.asDeclared(recorded).tree(), codec.recode("state", recorded).tree(), member -> {
-      throw new PawlError("bad_state", member + " would be lost: add it to the record of the parameter");
-    });
+    var lacks = codec.lacks(recorded, path -> false);
+    if (!lacks.isEmpty()) throw new PawlError("bad_state", "state." + lacks.getFirst().path() + " would be lost: add it to the record of the parameter");
     return codec.read("state", recorded);
   }
 

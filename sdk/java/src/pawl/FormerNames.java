@@ -12,9 +12,6 @@ import java.util.stream.Stream;
 
 /** Applies {@link Was} to the fields inside the value of an actor's field. Such a field stays recorded under its former name. */
 final class FormerNames {
-  /** The former names at any depth, by the present ones. */
-  final Map<String, String> pairs = new HashMap<>();
-
   private final Shape root;
   private final Map<Shape, List<Field>> fields = new HashMap<>(); // of each shape in the root, except scalars and those of Jackson
   private final Map<Shape, Map<Field, String>> formers = new HashMap<>(); // the former names that can work
@@ -26,7 +23,7 @@ final class FormerNames {
 
   /** Returns nothing for a type without former names. It logs and ignores a name that cannot work. */
   static Optional<FormerNames> of(Shape shape) {
-    return Optional.of(new FormerNames(shape)).filter(names -> !names.pairs.isEmpty());
+    return Optional.of(new FormerNames(shape)).filter(names -> names.formers.values().stream().anyMatch(own -> !own.isEmpty()));
   }
 
   private void collect(Shape shape) {
@@ -40,7 +37,6 @@ final class FormerNames {
       String former = formerOf(field);
       if (former == null || isIgnored(field, type, own)) continue;
       formers.get(shape).put(field, former);
-      pairs.put(field.getName(), former);
     }
     (isContainer ? shape.arguments().stream() : subtypes(shape)).forEach(this::collect);
     own.forEach(field -> collect(shape.resolve(field.getGenericType())));
@@ -57,7 +53,7 @@ final class FormerNames {
     return true;
   }
 
-  private static String formerOf(Field field) {
+  static String formerOf(Field field) {
     return field.isAnnotationPresent(Was.class) ? field.getAnnotation(Was.class).value() : null;
   }
 

@@ -1,5 +1,6 @@
 package pawl;
 
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -29,9 +30,8 @@ final class Instance {
   private Json[] first, texts;
   private final Set<String> unrecorded = new HashSet<>();
   private final BitSet inexact = new BitSet(0); // the fields whose recorded values would be refused; they pass while unchanged
-  private final Map<Integer, Json> fuller = new HashMap<>(0); // the recorded values that have fields which their types lack, by field
-  private final Map<Integer, Object> decoded = new HashMap<>(0); // the objects of those fields, to notice one that an equal object replaces
-  private final Map<String, Message> findings = new HashMap<>(0); // of unknown fields, by field, until a run takes them
+  private final List<Unreadable.Finding> lacks = new ArrayList<>(0); // the members of the loaded fields that their types lack
+  private final Set<String> rewritten = new HashSet<>(0); // the fields that the next commit records, even if they are unchanged
   private boolean cleared; // by the present method, which must not record the new first values unless it changes a field
   private List<Object> services; // as the factory has injected them
 
@@ -51,6 +51,7 @@ final class Instance {
     if (state == null) return;
     cleared = false;
     unrecorded.clear();
+    lacks.clear();
     try {
       for (int i = 0; i < first.length; i++) {
         var cell = hosted.cells.get(i);
@@ -58,15 +59,27 @@ final class Instance {
         if (!state.containsKey(cell.name())) unrecorded.add(cell.name());
       }
       inexact.clear();
-      fuller.clear();
-      decoded.clear();
       var loaded = new Json[first.length];
       Arrays.setAll(loaded, i -> loaded(i, state));
       texts = loaded;
     } catch (PawlError e) {
+      lacks.clear();
+      hosted.cells.forEach(cell -> noteLacks(cell, state)); // a renamed field may be the cause
       throw new PawlError("bad_state", "the recorded " + e.getMessage());
     }
     incoming.compareAndSet(state, null);
+  }
+
+  /** Is refresh before a method. It stops a method that would lose a member. A field whose loss is accepted is written without it. */
+  void refreshFor(Run run) {
+    try {
+      refresh();
+    } finally {
+      Unreadable.refuseLoss(run, lacks);
+    }
+    if (run.message.has("read")) return;
+    lacks.forEach(found -> rewritten.add(found.of()));
+    lacks.clear();
   }
 
   /** Removes the state. The fields get the first values of a new object, since those of this object may be random, or a time. */
@@ -77,6 +90,7 @@ final class Instance {
     first = renewed;
     incoming.set(Map.of());
     refresh();
+    rewritten.clear();
     cleared = true;
   }
 
@@ -89,34 +103,12 @@ final class Instance {
       text = cell.getUncompared(actor);
       inexact.set(i);
     }
-    Json recorded = state.get(cell.name());
-    if (UnknownMembers.noted(cell.path(), id, cell.codec(), recorded, text)) {
-      fuller.put(i, recorded);
-      decoded.put(i, cell.object(actor));
-      UnknownField.ofRead(cell.codec(), recorded, text).ifPresent(found -> findings.putIfAbsent(cell.name(), found));
-    }
+    if (!text.equals(state.get(cell.name()))) noteLacks(cell, state);
     return text;
   }
 
-  /** Passes the findings since the last call to a run. */
-  void reportUnknown(Run run) {
-    findings.forEach(run::reportUnknown);
-    findings.clear();
-  }
-
-  /** Returns the value that a write of a field records. It has the fields that the type lacks. */
-  private Json withUnknown(int i, Json next) {
-    if (!fuller.containsKey(i)) return next;
-    var cell = hosted.cells.get(i);
-    return UnknownMembers.keep(cell.path(), cell.codec(), fuller.get(i), next);
-  }
-
-  /** Notes a finding if such a field has been written, also with an equal object, which records nothing. */
-  private void noteWrite(int i, Json next) {
-    var cell = hosted.cells.get(i);
-    if (next.equals(texts[i]) && decoded.get(i) == cell.object(actor)) return;
-    UnknownField.ofWrite(withUnknown(i, next), next).ifPresent(found -> findings.putIfAbsent(cell.name(), found));
-    decoded.put(i, cell.object(actor));
+  private void noteLacks(Layout.Cell cell, Map<String, Json> state) {
+    lacks.addAll(Unreadable.findings(hosted, cell.name(), cell.codec(), state.get(cell.name())));
   }
 
   private Json encode(int i) {
@@ -149,9 +141,10 @@ final class Instance {
   /** Returns the values to record. First values are recorded with the first change, or at once if they differ from object to object. */
   private Message changes(Json[] now) {
     var set = new Message();
-    if (Arrays.equals(now, texts) && (cleared || !hasOwnFirstValue())) return set;
+    if (Arrays.equals(now, texts) && rewritten.isEmpty() && (cleared || !hasOwnFirstValue())) return set;
     for (int i = 0; i < now.length; i++) {
-      if (awaitsRecord(i) || !now[i].equals(texts[i])) set.with(hosted.cells.get(i).name(), withUnknown(i, now[i]));
+      String name = hosted.cells.get(i).name();
+      if (awaitsRecord(i) || rewritten.contains(name) || !now[i].equals(texts[i])) set.with(name, now[i]);
     }
     return set;
   }
@@ -160,14 +153,13 @@ final class Instance {
   byte[] commit(Message m) {
     refuseReplacedServices();
     Json[] now = encode();
-    for (int i : fuller.keySet()) noteWrite(i, now[i]);
     Message set = changes(now);
     cleared = false;
     if (set.members().isEmpty()) return m.line();
     byte[] line = m.with("set", set).line();
     texts = now;
     unrecorded.removeAll(set.members().keySet());
-    fuller.replaceAll((i, before) -> set.get(hosted.cells.get(i).name()) instanceof Json after ? after : before);
+    rewritten.clear();
     return line;
   }
 
@@ -175,11 +167,19 @@ final class Instance {
   Optional<byte[]> peek(Message m) {
     if (texts == null || incoming.get() != null) return Optional.of(m.line()); // the fields are about to be replaced
     try {
-      Message set = changes(encode());
-      return Optional.of((set.members().isEmpty() ? m : new Message().with(m).with("set", set)).line());
+      Json[] now = encode();
+      Message set = changes(now);
+      if (set.members().isEmpty()) return Optional.of(m.line());
+      return Optional.of(new Message().with(m).with("set", set).with("unchanged", m.text("op").equals("activated") ? unchanged(set, now) : null).line());
     } catch (RuntimeException | Error notData) {
       return Optional.empty();
     }
+  }
+
+  /** Returns the names of those fields in a set that no code has changed, or null. */
+  private List<String> unchanged(Message set, Json[] now) {
+    var names = IntStream.range(0, now.length).filter(i -> now[i].equals(texts[i])).mapToObj(i -> hosted.cells.get(i).name()).filter(set::has).toList();
+    return names.isEmpty() ? null : names;
   }
 
   /** Throws if a method has assigned a field that holds a service, since that change would be lost. It puts the service back. */
@@ -201,10 +201,9 @@ final class Instance {
       for (int i = 0; texts != null && i < texts.length; i++) {
         if (!holds(i)) hosted.cells.get(i).set(actor, texts[i]);
       }
-      decoded.replaceAll((i, before) -> hosted.cells.get(i).object(actor));
     } catch (RuntimeException | Error e) { // no method may continue with a part of the changes
       var state = new HashMap<String, Json>();
-      for (int i = 0; i < texts.length; i++) state.put(hosted.cells.get(i).name(), fuller.getOrDefault(i, texts[i]));
+      for (int i = 0; i < texts.length; i++) state.put(hosted.cells.get(i).name(), texts[i]);
       state.keySet().removeAll(unrecorded);
       incoming.compareAndSet(null, state);
     }

@@ -6,8 +6,9 @@ import java.lang.reflect.Modifier;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Objects;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The fields of a class of actors, and its description for the engine. The constructor throws a PawlError for a mistake. */
 class Layout {
@@ -34,8 +35,7 @@ class Layout {
     }
   }
 
-  /** The flag is set once an entry has had members that its type lacks. */
-  record MapCell(Field field, Codec key, Codec value, AtomicBoolean unknownMembers) {}
+  record MapCell(Field field, Codec key, Codec value) {}
 
   record LogCell(Field field, Codec entry) {}
 
@@ -44,6 +44,7 @@ class Layout {
   final List<MapCell> maps = new ArrayList<>();
   final List<LogCell> logs = new ArrayList<>();
   final List<Field> services; // they are injected, and no state
+  final List<String> removed; // the names that the class lacks on purpose
   final Conversions conversions;
   final Message description;
 
@@ -58,6 +59,8 @@ class Layout {
           + "If the field is a constant, make it static. If it is a service, make it transient");
     }
     fields.forEach(this::add);
+    removed = Stream.<Class<?>>iterate(of, Objects::nonNull, Class::getSuperclass).map(c -> c.getAnnotation(Removed.class)).filter(Objects::nonNull)
+        .flatMap(declared -> Stream.of(declared.value())).toList();
     conversions = new Conversions(this);
     description = describe(fields).with(conversions.described());
   }
@@ -78,7 +81,7 @@ class Layout {
     String path = type.name + "." + field.getName();
     var shape = Shape.of(type.of).resolve(field.getGenericType());
     try {
-      if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.ofState(shape.argument(1), path), new AtomicBoolean()));
+      if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.ofState(shape.argument(1), path)));
       else if (shape.raw() == PawlLog.class) logs.add(new LogCell(field, Codec.ofState(shape.argument(0), path)));
       else cells.add(new Cell(field, path, Codec.ofField(shape, path), Injection.isSetting(field)));
     } catch (PawlError e) {
@@ -103,6 +106,8 @@ class Layout {
         .with("readonly", methods.stream().filter(m -> m.isAnnotationPresent(ReadOnly.class)).map(Method::getName).toList())
         .with("fields", fields.stream().filter(f -> f.getType() != PawlLog.class).map(Field::getName).toList())
         .with("logs", logs.isEmpty() ? null : logs.stream().map(log -> log.field().getName()).toList())
+        .with("maps", type.isWorkflow || type.isUndoFunction ? null : maps.stream().map(map -> map.field().getName()).toList())
+        .with("removed", removed.isEmpty() ? null : removed)
         .with("inputs", AnswerSchema.inputs(type))
         .with("was", was)
         .with("limits", limits.members().isEmpty() ? null : limits)

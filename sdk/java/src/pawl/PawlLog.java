@@ -101,22 +101,9 @@ public final class PawlLog<V> implements Iterable<V> {
     return Stream.iterate(first, Objects::nonNull, page -> page.following() < first.next ? page(page.following(), PAGE) : null)
         .flatMap(page -> page.entries.stream()).filter(entry -> position(entry) < first.next).map(entry -> {
           var recorded = new Json(entry.get(1).text(), entry.size() > 2 ? (String) entry.get(2).tree() : "");
-          V value = codec.read(name + "[" + position(entry) + "]", recorded);
-          if (entry == first.entries.get(0)) lookForRenamed(value, recorded);
-          return Map.entry(position(entry), value);
+          Unreadable.checkEntry(run(), name, codec, recorded);
+          return Map.entry(position(entry), codec.<V>read(name + "[" + position(entry) + "]", recorded));
         });
-  }
-
-  /** It encodes the entry again, so it gets only the oldest one of a read, which a renamed field affects first. */
-  private void lookForRenamed(V value, Json recorded) {
-    Json known;
-    try {
-      known = codec.writeUncompared(name, value);
-    } catch (PawlError e) { // a read needs only the decoder
-      return;
-    }
-    if (!UnknownMembers.noted(run().type().name + "." + name, owner.id(), codec, recorded, known)) return;
-    UnknownField.ofRead(codec, recorded, known).ifPresent(found -> run().reportUnknown(name, found));
   }
 
   @SuppressWarnings("unchecked")

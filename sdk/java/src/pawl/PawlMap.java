@@ -46,11 +46,8 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   /** Sets the value for a key. The value cannot be null. Like any write, it is stored when the method succeeds. */
   public void put(K key, V value) {
     Json json = cell.value().write(path(key), Objects.requireNonNull(value));
-    Json recorded = cell.unknownMembers().get() ? request(about("get", key)) : null;
-    Json kept = recorded == null ? json : UnknownMembers.keep(field(), cell.value(), recorded, json);
-    Message put = about("put", key).with("value", kept);
+    Message put = about("put", key).with("value", json);
     write(put);
-    UnknownField.ofWrite(kept, json).ifPresent(found -> run().reportUnknown(name, found));
     copies().watch(name, put.text("key"), cell.value(), value, json);
   }
 
@@ -92,13 +89,16 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   }
 
   private V read(String key, Json recorded) {
-    V value = cell.value().read(path(key), recorded);
+    V value;
+    try {
+      value = cell.value().read(path(key), recorded);
+    } catch (PawlError e) {
+      Unreadable.checkEntry(run(), name, cell.value(), recorded); // a renamed field may be the cause
+      throw e;
+    }
     if (recorded.hasParts() || value instanceof byte[]) {
       Json kept = cell.value().writeUncompared(path(key), value);
-      if (UnknownMembers.noted(field(), owner.id(), cell.value(), recorded, kept)) {
-        cell.unknownMembers().set(true);
-        UnknownField.ofRead(cell.value(), recorded, kept).ifPresent(found -> run().reportUnknown(name, found));
-      }
+      if (!kept.equals(recorded)) Unreadable.checkEntry(run(), name, cell.value(), recorded);
       copies().watch(name, key, cell.value(), value, kept);
     }
     return value;
@@ -125,10 +125,6 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
     } catch (Mismatch e) {
       throw e.at("a key of " + name);
     }
-  }
-
-  private String field() {
-    return run().type().name + "." + name;
   }
 
   private String path(Object key) {

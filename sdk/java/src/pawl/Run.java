@@ -201,8 +201,9 @@ final class Run implements Runnable {
       check();
       method = type().named(message.text("method"));
       if (!instance.active && message.has("obj")) link.deactivations.await(instance);
-      instance.refresh();
+      instance.refreshFor(this);
       if (!instance.active && message.has("obj")) activate();
+      Unreadable.checkInput(this);
       Object value = Hooks.around(Hook.Kind.METHOD, message.get("to"), method.name(), () -> method.invoke(instance.actor, message));
       return success(value);
     } catch (Throwable e) {
@@ -211,7 +212,6 @@ final class Run implements Runnable {
       instance.rollBack();
       return line;
     } finally {
-      instance.reportUnknown(this);
       instance.guard.leave();
     }
   }
@@ -304,11 +304,6 @@ final class Run implements Runnable {
 
   void tail(Message members) {
     tail = link.addressed(members, this);
-  }
-
-  /** Tells the engine of a recorded field that the type of a field lacks. The engine reports that to operators. */
-  void reportUnknown(String field, Message finding) {
-    writer.add(Message.of("unknown_field").with("run", number).with("name", field).with(finding).line());
   }
 
   /** Sends something that is recorded with the outcome, or in a workflow at once. */
