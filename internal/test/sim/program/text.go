@@ -55,7 +55,7 @@ func (p *Program) String() string {
 	b.WriteString(when(p.RollsBack, "an operator makes each release current that comes back\n"))
 	b.WriteString(when(p.SideBySide, "the last component keeps the first release beside the second\n"))
 	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
-	b.WriteString(when(p.Replies, "runs reply to their events\n") + when(p.LateSweeps, "the sweep lags\n") + when(p.LacksField, "the code lacks a stored field\n"))
+	b.WriteString(when(p.Replies, "runs reply to their events\n") + when(p.LateSweeps, "the sweep lags\n"))
 	b.WriteString(when(p.DeskRepairs, "an operator resumes and redoes desks\n") + when(p.Forgets, "the journal keeps no outcomes\n"))
 	b.WriteString(p.turnsText())
 	if p.LastCrash {
