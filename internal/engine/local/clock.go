@@ -126,6 +126,7 @@ func (e *Engine) followClock(now time.Time) error {
 func (e *Engine) fireDue(now time.Time) (time.Duration, error) {
 	w := record.NewEncoder()
 	defer w.Free()
+	defer e.mu.flow.NoteFirstTimer()
 	for range firesPerTick {
 		it, ok := e.mu.flow.Due.First()
 		if !ok {
@@ -138,22 +139,24 @@ func (e *Engine) fireDue(now time.Time) (time.Duration, error) {
 			e.mu.flow.Pages.Rouse()
 			return lookEvery, nil
 		}
-		w.Reset()
-		var err error
-		switch {
-		case it.Tell == nil:
-			err = e.fire(w, it.Reminder, now)
-		case it.Tell.Request.AwaitsTurn():
-			e.mu.flow.ExamineTurn(it.Tell)
-		default:
-			err = e.arrive(w, it.Tell)
-		}
-		if err != nil {
+		if err := e.fireTimer(w, it, now); err != nil {
 			return 0, err
 		}
 		e.shareMutex()
 	}
 	return firePause, nil
+}
+
+// fireTimer does the work of a timer that is due. It resets w. mu is held.
+func (e *Engine) fireTimer(w *record.Encoder, it flow.DueItem, now time.Time) error {
+	switch w.Reset(); {
+	case it.Tell == nil:
+		return e.fire(w, it.Reminder, now)
+	case it.Tell.Request.AwaitsTurn():
+		e.mu.flow.ExamineTurn(it.Tell)
+		return nil
+	}
+	return e.arrive(w, it.Tell)
 }
 
 // arrive records that a delayed tell enters the flow.

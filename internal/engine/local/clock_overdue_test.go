@@ -24,18 +24,23 @@ func (w *timed) closeAuctions(n int) {
 	}
 }
 
-// firstMethods waits until an actor has got n requests, and returns their methods.
+// firstMethods ends the first n requests of an actor as they are delivered, and returns their methods.
 func (w *timed) firstMethods(id string, n int) (methods []string) {
-	w.p.until(w.t, "the requests of "+id, func() bool {
-		methods = nil
-		for _, d := range w.p.deliveries {
-			if d.Request.Actor.ID == id {
-				methods = append(methods, d.Request.Method)
+	for i := range n {
+		var own []*engine.Request
+		w.p.until(w.t, "a request for "+id, func() bool {
+			own = nil
+			for _, d := range w.p.deliveries {
+				if d.Request.Actor.ID == id {
+					own = append(own, d.Request)
+				}
 			}
-		}
-		return len(methods) >= n
-	})
-	return methods[:n]
+			return len(own) > i
+		})
+		methods = append(methods, own[i].Method)
+		w.finish(w.s, attempt(own[i], 1), nil, value(""))
+	}
+	return methods
 }
 
 func bid(r *engine.Request) *engine.Request {

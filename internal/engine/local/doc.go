@@ -109,7 +109,7 @@
 //   - Invocations that a restore moved to another shard: sweep_departures.go.
 //
 // The other goroutines:
-//   - The clock, which fires reminders and delayed tells: clock.go, clock_firing.go.
+//   - The clock, which fires reminders and delayed tells: clock.go, clock_firing.go, clock_overdue.go.
 //   - The pager, which moves tells and timers to the ledger and back: backlog.go, backlog_pager.go, backlog_timers.go.
 //   - The saver, which writes checkpoints: checkpoint.go, checkpoint_state.go, checkpoint_brake.go.
 //   - The historian, which moves old files of the journal into the history: checkpoint_historian.go, checkpoint_history.go.

@@ -72,6 +72,8 @@ type Engine struct {
 	leaveBudget func()
 	// ledger reads the ledger. It must not be used with mu held.
 	ledger ledger.Reader
+	// timers is Flow.Due. Only its method NoneBefore is called without mu.
+	timers *flow.Timers
 	// done finds the record that has ended an invocation.
 	done *completed.Index
 	// erased has the marks of the erasures that the files do not reflect yet.

@@ -268,6 +268,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	}
 	e.done = completed.NewIndex(e.set.disk.Files, filepath.Join(e.set.dir, indexName), e.saver.due)
 	e.mu.flow = flow.New(e.done)
+	e.timers = &e.mu.flow.Due
 	e.board = &e.mu.flow.Board
 	e.mu.flow.Now, e.mu.flow.Parts.From = e.set.Now, e.set.disk.SplitRowsFrom
 	e.mu.flow.Residents.Room = e.roomForRuns()

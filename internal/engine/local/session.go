@@ -90,7 +90,7 @@ func (s *session) Send(by engine.Attempt, sent *engine.Effects) (_ engine.Positi
 	if err := s.recordActivated(sent.Activated); err != nil {
 		return 0, err
 	}
-	e.noteArrivals(sent.Requests, nil)
+	e.fireBefore(sent.Requests, nil, e.noteArrivals(sent.Requests, nil))
 	if len(sent.Stops) > 0 {
 		return s.recordCancels(by, sent, nil)
 	}
@@ -337,7 +337,7 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	if made.Progress != nil {
 		return s.finishWithResults(by, *made, o)
 	}
-	e.noteArrivals(made.Requests, o.Tail)
+	e.fireBefore(made.Requests, o.Tail, e.noteArrivals(made.Requests, o.Tail))
 	if t := o.Tail; t != nil && t.After != nil && t.After.Join != nil {
 		if err := e.placeDelegates(by, made); err != nil {
 			return 0, err
@@ -647,8 +647,8 @@ func (e *Engine) effectsOf(by engine.Attempt, ef *engine.Effects) flow.Effects {
 }
 
 // noteArrivals sets engine.Request.Arrival of some requests, and of a tail call unless that is nil. A difference below a millisecond is not worth its bytes.
-func (e *Engine) noteArrivals(requests []*engine.Request, tail *engine.Request) {
-	var now time.Time
+// It returns the time if it has read the clock.
+func (e *Engine) noteArrivals(requests []*engine.Request, tail *engine.Request) (now time.Time) {
 	note := func(r *engine.Request) {
 		if r.IsRun() || r.Created.IsZero() {
 			return
@@ -668,6 +668,7 @@ func (e *Engine) noteArrivals(requests []*engine.Request, tail *engine.Request) 
 	if tail != nil {
 		note(tail)
 	}
+	return now
 }
 
 // Acquire implements engine.Session.

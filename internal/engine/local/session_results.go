@@ -1,6 +1,8 @@
 package local
 
 import (
+	"time"
+
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
@@ -25,6 +27,7 @@ func (s *session) finishInOneRecord(by engine.Attempt, made *engine.Effects, res
 	if e.border != nil || len(made.Requests)+len(made.Stops)+len(made.Reminders) > 0 {
 		return 0, false, nil
 	}
+	e.fireBefore(nil, o.Tail, time.Time{})
 	ef, w := new(e.effectsOf(by, made)), s.encoder(by)
 	defer w.Free()
 	e.compressResults(w, by, results)

@@ -109,7 +109,7 @@
 //
 // Work that waits outside of the flow:
 //   - Scheduled, parked and failed requests: beside.go.
-//   - Reminders and their firings: reminders.go, declarations.go, firings.go, lastfirings.go, skippedfirings.go.
+//   - Reminders and their firings: reminders.go, timers.go, declarations.go, firings.go, lastfirings.go, skippedfirings.go.
 //   - The tells that wait on disk, and how their order is kept: backlog.go, backlog_gates.go.
 //
 // Storage and shards:

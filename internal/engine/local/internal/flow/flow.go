@@ -71,7 +71,7 @@ type recorded struct {
 	// Tombs has the invocations that were ended by force, while their code may still run.
 	Tombs map[engine.ID]*Pending
 	// Due orders the delayed tells and the reminders in memory by their time.
-	Due DueHeap
+	Due Timers
 
 	// KeyedCycles lists the cycles of the journal in which an invocation with an idempotency key has ended, in rising order.
 	KeyedCycles []uint32

@@ -105,8 +105,8 @@ type Pending struct {
 	End *record.Ending
 	// Gone is closed when the invocation leaves the flow. The first goroutine that waits for that creates the channel.
 	Gone chan struct{}
-	// heap is the index in Flow.Due plus one, or 0.
-	heap int
+	// heap has the places of a delayed tell in Flow.Due.
+	heap duePlaces
 	// Vigil is the present wait for a worker, or nil.
 	Vigil *Vigil
 	// row says how the invocation's row in the store differs from memory.

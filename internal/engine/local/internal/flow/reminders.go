@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"container/heap"
 	"slices"
 	"strconv"
 	"time"
@@ -56,7 +55,7 @@ type Reminder struct {
 	engine.Reminder
 	generation engine.Position
 	repeats    bool // Due is a period behind the firing before
-	heap       int  // is the index in Flow.Due, plus one
+	heap       duePlaces
 }
 
 // endOfTime is the place of paused reminders in the heap.
@@ -189,84 +188,6 @@ func (r *Reminder) Soonest(now time.Time) time.Time {
 		return r.Due
 	}
 	return r.Due.Add(-(r.Due.Sub(now) - 1) / r.Every * r.Every)
-}
-
-// DueHeap orders delayed tells and reminders by their due time.
-type DueHeap struct{ Items []DueItem }
-
-// DueItem is a delayed tell or a reminder, with its time.
-type DueItem struct {
-	When     time.Time
-	Tell     *Pending
-	Reminder *Reminder
-}
-
-func (h *DueHeap) push(when time.Time, p *Pending, r *Reminder) { heap.Push(h, DueItem{when, p, r}) }
-
-// remove takes out the item whose back-reference is ref: its index plus one.
-func (h *DueHeap) remove(ref int) {
-	if ref > 0 {
-		heap.Remove(h, ref-1)
-	}
-}
-
-// Shorten lets no tell with a delay wait for longer than that, from now on. Nothing is
-// recorded: another opening does the same.
-func (h *DueHeap) Shorten(now time.Time) {
-	for i := range h.Items {
-		it := &h.Items[i]
-		if it.Tell == nil || !it.Tell.Request.Relative {
-			continue
-		}
-		r := it.Tell.Request
-		it.When = now.Round(0).Add(min(it.When.Sub(now), r.NotBefore.Sub(r.Created)))
-	}
-	heap.Init(h)
-}
-
-// First gives the next item; ok is false if there is none.
-func (h *DueHeap) First() (it DueItem, ok bool) {
-	if len(h.Items) == 0 {
-		return it, false
-	}
-	return h.Items[0], true
-}
-
-func (it DueItem) refer(ref int) {
-	if it.Tell != nil {
-		it.Tell.heap = ref
-	} else {
-		it.Reminder.heap = ref
-	}
-}
-
-// Len implements heap.Interface.
-func (h *DueHeap) Len() int { return len(h.Items) }
-
-// Less implements heap.Interface.
-func (h *DueHeap) Less(i, j int) bool { return h.Items[i].When.Before(h.Items[j].When) }
-
-// Swap implements heap.Interface.
-func (h *DueHeap) Swap(i, j int) {
-	h.Items[i], h.Items[j] = h.Items[j], h.Items[i]
-	h.Items[i].refer(i + 1)
-	h.Items[j].refer(j + 1)
-}
-
-// Push implements heap.Interface.
-func (h *DueHeap) Push(x any) {
-	it := x.(DueItem)
-	h.Items = append(h.Items, it)
-	it.refer(len(h.Items))
-}
-
-// Pop implements heap.Interface.
-func (h *DueHeap) Pop() any {
-	it := h.Items[len(h.Items)-1]
-	h.Items[len(h.Items)-1] = DueItem{}
-	h.Items = h.Items[:len(h.Items)-1]
-	it.refer(0)
-	return it
 }
 
 // LastDue returns when the last firing was due, also for data that do not record it.

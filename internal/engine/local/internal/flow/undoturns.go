@@ -66,8 +66,9 @@ func (f *Flow) ExamineTurn(p *Pending) {
 }
 
 func (f *Flow) lookAgainAt(p *Pending, when time.Time) {
-	f.Due.Items[p.heap-1].When = when
-	heap.Fix(&f.Due, p.heap-1)
+	at := int(p.heap.ofAll - 1)
+	f.Due.Items[at].When = when
+	heap.Fix(&f.Due.dueHeap, at)
 }
 
 // passTurn is called when an invocation leaves the schedule, is parked, or ends.

@@ -119,18 +119,12 @@ func (f *Flow) validLines() error {
 			return fmt.Errorf("F8: %v is stranded, and nothing would free it", id)
 		}
 	}
-	for i, it := range f.Due.Items {
-		ref := 0
-		if it.Tell != nil {
-			ref = it.Tell.heap
-		} else {
-			ref = it.Reminder.heap
-		}
-		if ref != i+1 {
-			return fmt.Errorf("due %d is referred to as %d", i, ref)
+	for _, own := range f.Due.byActor {
+		if err := own.checkPlaces(); err != nil {
+			return err
 		}
 	}
-	return nil
+	return f.Due.checkPlaces()
 }
 
 // noted reports whether Placement.Missing lists a stranded actor, so that the flow delivers the actor's requests when a
