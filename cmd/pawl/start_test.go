@@ -36,7 +36,8 @@ func TestAStartWaitsForItsOwnRun(t *testing.T) {
 	prints(t, v1.ExitDone, "basic", first...)
 	for _, name := range []string{"pro", "long"} {
 		prints(t, v1.ExitDone, name, "start", "plan/ann", `"`+name+`"`, "--new-run="+name, "--wait=1m")
-		prints(t, v1.ExitDone, name, "start", "plan/ann", `"dropped"`, "--wait=1m")
+		prints(t, v1.ExitDone, name, "start", "plan/ann", `"`+name+`"`, "--wait=1m")
+		prints(t, v1.ExitUsage, "key_reused", "start", "plan/ann", `"dropped"`, "--wait=1m")
 		prints(t, v1.ExitNotFound, "a later run", first...)
 	}
 	prints(t, v1.ExitUsage, "another input", "start", "plan/ann", `"max"`, "--new-run=first")

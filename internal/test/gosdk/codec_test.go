@@ -277,3 +277,21 @@ func TestCheckFindsALostFieldUnderAnyCodec(t *testing.T) {
 		t.Errorf("the check returns %v", err)
 	}
 }
+
+func TestAStartComparesValuesUnderAnyCodec(t *testing.T) {
+	t.Parallel()
+	withCodecs(t, func(w *pawltest.World, release func(func(*pawl.App))) {
+		release(func(app *pawl.App) {
+			pawl.RegisterWorkflow(app, aFlow, func(context.Context, int) (string, error) { return "paid", nil })
+		})
+		for range 2 {
+			wantResult(w, aFlow.Start(w.Context(), "a", 2500), 1, "paid")
+		}
+		if result, err := pawl.Call(w.Context(), aFlow.Ref("a"), aFlow.Run, 2500); result != "paid" || err != nil {
+			w.Errorf("a call with the same input gives %q, %v", result, err)
+		}
+		if result, err := aFlow.Start(w.Context(), "a", 9900).Wait(w.Context()); !errors.Is(err, pawl.ErrKeyReused) {
+			w.Errorf("a start with another input gives %q, %v", result, err)
+		}
+	})
+}

@@ -69,6 +69,7 @@ func (b *bank) register(app *pawl.App, release string) {
 		return
 	}
 	pawl.RegisterWorkflow(app, order, placeOrder)
+	pawl.RegisterWorkflow(app, collector, collect)
 	limit := pawl.LimitRuns(pawl.Limit{Name: "fees", Share: "tenant", Each: 1})
 	if release == "v2" {
 		pawl.RegisterWorkflow(app, pawl.Workflow[feeOfV2, string](anyFee), b.fee, limit)

@@ -21,6 +21,8 @@ func playTable(s *site) {
 
 	s.placeAgain()
 	s.awaitInMethod()
+	s.repeatWithEmptyField()
+	s.startWithOtherInput()
 
 	s.startAll("v1", "refusal")
 	s.wantRuns("refusal", pawl.StatusFailed, "declined")

@@ -135,10 +135,13 @@ class OwnRunsTest {
   void aHandleBelongsToItsOwnRun() {
     Exploration.of(Parcel.class).failures(0).explore(() -> {
       var began = startParcel(1, "first");
-      var found = startParcel(2, "");
+      var found = startParcel(1, "");
+      var other = startParcel(2, "");
+      assertEquals("key_reused", assertThrows(PawlError.class, other::result).code());
+      assertEquals(List.of(false, began.id()), List.of(other.began(), other.status().id()));
       assertEquals(List.of(1, 1), List.of(began.result(), found.result()));
       var later = startParcel(3, "later");
-      for (var handle : List.of(began, found, startParcel(1, "first"))) {
+      for (var handle : List.of(began, found, other, startParcel(1, "first"))) {
         for (var use : List.<Executable>of(handle::result, handle::status, () -> handle.cancel(null))) {
           assertEquals("not_found", assertThrows(PawlError.class, use).code());
         }
@@ -146,6 +149,37 @@ class OwnRunsTest {
       assertEquals("key_reused", assertThrows(PawlError.class, () -> startParcel(4, "later")).code());
       assertEquals(3, later.result());
     });
+  }
+
+  static String resultOfParcel(int hours) {
+    try {
+      return startParcel(hours, "").result().toString();
+    } catch (PawlError e) {
+      return e.code();
+    }
+  }
+
+  static class Shipping extends Workflow {
+    public String run(int hours) {
+      return resultOfParcel(hours);
+    }
+  }
+
+  static class Shipper extends Actor {
+    public String ship(int hours) {
+      return resultOfParcel(hours);
+    }
+  }
+
+  @Test
+  void aMethodOrAWorkflowGetsNoResultForAnotherInput() {
+    connectAs("v1");
+    serve(Shipping.class, Shipper.class, Parcel.class);
+    for (int hours : List.of(0, 1)) {
+      String want = hours == 0 ? "0" : "key_reused";
+      assertEquals(want, ref(Shipper.class, "s").call(Shipper::ship, hours));
+      assertEquals(want, ref(Shipping.class, "s" + hours).call(Shipping::run, hours));
+    }
   }
 
   @Test

@@ -134,10 +134,13 @@ class OwnRuns(Program):
     def test_a_handle_belongs_to_its_own_run(self) -> None:
         def scenario() -> None:
             parcel = self.parcel.ref("p")
-            handles = [pawl.start(parcel, 1, new_run="first"), pawl.start(parcel, 2)]
+            handles = [pawl.start(parcel, 1, new_run="first"), pawl.start(parcel, 1)]
+            other = pawl.start(parcel, 2)
+            self.assertRaisesRegex(pawl.PawlError, "started with another input", other.result)
+            self.assertEqual((other.began, other.status().id), (False, handles[0].id))
             self.assertEqual([handle.result() for handle in handles], [1, 1])
             later = pawl.start(parcel, 3, new_run="later")
-            for handle in *handles, pawl.start(parcel, 1, new_run="first"):
+            for handle in *handles, other, pawl.start(parcel, 1, new_run="first"):
                 for use in handle.result, handle.status, handle.cancel:
                     self.assertRaisesRegex(pawl.PawlError, "a later run", use)
             with self.assertRaises(pawl.PawlError) as raised:
@@ -145,6 +148,30 @@ class OwnRuns(Program):
             self.assertEqual((raised.exception.code, later.result()), ("key_reused", 3))
 
         explore([self.parcel], scenario, failures=0)
+
+    def test_a_method_or_a_workflow_gets_no_result_for_another_input(self) -> None:
+        @pawl.workflow
+        def label(text: str) -> str:
+            return text
+
+        def printed(text: str) -> str:
+            try:
+                return pawl.start(label.ref("l"), text).result()
+            except pawl.PawlError as e:
+                return e.code
+
+        @pawl.workflow
+        def order(text: str) -> str:
+            return printed(text)
+
+        class Clerk(pawl.Actor):
+            def serve(self, text: str) -> str:
+                return printed(text)
+
+        self.deploy(label, order, Clerk)
+        for text, want in ("a", "a"), ("b", "key_reused"):
+            self.assertEqual(Clerk.ref("c").serve(text), want)
+            self.assertEqual(pawl.start(order.ref(text), text).result(), want)
 
     def test_a_wait_outlasts_the_bug_of_the_started_run(self) -> None:
         has_bug = True

@@ -92,15 +92,32 @@ test('a dropped start fails a test that ends at once, and explains another failu
 
 test('a handle belongs to its own run', () => explore([parcel], async () => {
   const start = (hours, newRun) => pawl.start(parcel.ref('p'), hours, { newRun })
-  const handles = [await start(1, 'first'), await start(2)]
+  const handles = [await start(1, 'first'), await start(1)]
+  const other = await start(2)
+  await assert.rejects(other.result, { code: 'key_reused' })
+  assert.deepEqual([other.began, (await other.status()).id], [false, handles[0].id])
   for (const handle of handles) assert.equal(await handle.result(), 1)
   const later = await start(3, 'later')
-  for (const handle of [...handles, await start(1, 'first')]) {
+  for (const handle of [...handles, other, await start(1, 'first')]) {
     for (const use of [handle.result, handle.status, handle.cancel]) await assert.rejects(use, { code: 'not_found', message: /a later run/ })
   }
   await assert.rejects(start(4, 'later'), { code: 'key_reused' })
   assert.equal(await later.result(), 3)
 }, { failures: 1 }))
+
+test('a method or a workflow gets no result for another input', async () => {
+  const label = pawl.workflow('label', async text => text)
+  const print = async text => (await pawl.start(label.ref('l'), text)).result().catch(e => e.code)
+  const order = pawl.workflow('order', print)
+  class Clerk extends pawl.Actor {
+    print(text) { return print(text) }
+  }
+  await deploy('v1', label, order, Clerk)
+  for (const [text, want] of [['a', 'a'], ['b', 'key_reused']]) {
+    assert.equal(await Clerk.ref('c').print(text), want)
+    assert.equal(await (await pawl.start(order.ref(text), text)).result(), want)
+  }
+})
 
 test('a wait outlasts the bug of the started run', async () => {
   let text
