@@ -340,6 +340,7 @@ func (a *App) start(ctx context.Context) error {
 			PayloadLimit: a.cfg.Limits.Payload,
 			OutcomeLimit: a.cfg.Limits.Outcome,
 			Owner:        a,
+			DecodeInput:  a.values.InputDecoder(),
 		},
 		API:   v1.Config{App: a.cfg.App, Schema: a.schema, Readers: a.live.Memory},
 		Drain: a.askDrain,

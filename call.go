@@ -291,8 +291,8 @@ type SendOption interface {
 //
 //	balance, err := pawl.Call(ctx, account, (*Account).Deposit, 500, pawl.Key(paymentID))
 //
-// If the method or the argument differs from the first request, the error is [ErrKeyReused]. An empty key has no
-// effect.
+// If the method or the argument differs from the first request, the error is [ErrKeyReused]. Empty fields do not
+// count as a difference. An empty key has no effect.
 //
 // Keys are per actor. So if the request creates an actor, derive the actor's id from the key, and do not pick a new id
 // for each attempt.

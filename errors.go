@@ -96,7 +96,7 @@ const (
 	ErrNotFound = pawltype.ErrNotFound
 	// ErrKeyReused (key_reused) means that an idempotency key was already used for a different method or argument of
 	// the same actor. Nothing was sent: use a new key for a new request. You also get it if a method uses one name for
-	// two actions or waits.
+	// two actions or waits, and from [Future.Wait] if [Workflow.Start] found a run with a different input.
 	ErrKeyReused = pawltype.ErrKeyReused
 	// ErrExpired (expired) means that no event arrived within the time set by [Within]. Wait again, or return the
 	// error, so that the run fails and Pawl runs its undos.

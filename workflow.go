@@ -72,6 +72,8 @@ func (w Workflow[In, Out]) Run(Workflow[In, Out], context.Context, In) (out Out,
 
 // Start starts a run with the given id and input, and returns without waiting for it to finish. If a run with that id
 // exists, nothing starts and you get that run, so it is safe to repeat Start. [Future.Began] tells you which happened.
+// If that run was started with a different input, [Future.Wait] returns [ErrKeyReused], and the future's other methods
+// still reach the run. Empty fields do not count as a difference.
 //
 //	run := Order.Start(app.Context(ctx), "17", 2500)
 //	if err := run.Err(); err != nil { ... } // the start may not be stored
@@ -103,7 +105,9 @@ func (w Workflow[In, Out]) Start(ctx context.Context, id string, in In, opts ...
 	f := w.Attach(ctx, id)
 	if f.later != nil {
 		f.later.started, f.later.undecided = started, r.call.NewRun && r.attempt != nil
-		f.later.isHeld = r.attempt != nil && r.run() == nil
+		if f.later.isHeld = r.attempt != nil && r.run() == nil; f.later.isHeld {
+			f.later.started.Handle = r.attempt.LastHandle(f.later.id)
+		}
 		if f.later.start = r.run().LastStart(f.later.id); f.later.start != nil {
 			f.later.ask = func() (bool, error) { return askWhetherBegan(ctx, f.app, f.later.start) }
 		}
@@ -331,7 +335,7 @@ type attachment struct {
 	start *dispatch.Start      // nil unless a run has started the invocation
 	ask   func() (bool, error) // is Future.Began then
 
-	started   dispatch.Started // by a client
+	started   dispatch.Started // by a client. That of a method has only the handle
 	undecided bool             // a method has asked for a new run, and the id may still have the last run
 	isHeld    bool             // a method has made the start, which waits for the method's outcome
 }
@@ -347,7 +351,7 @@ func (a *attachment) wait(ctx context.Context) (*engine.Outcome, error) {
 		}
 	}
 	if a.run() == nil {
-		return a.comp.AwaitRun(ctx, a.id, a.started.Token)
+		return a.comp.AwaitRun(ctx, a.id, a.started.Handle)
 	}
 	step, err := a.run().Observe("attach " + a.id.String())
 	if err != nil {
@@ -427,7 +431,7 @@ func (f *Future[Out]) invocation(ctx context.Context) (origin, engine.ID, error)
 	}
 	o, err := originOf(ctx)
 	if err == nil && f.later != nil {
-		err = o.comp.CheckHandle(ctx, f.id(), f.later.started.Token)
+		err = o.comp.CheckHandle(ctx, f.id(), f.later.started.Handle)
 	}
 	return o, f.id(), err
 }

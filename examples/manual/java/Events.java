@@ -74,7 +74,7 @@ class Events {
         // end of snippet
         System.out.println(began ? "began" : "found");
       }
-      System.out.println(ref(Subscription.class, "ann").start(Subscription::run, "late").result());
+      System.out.println(ref(Subscription.class, "ann").attach(Subscription::run).result());
     }, Subscription.class);
     play("early cancel", () -> {
       // snippet: early-cancel

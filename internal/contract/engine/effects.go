@@ -102,6 +102,6 @@ type Response struct {
 
 	// StartToken is that of the run with the outcome. In the answer to a start it is that of the run which the start has begun or found.
 	StartToken uint64
-	// Input is the InputDigest that the key of an OfferStart has had first, or 0 if the key may come with any input.
+	// Input is the digest of the input that the key of an OfferStart has had first, or 0 if the key may come with any input.
 	Input uint64
 }

@@ -26,7 +26,7 @@ const (
 	OfferCancel
 	// OfferWithdrawal removes the request with this name and key, with the response ErrCanceled, unless the run has received it. Its
 	// sender waits for the response of that request. With StartName it withdraws only the report of a start, and so asks for the start reply (see Starter).
-	// Its value is then the InputDigest of an OfferStart, in decimal digits.
+	// Its value is then fingerprint.OfNewRun for an OfferStart, as decimal numbers with a space between them.
 	OfferWithdrawal
 	// OfferRejection is an OfferReply that gives the response ErrBadPayload. Its value is the reason.
 	OfferRejection

@@ -93,6 +93,8 @@ type Info struct {
 
 	Labels  Labels `cbor:",omitempty"` // that the run has set
 	Release string `cbor:",omitempty"` // the version of the worker that has begun the run, or its present tail call
+	// Fingerprint is that of the start that has begun the run: see package fingerprint. A list may lack it.
+	Fingerprint uint64 `cbor:",omitempty" json:"-"`
 	// At names the first 20 steps that have begun and not ended. A parked or failed run is at the step that has stopped it.
 	At      []string  `cbor:",omitempty"`
 	AtSince time.Time `cbor:",omitzero"`  // the beginning of the first of them

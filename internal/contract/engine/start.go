@@ -1,8 +1,6 @@
 package engine
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
 	"errors"
 	"fmt"
 	"strconv"
@@ -74,16 +72,17 @@ const TimeToAsk = 5 * time.Second
 // StartReplyKey returns the key of the reply to a start with a token. An OfferStart has its own key.
 func StartReplyKey(token uint64) string { return StartName + " " + strconv.FormatUint(token, 36) }
 
-// InputDigest tells the inputs of starts apart. It is never 0.
-func InputDigest(input []byte) uint64 {
-	sum := sha256.Sum256(input)
-	return max(1, binary.BigEndian.Uint64(sum[:]))
-}
-
 // StartKeyReused returns the error for a start whose key has come with another input before.
 func StartKeyReused(run Actor) error {
 	return &Error{Code: ErrKeyReused, Actor: run.String(), Err: errors.New(
 		"the key of the start was used with another input, so this start has done nothing: give each start its own key, and repeat a start with the same input")}
+}
+
+// OtherInput returns the error for a start that is asked for its result, and has found a run with another input.
+func OtherInput(id ID, run Actor) error {
+	return &Error{Code: ErrKeyReused, Invocation: id.String(), Actor: run.String(), Err: errors.New(
+		"the run with this id was started with another input, so this start has done nothing and has no result: " +
+			"give other work its own id, or attach to the id to get the result of that run")}
 }
 
 // CheckSameRun returns ErrNotFound if the run with an id has another StartToken than a handle has. A token of 0 shows nothing.

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -119,7 +120,7 @@ func TestFingerprintsAndWritesArePreparedEarly(t *testing.T) {
 	sender, told := call(s, "A", "sender"), keyedTell(s, "A", "told", "key")
 	w.send(s, engine.Attempt{}, sender)
 	told.Payload = bytes.Repeat([]byte("1"), largeRecord)
-	ef, want := &engine.Effects{Requests: []*engine.Request{told}}, flow.Fingerprint(told)
+	ef, want := &engine.Effects{Requests: []*engine.Request{told}}, fingerprint.Of(told)
 	for i := range many {
 		ef.Writes = append(ef.Writes, entry("m", fmt.Sprint(i), "early"))
 	}

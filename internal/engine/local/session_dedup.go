@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/views"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // found is what the ledger and the journal know of the invocation of an idempotency key.
@@ -268,7 +269,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		return nil
 	}
 	k.skip[i], k.found = true, &flow.FoundRun{Token: l.StartToken, Fingerprint: l.Finger, IsOver: true}
-	if !flow.SameRequest(r, finger, l.Finger) {
+	if reusesKey(r, finger, l.Finger) {
 		return keyReused(r)
 	}
 	if k.answer(r, l.Outcome, l.At); r.Nested() {
@@ -289,13 +290,13 @@ func hasAnswered(p, caller *flow.Pending) bool {
 
 // join handles a request whose invocation has not ended, or is kept.
 func (k *known) join(f *flow.Flow, p *flow.Pending, r *engine.Request, finger uint64, sender *flow.Pending) error {
-	if r.Keyed && !flow.SameRequest(r, finger, p.Fingerprint) {
+	if r.Keyed && reusesKey(r, finger, p.Fingerprint) {
 		return keyReused(r)
 	}
-	if p.GivesWay(finger) && r.Undo == nil {
-		return &correction{r.ID, finger}
+	if p.GivesWay(r.Payload) && r.Undo == nil {
+		return &correction{r.ID, r.Payload}
 	}
-	if err := p.RefusesCorrection(finger); err != nil && sender == nil && !k.ofParcel {
+	if err := p.RefusesCorrection(r.Payload); err != nil && sender == nil && !k.ofParcel {
 		return err
 	}
 	if r.IsRun() {
@@ -325,8 +326,8 @@ func (k *known) answer(r *engine.Request, o *engine.Outcome, at engine.Position)
 
 // correction is the error of a check that has found a run which gives way to a start of the record.
 type correction struct {
-	run    engine.ID
-	finger uint64 // of the start
+	run   engine.ID
+	input []byte // of the start
 }
 
 func (*correction) Error() string { return "the replacement of a run by a new start" }
@@ -335,7 +336,7 @@ func (*correction) Error() string { return "the replacement of a run by a new st
 func (e *Engine) discardRun(c *correction) error {
 	_, err := operator{e: e}.locked(func(*flow.Flow) (engine.Position, error) {
 		p, err := e.fetchParked(c.run)
-		if p == nil || !p.GivesWay(c.finger) {
+		if p == nil || !p.GivesWay(c.input) {
 			return 0, err
 		}
 		e.set.Logger.Warn("a start with a different input replaces a run whose input could not be decoded", "actor", p.Request.Actor.String())
@@ -350,6 +351,11 @@ func (e *Engine) discard(p *flow.Pending) (engine.Position, error) {
 	defer w.Free()
 	w.IDOp(record.OpSettled, p.Request.ID)
 	return e.recordOp(w, func(engine.Position) { e.mu.flow.Discard(p) })
+}
+
+// reusesKey reports whether r differs from the first request with its key. A second start finds the run whatever its input: see answerStart.
+func reusesKey(r *engine.Request, finger, first uint64) bool {
+	return !r.IsRun() && !fingerprint.Repeats(r, finger, first)
 }
 
 func keyReused(r *engine.Request) error {

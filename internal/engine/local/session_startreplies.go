@@ -1,11 +1,13 @@
 package local
 
 import (
+	"encoding/json"
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // startAnswers has the answers to the starts of one record. A client gets its answer with the acknowledgement, and other starters get a start reply.
@@ -38,15 +40,26 @@ func (s *session) answerStart(a *startAnswers, r *engine.Request, finger uint64,
 	}
 	answer, reply := flow.AnswerStart(r, finger, a.found)
 	a.last = answer
-	reusesKey := a.found != nil && answer == engine.StartBegan && a.found.Fingerprint != finger
-	if reusesKey && ofClient {
+	switch {
+	case a.found == nil || s.arrival != nil:
+	case answer == engine.StartBegan && ofClient && !fingerprint.Repeats(r, finger, a.found.Fingerprint):
 		return engine.StartKeyReused(r.Actor)
+	case answer == engine.StartFound && asksForResult(r) && fingerprint.Differ(finger, a.found.Fingerprint) && showsValue(r.Payload):
+		return engine.OtherInput(r.ID, r.Actor)
 	}
 	if by := r.Starter; by != nil && (by.Step != 0 || reply.Drop != ledger.NotDropped) {
 		a.replies = append(a.replies, flow.OfferOfStartReply(r, answer, &reply, s.e.set.Now()))
 	}
 	return nil
 }
+
+// asksForResult reports whether a start is a call. For other starts the worker compares the input, when it is asked for the result.
+func asksForResult(start *engine.Request) bool {
+	return start.Kind != engine.KindTell && start.Undo == nil && start.Delegation == nil
+}
+
+// showsValue reports whether an input is JSON, or absent. Another codec may encrypt it, and so give one value different bytes each time.
+func showsValue(input []byte) bool { return len(input) == 0 || json.Valid(input) }
 
 // withStartReplies returns the effects with the offers of the start replies.
 func (a *startAnswers) withStartReplies(ef *engine.Effects) *engine.Effects {

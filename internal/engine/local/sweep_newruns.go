@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // This file answers the starts that ask for a new run (engine.OfferStart). Such a start waits as an offer for the next run does, and the
@@ -71,7 +72,7 @@ func (s sweeper) answerStartsIfOpen(a engine.Actor, end uint64) error {
 			return nil
 		}
 		start := s.e.requestOfNextRun(o)
-		answer, reply := flow.AnswerStart(start, flow.Fingerprint(start), open) // its own run may have outlasted the key
+		answer, reply := flow.AnswerStart(start, fingerprint.Of(start), open) // its own run may have outlasted the key
 		return s.answerStart(o, startOutcome(answer), reply)
 	})
 }

@@ -1,13 +1,16 @@
 package local
 
 import (
+	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // This file keeps the start replies (engine.Starter) among the replies to requests, and reports the dropped starts. See decision 222.
@@ -47,9 +50,13 @@ func (s sweeper) askForStartReply(o *ledger.Offer, last *ledger.Changes) error {
 		s.sendOutcome(&ledger.Request{ID: id}, startOutcome(engine.StartUnanswered))
 		return nil
 	}
-	digest, _ := strconv.ParseUint(string(o.Value), 10, 64) // a plain start has none
+	var digests []uint64
+	for text := range strings.SplitSeq(string(o.Value), " ") {
+		digest, _ := strconv.ParseUint(text, 10, 64) // a plain start has none
+		digests = append(digests, digest)
+	}
 	switch {
-	case digest != q.StartReply.Digest: // another start has had the key first
+	case !slices.Contains(digests, q.StartReply.Digest): // another start has had the key first
 	case q.Outcome == nil:
 		q.Withdrawn = true
 		last.UpdateRequest(q)
@@ -57,8 +64,13 @@ func (s sweeper) askForStartReply(o *ledger.Offer, last *ledger.Changes) error {
 		q.StartReply.ForgetReport()
 		last.PostponeRequest(q, s.e.nextLookAt(q))
 	}
-	if err := s.takeReportBack(flow.DroppedStartID(id, digest)); err != nil || q.Outcome == nil {
-		return err
+	for _, digest := range digests {
+		if err := s.takeReportBack(flow.DroppedStartID(id, digest)); err != nil {
+			return err
+		}
+	}
+	if q.Outcome == nil {
+		return nil
 	}
 	return s.repeatOutcome(q)
 }
@@ -99,7 +111,7 @@ func (s sweeper) reportReusedKey(o *ledger.Offer) error {
 		return nil
 	}
 	first, err := s.e.ledger.Request(q.ID)
-	if first == nil || first.StartReply.Digest == 0 || first.StartReply.Digest == q.StartReply.Digest {
+	if first == nil || first.StartReply.Digest == 0 || slices.Contains(fingerprint.OfNewRun(o.Actor, o.Value), first.StartReply.Digest) {
 		return err
 	}
 	q.StartReply.Drop, q.StartReply.Input, q.StartReply.Labels = ledger.OtherInput, o.Value, o.NextRun.Labels

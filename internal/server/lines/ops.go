@@ -60,7 +60,7 @@ type Body struct {
 	Cursor    string                     `json:"cursor,omitempty"`    // of a select, a count, a follow or a watch
 	Types     map[string]*Type           `json:"types,omitempty"`     // of a hello, a check or a rehearse
 
-	RunToken uint64 `json:"run_token,omitempty,string"` // tells a run from later ones with its id, in the answer to a start, and in attach, status and stop
+	RunToken dispatch.Handle `json:"run_token,omitzero"` // ties a request to a start, in the answer to a start, and in attach, status and stop
 }
 
 // HelloOp has the members of hello, which each side sends first.

@@ -75,7 +75,7 @@ func (l *link) answer(lane engine.Actor, m outsideRequest, alone bool) {
 	}
 	answer := done(m.N, o, err)
 	if err == nil {
-		answer.Began, answer.RunToken = m.started.Began(), m.started.Token
+		answer.Began, answer.RunToken = m.started.Began(), m.started.Handle
 	}
 	l.send(answer)
 }

@@ -17,7 +17,7 @@ func (w *workflowRun) beginBegan(ctx context.Context, m *Message) (later, error)
 }
 
 // idOfHandle parses the id in a status or a stop, and returns ErrNotFound if a later run than that of the token has this id.
-func idOfHandle(ctx context.Context, c *dispatch.Worker, text string, token uint64) (engine.ID, error) {
+func idOfHandle(ctx context.Context, c *dispatch.Worker, text string, token dispatch.Handle) (engine.ID, error) {
 	id, err := engine.ParseID(text)
 	if err != nil {
 		return id, &engine.Error{Code: engine.ErrNotFound, Err: err}

@@ -112,7 +112,11 @@ func (r *run) begin(m *Message) error {
 	switch {
 	case m.Op == "start":
 		id, err := r.attempt.Start(m.labelled(r.attempt), call)
-		r.l.send(done(m.N, valued(id.String()), err))
+		answer := done(m.N, valued(id.String()), err)
+		if err == nil && call.Method == engine.WorkflowMethod {
+			answer.RunToken = r.attempt.LastHandle(id)
+		}
+		r.l.send(answer)
 	case readOnly(c, &call):
 		read := r.l.failingAlone(m, func(ctx context.Context) (*engine.Outcome, error) { return r.attempt.Read(m.labelled(ctx), call) })
 		r.beside(func(ctx context.Context) {

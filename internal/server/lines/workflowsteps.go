@@ -60,7 +60,7 @@ func (w *workflowRun) beginCall(ctx context.Context, m *Message) (later, error) 
 // beginRead begins a request that reads something else than an actor's result.
 func (w *workflowRun) beginRead(ctx context.Context, m *Message, read waiter) (later, error) {
 	asked := *m
-	asked.N, asked.Run, asked.Start, asked.RunToken, asked.Where, asked.Labels = 0, 0, 0, 0, "", nil
+	asked.N, asked.Run, asked.Start, asked.RunToken, asked.Where, asked.Labels = 0, 0, 0, dispatch.Handle{}, "", nil
 	reading, err := w.steps.Observe(string(encode(&asked)))
 	if err != nil {
 		return nil, err

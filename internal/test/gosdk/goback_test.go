@@ -125,7 +125,7 @@ func (o *outsideLog) start(w *pawltest.World, script string, opts ...pawl.TellOp
 
 func wantScriptDone(w *pawltest.World) {
 	w.Helper()
-	wantResult(w, scripted.Start(w.Context(), "a", ""), 1, "done")
+	wantResult(w, scripted.Attach(w.Context(), "a"), 1, "done")
 }
 
 func wantParkedFor(w *pawltest.World, run *pawl.Future[string], why string) {

@@ -135,13 +135,14 @@ func TestAHandleBelongsToItsOwnRun(t *testing.T) {
 			start := func(hours int, opts ...pawl.TellOption) *pawl.Future[string] {
 				return aChild.Start(w.Context(), "c", hours, opts...)
 			}
-			handles := map[string]*pawl.Future[string]{"began": start(1, pawl.NewRun("first")), "found": start(2), "found by a key": start(3, pawl.NewRun("second"))}
+			handles := map[string]*pawl.Future[string]{"began": start(1, pawl.NewRun("first")), "found": start(1), "found by a key": start(1, pawl.NewRun("second"))}
 			for _, h := range handles {
 				wantResult(w, h, 1, "1")
 			}
+			handles["with another input"] = start(2)
 			later := start(hoursOfLater, pawl.NewRun("later"))
 			w.Advance(time.Minute)
-			handles["repeated"], handles["found and repeated"] = start(1, pawl.NewRun("first")), start(3, pawl.NewRun("second"))
+			handles["repeated"], handles["found and repeated"] = start(1, pawl.NewRun("first")), start(1, pawl.NewRun("second"))
 			for name, h := range handles {
 				ctx, cancel := context.WithTimeout(w.Context(), time.Minute)
 				_, ofWait := h.Wait(ctx)

@@ -2,6 +2,7 @@ package gosdk
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"testing"
 	"time"
@@ -72,4 +73,23 @@ func TestAWaitForAStartKeepsTheResultOfItsRun(t *testing.T) {
 			wantResult(w, run, 2, "1")
 		})
 	}
+}
+
+func TestAReplayKeepsWhatAWaitForAStartHasGot(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		deploy(w, "v1", func(app *pawl.App) {
+			pawl.RegisterWorkflow(app, aChild, func(_ context.Context, n int) (string, error) { return fmt.Sprint(n), nil })
+			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) {
+				result, err := aChild.Start(ctx, "c", n).Wait(ctx)
+				return fmt.Sprint(result, errors.Is(err, pawl.ErrKeyReused)), pawl.Sleep(ctx, "after", 3*day)
+			})
+		})
+		wantResult(w, aChild.Start(w.Context(), "c", 1), 1, "1")
+		same, other := aFlow.Start(w.Context(), "same", 1), aFlow.Start(w.Context(), "other", 2)
+		w.Advance(day)
+		wantResult(w, aChild.Start(w.Context(), "c", 2, pawl.NewRun("again")), 1, "2")
+		wantResult(w, same, 3, "1false")
+		wantResult(w, other, 3, "true")
+	})
 }

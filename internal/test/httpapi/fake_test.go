@@ -79,7 +79,7 @@ func (f *fake) send(c dispatch.Call, kind engine.Kind) (engine.ID, error) {
 	return id, nil
 }
 
-func (f *fake) Attach(id engine.ID, _ uint64) v1.Wait {
+func (f *fake) Attach(id engine.ID, _ dispatch.Handle) v1.Wait {
 	f.attached.Add(1)
 	return &fakeWait{f: f, id: id}
 }

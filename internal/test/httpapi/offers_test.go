@@ -40,11 +40,28 @@ func TestOfferStartsItsRunOverREST(t *testing.T) {
 	do(400, "POST", more, `{"input":1}`)
 	do(404, "POST", "/v1/workflows/Box/a/offers/more", `{"value":2}`)
 	do(204, "POST", more, `{"input":1,"value":2}`, "Idempotency-Key: first")
-	if got, _ := do(200, "POST", "/v1/actors/sum/a/call/@workflow", "9"); got != "3" {
+	if got, _ := do(200, "POST", "/v1/actors/sum/a/call/@workflow", "1"); got != "3" {
 		t.Error(got)
 	}
 	do(204, "POST", more+"?unless_ended=true", `{"input":1,"value":2}`, "Idempotency-Key: first")
 	do(404, "POST", "/v1/actors/sum/a/offers/more?unless_ended=true", "5", "Idempotency-Key: second")
+}
+
+func TestAStartWithAnotherInputHasNoOutcomeOverREST(t *testing.T) {
+	do := boxes(t)
+	const run = "/v1/workflows/sum/a"
+	_, first := do(202, "POST", run, "1")
+	do(204, "POST", run+"/offers/more", `{"input":9,"value":2}`)
+	if got, _ := do(200, "GET", first.Get("Location")+"?wait=30s", ""); got != "3" {
+		t.Error(got)
+	}
+	_, same := do(202, "POST", run, "1")
+	do(200, "GET", same.Get("Location"), "")
+	_, other := do(202, "POST", run, "9")
+	if got, _ := do(422, "GET", other.Get("Location"), ""); !strings.Contains(got, `"key_reused"`) || !strings.Contains(got, first.Get("Pawl-Invocation")) {
+		t.Error(got)
+	}
+	do(422, "POST", "/v1/actors/sum/a/call/@workflow", "9")
 }
 
 func TestEachManualFiringStartsItsOwnRun(t *testing.T) {

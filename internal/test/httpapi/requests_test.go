@@ -17,6 +17,11 @@ func TestARequestOrAStartThatDoesNotFitGetsTheReason(t *testing.T) {
 	}
 	do(202, "POST", "/v1/workflows/sum/a", `"one"`)
 	rejected("GET", "/v1/invocations/sum%2Fa/outcome?wait=30s", "", "the run did not start")
+	do(202, "POST", "/v1/workflows/sum/empty", `""`)
+	rejected("GET", "/v1/invocations/sum%2Fempty/outcome?wait=30s", "", "the run did not start")
+	if got, _ := do(202, "POST", "/v1/workflows/sum/empty", "0"); !strings.Contains(got, `"began":true`) {
+		t.Errorf("another empty input does not replace the run: %s", got)
+	}
 	rejected("POST", "/v1/workflows/sum/b/requests/more", `{"input":"one","value":2}`, "the run did not start")
 	do(202, "POST", "/v1/workflows/sum/a", "1")
 	rejected("POST", "/v1/actors/sum/a/requests/more", `"two"`, "want an integer", "Idempotency-Key: k")

@@ -22,6 +22,8 @@ type Config struct {
 	// PayloadLimit bounds an argument, a result and one state value, OutcomeLimit
 	// the writes, tells and result of one outcome together, in bytes.
 	PayloadLimit, OutcomeLimit int // default 4 MiB, 16 MiB
+	// DecodeInput is nil unless the application has its own codec. It returns an input as JSON, or nil if the codec hides the value.
+	DecodeInput func([]byte) []byte
 	// Answers holds the handlers for questions of other workers (engine.Session.Ask), by
 	// name.
 	Answers map[string]Answer

@@ -94,7 +94,7 @@ func (c *Worker) Attach(id engine.ID) *Wait {
 
 // Await waits for the outcome of an invocation, and leaves nothing behind if ctx ends first.
 func (c *Worker) Await(ctx context.Context, id engine.ID) (*engine.Outcome, error) {
-	return c.AwaitRun(ctx, id, 0)
+	return c.AwaitRun(ctx, id, Handle{})
 }
 
 // leave ends the wait of an Attach, and spares the other waits for its invocation.

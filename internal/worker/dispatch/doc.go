@@ -63,7 +63,7 @@
 // Workflows:
 //   - The steps of a run, its labels and its end: workflow.go, workflow_labels.go.
 //   - Starting a run: workflow_start.go, workflow_newrun.go, workflow_startanswer.go, workflow_startreply.go, heldstart.go.
-//   - Finding a run and its result: workflow_client.go, workflow_handle.go, workflow_startresult.go, workflow_list.go.
+//   - Finding a run and its result: workflow_client.go, workflow_handle.go, workflow_startresult.go, workflow_startinput.go, workflow_list.go.
 //   - The advice for a parked run: workflow_hints.go.
 //   - Giving the code one result at a time: workflow_handover.go, workflow_branches.go, workflow_upcoming.go.
 //   - Tells, calls, reads, requests and agents: workflow_notes.go, workflow_calls.go, parkedcalls.go, workflow_requeststep.go,

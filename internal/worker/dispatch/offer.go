@@ -127,8 +127,8 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 type extras struct {
 	offers    []engine.Offer
 	delegates []*engine.Request // they are among the held tells too
-	starts    map[engine.ID]int // counts the starts of each run
-	givenUp   []engine.Write    // see Attempt.dropForeign
+	starts    map[engine.ID]startsOfRun
+	givenUp   []engine.Write // see Attempt.dropForeign
 	activated *engine.ActivatedFields
 }
 

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // A start with Call.NewRun leaves as an offer of the kind engine.OfferStart.
@@ -50,8 +52,8 @@ func (c *Worker) sendNewRun(ctx context.Context, call Call) (func(context.Contex
 		case isOfParkedRun(resp.Outcome):
 			err = unknownReply(&o, errors.New("the last run waits for an operator"))
 		default:
-			started.Token = resp.StartToken
 			started.Answer, err = answerIn(resp, o.Actor, o.Value)
+			started.Handle = c.handleOf(&call, started.Answer, resp.StartToken)
 		}
 		return started, err
 	}, nil
@@ -60,7 +62,7 @@ func (c *Worker) sendNewRun(ctx context.Context, call Call) (func(context.Contex
 // answerIn reads the reply to the start of a run with an input.
 func answerIn(resp *engine.Response, run engine.Actor, input []byte) (engine.StartAnswer, error) {
 	switch o := resp.Outcome; {
-	case resp.Input != 0 && resp.Input != engine.InputDigest(input):
+	case resp.Input != 0 && !slices.Contains(fingerprint.OfNewRun(run, input), resp.Input):
 		return engine.StartUnanswered, engine.StartKeyReused(run)
 	case o.Failure != nil:
 		return engine.StartUnanswered, &engine.Error{Code: engine.Code(o.Failure.Code), Actor: run.String(), Err: errors.New(o.Failure.Message)}

@@ -12,7 +12,7 @@ import (
 type Started struct {
 	ID     engine.ID
 	Answer engine.StartAnswer
-	Token  uint64 // the engine.Request.StartToken of the run that the start has begun or found; 0 if it is unknown
+	Handle Handle
 }
 
 // Began returns the answer for JSON: nil if there is none.
@@ -47,7 +47,7 @@ func (c *Worker) SendStart(ctx context.Context, call Call) (answer func(context.
 			token = p.req.StartToken
 		}
 		id, err := p.told(ctx, at)
-		return Started{id, answer, token}, err
+		return Started{id, answer, c.handleOf(&call, answer, token)}, err
 	}, nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // The start of a method or a run leaves without an answer. The engine keeps a start reply, for which a run may ask. See decision 222.
@@ -41,10 +42,24 @@ func (attempt *Attempt) askForStartReply(start *engine.Request) {
 	defer attempt.mu.Unlock()
 	x := attempt.extras()
 	if x.starts == nil {
-		x.starts = map[engine.ID]int{}
+		x.starts = map[engine.ID]startsOfRun{}
 	}
-	x.starts[start.ID]++
-	start.StartToken = engine.OnceID(attempt.req.Keys(), attempt.req.Step, fmt.Sprint(engine.StartName, start.ID, x.starts[start.ID])).StartToken()
+	count := x.starts[start.ID].count + 1
+	start.StartToken = engine.OnceID(attempt.req.Keys(), attempt.req.Step, fmt.Sprint(engine.StartName, start.ID, count)).StartToken()
+	x.starts[start.ID] = startsOfRun{count, attempt.c.inputOfStart(start.Actor, start.Payload, start.StartToken)}
+}
+
+// startsOfRun describes the starts that the attempt of a method has made for one id.
+type startsOfRun struct {
+	count int
+	last  startInput
+}
+
+// LastHandle returns the handle of a method's latest start of an invocation. It is zero if there is no such start.
+func (attempt *Attempt) LastHandle(id engine.ID) Handle {
+	attempt.mu.Lock()
+	defer attempt.mu.Unlock()
+	return Handle{input: attempt.extras().starts[id].last}
 }
 
 // Began begins the step with which a run asks whether a start, which may be nil, has begun a run. The value is true or false in JSON.
@@ -85,7 +100,8 @@ const askAgainAfter = time.Minute
 func (s *Start) awaitStartReply(ctx context.Context) (*engine.Response, error) {
 	ask := Offer{Offer: engine.Offer{Kind: engine.OfferWithdrawal, Actor: s.of, Name: engine.StartName, Key: s.key}}
 	if s.isNewRun {
-		ask.Value = strconv.AppendUint(nil, engine.InputDigest(s.input), 10)
+		digests := fingerprint.OfNewRun(s.of, s.input)
+		ask.Value = fmt.Appendf(nil, "%d %d", digests[0], digests[1])
 	}
 	for asked := 0; ; asked++ {
 		once, stop := context.WithTimeout(ctx, askAgainAfter)

@@ -23,6 +23,8 @@ type Start struct {
 	id   engine.ID
 	sent time.Time // zero if it is not recorded
 
+	compared startInput
+
 	isNewRun bool
 	token    uint64
 	key      string // of the start reply
@@ -34,9 +36,12 @@ func (r *Run) noteStart(n note, call *Call, req *engine.Request) {
 	if call.Method != engine.WorkflowMethod {
 		return
 	}
+	s := &Start{by: r, step: n.step, of: req.Actor, id: req.ID, isNewRun: call.NewRun}
+	if !call.NewRun && r.c.rehearsal == nil {
+		s.compared = r.c.inputOfStart(req.Actor, call.Payload, n.ID.StartToken())
+	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	s := &Start{by: r, step: n.step, of: req.Actor, id: req.ID, isNewRun: call.NewRun}
 	if call.NewRun {
 		s.token, s.key, s.input = engine.StartToken(call.Key), call.Key, call.Payload
 	} else {
@@ -63,16 +68,26 @@ func (r *Run) LastStart(id engine.ID) *Start {
 }
 
 // OutcomeOf waits for the outcome of another invocation, which the run has started with a step unless that is nil. It parks the waiting run if a
-// later run may have taken the id of that start, or if the started run waits for the place of the waiting run.
+// later run may have taken the id of that start, or if the started run waits for the place of the waiting run. The outcome is ErrKeyReused if that
+// start has found a run with another input.
 func (r *Run) OutcomeOf(ctx context.Context, id engine.ID, start *Start) (*engine.Outcome, error) {
 	defer r.watchOtherRun()()
-	for isOver := false; ; {
+	for isOver, isRepeated := false, false; ; {
 		p := r.c.Attach(id) // before the check, so that no run can take the id unnoticed in between
-		if err := start.check(ctx); err != nil {
+		run, err := start.check(ctx)
+		if err != nil {
 			p.leave()
 			return nil, err
 		}
+		if run != nil && r.c.hasOtherInput(run, start.compared) {
+			p.leave()
+			return &engine.Outcome{Failure: failureOf(engine.OtherInput(id, start.of))}, nil
+		}
 		o, err := outcomeIn(p.responseUnlessReplaced(ctx, 0))
+		if err == nil && run == nil && start.isChecked() && !isRepeated { // the start was still on its way to another shard
+			isRepeated = true
+			continue
+		}
 		if err != nil || isOver || !saysParked(o) {
 			return o, err
 		}
@@ -151,28 +166,30 @@ func (r *Run) watchOtherRun() (stop func()) {
 	}
 }
 
-// check parks the run if it must not wait for the result of a start, which may be nil.
-func (s *Start) check(ctx context.Context) error {
-	if s == nil || s.sent.IsZero() || s.by.c.rehearsal != nil {
-		return nil
+func (s *Start) isChecked() bool { return s != nil && !s.sent.IsZero() && s.by.c.rehearsal == nil }
+
+// check parks the run if it must not wait for the result of a start, which may be nil. Otherwise it returns the run that the start has met, if it finds that.
+func (s *Start) check(ctx context.Context) (*engine.Info, error) {
+	if !s.isChecked() {
+		return nil, nil
 	}
 	r := s.by
 	in, err := r.c.session.Operator().Invocation(ctx, s.id)
 	switch {
 	case errors.Is(err, engine.ErrNotFound): // the wait says so
-		return nil
+		return nil, nil
 	case err != nil:
 		err = fmt.Errorf("look up the run of %v: %w", s.step, err)
 	case r.attempt.e.actor.typ.OpenRuns != nil && in.Limit != "" && slices.Contains(in.WaitsFor, r.attempt.req.ID):
 		err = fmt.Errorf("the run would wait for %v, which waits for the concurrency slot that this run holds (limit %s). Give that run a workflow with another limit, "+
 			"or raise the limit, and resume", in.Request.Actor, in.Limit)
 	case s.hasMet(in.Request):
-		return nil
+		return &in, nil
 	default:
 		err = fmt.Errorf("the result of %v is unknown, since a later run has its id. Cancel this run, or deploy code that attaches to %v "+
 			"to get the later result, and resume. The result of a child workflow is never lost", s.step, in.Request.Actor)
 	}
-	return r.parkFor(ctx, err)
+	return nil, r.parkFor(ctx, err)
 }
 
 // hasMet reports whether a run with the id of the start is the run that the start has begun or found.

@@ -165,6 +165,14 @@ func (r *Reader) ForReplay() *dispatch.Codec {
 	}
 }
 
+// InputDecoder returns dispatch.Config.DecodeInput.
+func (r *Reader) InputDecoder() func([]byte) []byte {
+	if r.custom == nil {
+		return nil
+	}
+	return r.custom.asJSON
+}
+
 // SameValue reports whether two encodings have the same value.
 func (r *Reader) SameValue(x, y []byte) bool {
 	c := r.custom

@@ -129,7 +129,7 @@ class EventsTest {
       assertEquals("key_reused", codeOf(() -> plan.target(Plan::run, "again").startNewRun("c1")));
       assertEquals("bad_method bad_method", ref(Upgrader.class, "u").call(Upgrader::upgrade));
       advance(ofMinutes(1));
-      assertEquals("max", plan.call(Plan::run, "late"));
+      assertEquals("max", plan.call(Plan::run, "max"));
     });
   }
 

@@ -138,7 +138,7 @@ class OwnRunsTest {
       var found = startParcel(1, "");
       var other = startParcel(2, "");
       assertEquals("key_reused", assertThrows(PawlError.class, other::result).code());
-      assertEquals(List.of(false, began.id()), List.of(other.began(), other.status().id()));
+      assertEquals(List.of(false, began.id()), List.of(other.began(), other.id()));
       assertEquals(List.of(1, 1), List.of(began.result(), found.result()));
       var later = startParcel(3, "later");
       for (var handle : List.of(began, found, other, startParcel(1, "first"))) {

@@ -156,7 +156,7 @@ class WorkflowTest {
       String id = TALLY.call(Tally::launch, 1);
       assertEquals(id, TALLY.call(Tally::launch, 1));
       advance(ofDays(29));
-      assertEquals("slept 1", ref(Remote.class, "c").call(Remote::nap, 3));
+      assertEquals("slept 1", ref(Remote.class, "c").call(Remote::nap, 1));
       ref(Child.class, "c").target(Child::run, 4).schedule("again", When.at(now().plus(ofDays(5))));
       advance(ofDays(6));
       assertEquals("slept 4", ref(Child.class, "c").attach(Child::run).result());

@@ -122,7 +122,7 @@ class Events(unittest.TestCase):
         def scenario() -> None:
             for name, key, want in (
                 ("basic", None, (True, "basic")),
-                ("pro", None, (False, "basic")),
+                ("basic", None, (False, "basic")),
                 ("pro", "c1", (True, "pro")),
                 ("pro", "c1", (True, "pro")),
             ):
@@ -131,7 +131,7 @@ class Events(unittest.TestCase):
             self.assertEqual(self.code_of(lambda: start(plan.ref("a"), "again", new_run="c1")), "key_reused")
             start(upgrade.ref("u")).result()
             advance("1m")
-            self.assertEqual(start(plan.ref("a"), "late").result(), "max")
+            self.assertEqual(start(plan.ref("a"), "max").result(), "max")
 
         explore([plan, upgrade], scenario, failures=1)
 

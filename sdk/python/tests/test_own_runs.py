@@ -137,7 +137,7 @@ class OwnRuns(Program):
             handles = [pawl.start(parcel, 1, new_run="first"), pawl.start(parcel, 1)]
             other = pawl.start(parcel, 2)
             self.assertRaisesRegex(pawl.PawlError, "started with another input", other.result)
-            self.assertEqual((other.began, other.status().id), (False, handles[0].id))
+            self.assertEqual((other.began, other.id), (False, handles[0].id))
             self.assertEqual([handle.result() for handle in handles], [1, 1])
             later = pawl.start(parcel, 3, new_run="later")
             for handle in *handles, other, pawl.start(parcel, 1, new_run="first"):

@@ -95,7 +95,7 @@ test('a handle belongs to its own run', () => explore([parcel], async () => {
   const handles = [await start(1, 'first'), await start(1)]
   const other = await start(2)
   await assert.rejects(other.result, { code: 'key_reused' })
-  assert.deepEqual([other.began, (await other.status()).id], [false, handles[0].id])
+  assert.deepEqual([other.began, other.id], [false, handles[0].id])
   for (const handle of handles) assert.equal(await handle.result(), 1)
   const later = await start(3, 'later')
   for (const handle of [...handles, other, await start(1, 'first')]) {

@@ -74,11 +74,12 @@ test('a flow with a loop survives a death at every point', () => play(async () =
 test('the id of a run is its key, for as long as keep says', () => play(async n => (await effect('mail'), n), async (run, ref, flow) => {
   assert.equal((await start(ref, 1)).id, run.id)
   await advance('29d')
-  assert.deepEqual([await ref(2), await (await workflow('flow').attach('a')).result()], [0, 0])
+  assert.deepEqual([await ref(0), await (await workflow('flow').attach('a')).result()], [0, 0])
+  await assert.rejects(ref(2), { code: 'key_reused' })
   await assert.rejects((await flow.attach('b')).result(), { code: 'not_found' })
   await pawl.schedule('again', { after: '3d' }, ref, 4)
   await advance('4d')
-  assert.deepEqual([await ref(5), effects()], [4, 'mail mail'])
+  assert.deepEqual([await ref(4), effects()], [4, 'mail mail'])
 }, { keep: '30d' }))
 
 test('a method that runs again starts one run', () => explore([Tally, child], async () => {
@@ -283,7 +284,7 @@ test('an offer starts its run, a closed question passes its answer on, and a lat
     for (const input of [7n, 8n]) await offer(ref, 'paid', 1, { key: 'first', orStart: input })
     await advance('2h')
     await pawl.answer(ref, 'veto', 2)
-    assert.deepEqual(await ref(), [7n, 1, true, 2])
+    assert.deepEqual(await ref(7n), [7n, 1, true, 2])
     await offer(ref, 'paid', 1, { key: 'first', unlessEnded: true })
     await assert.rejects(offer(ref, 'paid', 3, { unlessEnded: true }), { code: 'not_found' })
   }, { failures: 1 })

@@ -160,15 +160,15 @@ func (h *Handler) accepted(w http.ResponseWriter, r *http.Request, id engine.ID)
 
 // started is accepted with the answer to a start.
 func (h *Handler) started(w http.ResponseWriter, r *http.Request, s dispatch.Started) error {
-	out := Accepted{ID: s.ID.String(), Began: s.Began()}
-	if s.Token != 0 {
-		out.RunToken = strconv.FormatUint(s.Token, 10)
-	}
-	if in, err := h.rt.Session().Operator().Invocation(r.Context(), s.ID); err == nil && engine.CheckSameRun(s.ID, s.Token, in.Request.StartToken) == nil {
-		out.Status = in.Status
+	out := Accepted{ID: s.ID.String(), Began: s.Began(), RunToken: s.Handle.String()}
+	location := "/v1/invocations/" + out.ID + "/outcome"
+	if in, err := h.rt.Session().Operator().Invocation(r.Context(), s.ID); err == nil && s.Handle.CheckRun(&in) == nil {
+		if out.Status = in.Status; s.Handle.CheckResult(&in) != nil { // a client that follows it must not get the result of another input
+			location += "?run_token=" + out.RunToken
+		}
 	}
 	w.Header().Set(HeaderInvocation, out.ID)
-	w.Header().Set("Location", "/v1/invocations/"+out.ID+"/outcome")
+	w.Header().Set("Location", location)
 	return respond(w, http.StatusAccepted, out)
 }
 

@@ -41,7 +41,7 @@ type Runtime interface {
 	// SendRequest records an offer, and returns the wait for its reply.
 	SendRequest(ctx context.Context, o dispatch.Offer) (func(context.Context) (*engine.Outcome, error), error)
 	// Attach waits for an invocation, and with a token other than 0 only for that run. Its errors surface at Outcome.
-	Attach(id engine.ID, token uint64) Wait
+	Attach(id engine.ID, token dispatch.Handle) Wait
 	// Call makes a call from outside and waits for its outcome.
 	Call(ctx context.Context, c dispatch.Call) (*engine.Outcome, error)
 	// Remind sets or removes a reminder, and returns when that is committed.

@@ -3,12 +3,12 @@ package v1
 import (
 	"context"
 	"net/http"
-	"strconv"
 	"strings"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // getInvocation serves GET /v1/invocations/{inv}.
@@ -47,7 +47,7 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return h.gone(r.PathValue("inv"), id, err)
 	}
-	if err := engine.CheckSameRun(id, token, in.Request.StartToken); err != nil {
+	if err := token.CheckResult(&in); err != nil {
 		return err
 	}
 	w.Header().Set(HeaderInvocation, id.String())
@@ -66,7 +66,7 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 	patient(w)
 	ctx, cancel := context.WithTimeout(r.Context(), min(wait, h.cfg.MaxWait))
 	defer cancel()
-	if err := h.await(ctx, w, r, h.rt.Attach(id, token)); err != nil {
+	if err := h.await(ctx, w, r, h.rt.Attach(id, token.ForAnyInput())); err != nil {
 		return h.gone(r.PathValue("inv"), id, err)
 	}
 	return nil
@@ -84,15 +84,11 @@ func (h *Handler) heldCallee(ctx context.Context, in *engine.Info) *engine.Info 
 	return &callee
 }
 
-// runTokenOf reads the parameter run_token. Without it the result is 0, which stands for any run.
-func runTokenOf(r *http.Request) (uint64, error) {
+// runTokenOf reads the parameter run_token. Without it the result is zero, which stands for any run.
+func runTokenOf(r *http.Request) (token dispatch.Handle, _ error) {
 	text := r.URL.Query().Get("run_token")
-	if text == "" {
-		return 0, nil
-	}
-	token, err := strconv.ParseUint(text, 10, 64)
-	if err != nil {
-		return 0, problem(CodeBadRequest, "run_token=%s: use the field run_token of the answer to a start", text)
+	if token.UnmarshalText([]byte(text)) != nil {
+		return token, problem(CodeBadRequest, "run_token=%s: use the field run_token of the answer to a start", text)
 	}
 	return token, nil
 }

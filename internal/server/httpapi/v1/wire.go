@@ -167,7 +167,7 @@ type Accepted struct {
 	Status engine.Status `json:"status,omitempty"`
 	// Began says whether the start of a workflow has begun a run. It is absent if that is unknown.
 	Began *bool `json:"began,omitempty"`
-	// RunToken names the run that a start has begun or found, among the runs with its id. It is absent if that is unknown.
+	// RunToken names the run that a start has begun or found, among the runs with its id, and stands for the input of the start. It is absent if that is unknown.
 	RunToken string `json:"run_token,omitempty"`
 }
 

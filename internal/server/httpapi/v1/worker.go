@@ -21,12 +21,14 @@ func (c worker) Go(ctx context.Context, call dispatch.Call) (Wait, error) {
 	return p, nil
 }
 
-func (c worker) Attach(id engine.ID, token uint64) Wait { return attached{c.Worker, id, token} }
+func (c worker) Attach(id engine.ID, token dispatch.Handle) Wait {
+	return attached{c.Worker, id, token}
+}
 
 type attached struct {
 	c     *dispatch.Worker
 	id    engine.ID
-	token uint64
+	token dispatch.Handle
 }
 
 func (a attached) ID() engine.ID { return a.id }

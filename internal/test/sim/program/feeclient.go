@@ -70,7 +70,7 @@ func (a *asking) chargeFees() bool {
 func (a *asking) chargeFee(f *fee) bool {
 	var earlier dispatch.Started
 	awaitEarlier := func(ctx context.Context, c *dispatch.Worker) error {
-		o, err := c.AwaitRun(ctx, earlier.ID, earlier.Token)
+		o, err := c.AwaitRun(ctx, earlier.ID, earlier.Handle)
 		if err == nil && len(o.Value) > 0 {
 			a.w.fail("fees: the handle of the earlier run gives the result of %v", f)
 		}

@@ -189,7 +189,7 @@ public final class Target<O, X extends Exception> {
    * the request.
    *
    * <p>If the workflow already has a run with this id, it returns that run and ignores the input. {@link Invocation#began} tells you which
-   * happened.
+   * happened. If that run has a different input, {@link Invocation#result} throws the error {@code key_reused}.
    *
    * <p>In a method, a start is sent at once, and a retry does not repeat it. It is an effect, so a method that then fails may be held.
    */

@@ -22,7 +22,7 @@ import java.util.Objects;
  * }</pre>
  *
  * <p>Each execution is a run, and the id of a run is its idempotency key. While the run is open, and for 7 days after it ends ({@link Keep}),
- * a start with the same id finds that run, even with a different input.
+ * a start with the same id finds that run. If its input is different, its result is the error {@code key_reused}.
  *
  * <p>The function must be deterministic. After a crash or a long wait, Pawl replays it: the function runs again from the start on a new
  * object, and each finished step returns its recorded result. No action, call or tell is repeated. So use the network only in actions

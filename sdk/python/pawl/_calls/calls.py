@@ -330,7 +330,7 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
 
     It returns an `Invocation` as soon as the request is recorded, so that no crash can lose it. In async code, await
     it. The id of a run is its idempotency key: if a run with that id exists, you get that run, and your input is
-    ignored. `began` tells you which happened.
+    ignored. `began` tells you which happened. If that run has a different input, `result` raises `key_reused`.
 
     In a method, a start is sent at once. A retry does not repeat it. It is an effect, so a method that then fails may
     be held.

@@ -204,7 +204,7 @@ export interface Invocation<O> {
  * ```
  *
  * Once the promise resolves, no crash can lose the work. If a run with this workflow id already exists, `start` returns that run and
- * ignores your input; `began` tells you which happened.
+ * ignores your input; `began` tells you which happened. If that run has a different input, `result` rejects with `key_reused`.
  *
  * In a method, a start is sent at once, and a retry does not repeat it. It is an effect, so a method that then fails may be held.
  */

@@ -62,6 +62,9 @@ func (p *Pending) Brief(now time.Time) engine.Info {
 	tripwire.Pass(tripwire.Read, "")
 	in := engine.Info{Request: p.Request, Attempts: p.Tried(), Lost: p.Lost, Cursor: p.Cursor()}
 	in.Labels, in.Release = p.labelsAndRelease()
+	if p.Request.IsRun() {
+		in.Fingerprint = p.Fingerprint
+	}
 	if p.Worker != nil {
 		in.Worker = p.Worker.Name
 	}

@@ -1,14 +1,12 @@
 package flow
 
 import (
-	"crypto/sha256"
-	"encoding/binary"
 	"slices"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // Effects holds the effects of one record, and the decisions on how its requests enter the flow.
@@ -156,32 +154,6 @@ func isScheduled(r *engine.Request, now time.Time) bool {
 	return !r.NotBefore.IsZero() && r.NotBefore.After(now)
 }
 
-// Fingerprint tells apart the requests that come with one idempotency key.
-// It is never 0.
-func Fingerprint(r *engine.Request) uint64 {
-	h := sha256.New()
-	var n [8]byte
-	for _, part := range [...]string{r.Actor.Type, r.Actor.ID, r.Method} {
-		binary.BigEndian.PutUint64(n[:], uint64(len(part)))
-		h.Write(n[:])
-		h.Write([]byte(part))
-	}
-	h.Write(r.Payload)
-	return max(1, binary.BigEndian.Uint64(h.Sum(nil)))
-}
-
-// SameRequest reports whether r, whose fingerprint is finger, repeats the request with the fingerprint first.
-// That request may lack the marks of r, such as a time zone, since the SDKs of 7d67aab send none.
-func SameRequest(r *engine.Request, finger, first uint64) bool {
-	if finger == first || r.IsRun() { // a second start finds the run, whatever its argument
-		return true
-	}
-	plain, marks := args.CutMarks(r.Payload)
-	var bare engine.Request
-	bare.Actor, bare.Method, bare.Payload = r.Actor, r.Method, plain
-	return marks != "" && Fingerprint(&bare) == first
-}
-
 // fingerprints maps the keyed requests of a record to their fingerprints. It is filled before the mutex is locked.
 type fingerprints map[*engine.Request]uint64
 
@@ -194,7 +166,7 @@ func fingerprintsOf(requests []*engine.Request) fingerprints {
 		if all == nil {
 			all = fingerprints{}
 		}
-		all[r] = Fingerprint(r)
+		all[r] = fingerprint.Of(r)
 	}
 	return all
 }

@@ -62,7 +62,7 @@ type Pending struct {
 	rests uint32
 	// failures counts the attempts that have failed and were repeated.
 	failures uint32
-	// Fingerprint is a hash of a request with an idempotency key, or 0.
+	// Fingerprint is that of the first step of a request with an idempotency key, or 0.
 	Fingerprint uint64
 
 	// lanes is the number of further lanes of the list in which the invocation stands.

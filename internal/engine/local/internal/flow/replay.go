@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 	"github.com/pawl-go/pawl/queue"
 )
@@ -117,7 +118,7 @@ func (f *Flow) replayRequest(x *record.RequestOp, at engine.Position) {
 	}
 	var finger uint64
 	if x.Request.Keyed {
-		finger = Fingerprint(x.Request)
+		finger = fingerprint.Of(x.Request)
 	}
 	f.ApplyRequest(x.Request, finger, x.Sender, x.Scheduled, at)
 }

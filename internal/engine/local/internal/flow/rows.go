@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // The rows of the flow in the store, as of the newest checkpoint:
@@ -188,7 +189,11 @@ func (p *Taken) Encode() []byte {
 	w.Uint(6, uint64(p.Attempts))
 	w.Uint(7, uint64(p.Lost))
 	w.Flag(8, p.Begun)
-	w.Uint(9, p.Fingerprint)
+	if fingerprint.IsOfBytes(p.Fingerprint) {
+		w.Uint(9, p.Fingerprint)
+	} else {
+		w.Uint(fieldFingerprint, p.Fingerprint)
+	}
 	for i := range p.Keeps {
 		p.Keeps[i].encode(w)
 	}
@@ -251,8 +256,10 @@ func (p *Taken) Encode() []byte {
 	return w.Value()
 }
 
+const fieldFingerprint = 131
+
 // fieldsOfNewRequest are the fields that the row of a request has before any op changes the request.
-var fieldsOfNewRequest = []protowire.Number{1, 2, 3, 4, 5, 9, 14}
+var fieldsOfNewRequest = []protowire.Number{1, 2, 3, 4, 5, 9, 14, fieldFingerprint}
 
 // SavedRequest is a decoded row of a request.
 type SavedRequest struct {
@@ -294,6 +301,8 @@ func (s *SavedRequest) Decode(b []byte, names *record.Names) error {
 		case 8:
 			p.Begun = d.Num != 0
 		case 9:
+			p.Fingerprint = fingerprint.FromFormat47(d.Num)
+		case fieldFingerprint:
 			p.Fingerprint = d.Num
 		case fieldPayload:
 			cmp.Or(s.op.Request, &engine.Request{}).Payload = d.Bytes()

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // This file has the rules for the answer to a start, and for its start reply (engine.Starter). See decision 222.
@@ -31,7 +32,7 @@ func (f *Flow) JoinOpenRun(firing *engine.Request) {
 	if run == nil {
 		return
 	}
-	if found := f.AsFound(run); !found.IsOver && found.Fingerprint == Fingerprint(firing) {
+	if found := f.AsFound(run); !found.IsOver && fingerprint.Repeats(firing, fingerprint.Of(firing), found.Fingerprint) {
 		firing.StartToken = found.Token
 	}
 }
@@ -47,7 +48,7 @@ func AnswerStart(start *engine.Request, finger uint64, found *FoundRun) (engine.
 		r.ForgetReport()
 	case found.IsOver:
 		r.Drop = ledger.RunHasEnded
-	case found.Fingerprint != finger:
+	case !fingerprint.Repeats(start, finger, found.Fingerprint):
 		r.Drop = ledger.OtherInput
 	default:
 		r.ForgetReport()

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"slices"
@@ -26,19 +27,20 @@ func HoldUndo(start *engine.Request, sender engine.ID) {
 	start.ID, start.Keyed, start.Undo = engine.Derive("held", sender.String()), false, &engine.Undo{Of: start.Undo.Of, When: engine.UndoHeld}
 }
 
-// RefusesCorrection returns an error for a start with a fingerprint if p is a run that is parked for another input, which did not fit.
-func (p *Pending) RefusesCorrection(finger uint64) error {
+// RefusesCorrection returns an error for a start if p is a run that is parked for another input, which did not fit. It compares the bytes,
+// since an empty field of the wrong type does not fit either.
+func (p *Pending) RefusesCorrection(input []byte) error {
 	r := p.Request
-	if !r.IsRun() || p.End == nil || finger == p.Fingerprint || r.Step > 1 || p.End.Outcome.Failure.Code != string(engine.ErrBadPayload) || len(p.Keeps) > 0 {
+	if !r.IsRun() || p.End == nil || r.Step > 1 || p.End.Outcome.Failure.Code != string(engine.ErrBadPayload) || len(p.Keeps) > 0 || bytes.Equal(input, r.Payload) {
 		return nil
 	}
 	return &engine.Error{Code: engine.ErrKeyReused, Invocation: r.ID.String(), Err: errors.New(
 		"the run with this id is parked, because its input does not decode as the workflow's input type; " + engine.HowToFreeID(r.Actor))}
 }
 
-// GivesWay reports whether a start with a fingerprint replaces p, since p is a run that has never begun, for its input did not fit.
-func (p *Pending) GivesWay(finger uint64) bool {
-	return p.RefusesCorrection(finger) != nil && p.End.Outcome.Failure.IsRejectedStart() && !p.cut && len(p.Undos()) == 0
+// GivesWay reports whether a start with an input replaces p, since p is a run that has never begun, for its input did not fit.
+func (p *Pending) GivesWay(input []byte) bool {
+	return p.RefusesCorrection(input) != nil && p.End.Outcome.Failure.IsRejectedStart() && !p.cut && len(p.Undos()) == 0
 }
 
 // Discard applies the op settled to a report that is taken back, or to a run that gives way, whose offers wait for the next run.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // Requests counts the offers whose senders wait for a reply. Only the sweep changes their entries.
@@ -33,7 +34,7 @@ type Request struct {
 func NewRequest(id engine.ID, o *engine.Offer, number uint64) *Request {
 	q := &Request{ID: id, Offer: Offer{Offer: engine.Offer{Actor: o.Actor, Name: o.Name, Key: o.Key, Sender: o.Sender}, Number: number}}
 	if o.Kind == engine.OfferStart && o.NextRun != nil {
-		q.StartReply = StartReply{Digest: engine.InputDigest(o.Value), Starter: o.NextRun.Starter}
+		q.StartReply = StartReply{Digest: fingerprint.OfStart(o.Actor, o.Value), Starter: o.NextRun.Starter}
 	}
 	return q
 }

@@ -18,7 +18,7 @@ const (
 // StartReply is what a Request keeps about a start, besides its answer.
 type StartReply struct {
 	Token   uint64          // of the run that the start has begun or found
-	Digest  uint64          // engine.InputDigest of an engine.OfferStart; 0 for other starts
+	Digest  uint64          // one of fingerprint.OfNewRun for an engine.OfferStart; 0 for other starts
 	Starter *engine.Starter // nil for a client
 
 	// These are set while a report is due.

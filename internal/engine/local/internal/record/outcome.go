@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 )
 
 // The bits of an outcome's flags.
@@ -100,7 +101,9 @@ func (w *Encoder) Outcome(op protowire.Number, x *Ending) {
 	b = PutUint(b, 3, uint64(x.Step))
 	w.Buf = putTime(b, 5, x.Ended)
 	w.OutcomeBody(x.Outcome)
-	if x.Finger != 0 {
+	if !fingerprint.IsOfBytes(x.Finger) {
+		w.Buf = putFixed(w.Buf, 15, x.Finger)
+	} else if x.Finger != 0 {
 		w.Buf = putFixed(w.Buf, 9, x.Finger)
 	}
 	w.Buf = PutUint(PutUint(PutUint(w.Buf, 11, uint64(x.Earlier)), 12, uint64(x.Lost)), 13, uint64(x.Ran))
@@ -208,6 +211,8 @@ func (x *OutcomeOp) Peek(b []byte) error {
 		case 8:
 			x.Tail = d.Body
 		case 9:
+			x.Finger = fingerprint.FromFormat47(d.Num)
+		case 15:
 			x.Finger = d.Num
 		case 80:
 			x.StartToken = d.Num

@@ -52,6 +52,9 @@ func infoOfEnded(r *engine.Request, f *record.Ending) *engine.Info {
 		Attempts: f.Attempts(), Lost: f.Lost, Ended: f.Ended,
 	}
 	in.Began, in.Ran = f.Began(), f.Ran
+	if r.IsRun() {
+		in.Fingerprint = f.Finger
+	}
 	switch fail := f.Outcome.Failure; {
 	case fail == nil:
 	case f.Flags&(record.FlagOperator|record.FlagStopped) != 0 && fail.Code == string(engine.ErrCanceled):
