@@ -105,8 +105,12 @@ func (a *asking) sendFee(ctx context.Context, c *dispatch.Worker, f *fee) error 
 	default:
 		call.To, call.NewRun = engine.Actor{Type: feeStarterType, ID: "of " + call.To.ID}, false
 	}
-	_, err := c.Start(ctx, call)
-	return err
+	started, err := c.Start(ctx, call)
+	if err != nil || f.kind != byClient || !f.isDropped() {
+		return err
+	}
+	o, err := c.AwaitRun(ctx, started.ID, started.Handle)
+	return a.w.checkResult(f, o, err)
 }
 
 // attendToFees resumes the fees with a bug, and removes the schedules that have fired. It reports whether a fee or a starter is open.

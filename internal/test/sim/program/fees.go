@@ -131,19 +131,19 @@ func (a feeAttempt) startFee() error {
 
 // awaitInMethod lets some methods wait for their runs. Unlike a workflow, a method gets the error of a run that is parked.
 func (a feeAttempt) awaitInMethod(id engine.ID) error {
-	if a.hasEarlierRun || a.number%3 == 0 {
+	if a.number%3 == 0 {
 		return nil
 	}
 	if err := a.attempt.SendHeldStart(id); err != nil {
 		return err
 	}
-	o, err := a.attempt.Worker().Await(a.attempt, id)
+	o, err := a.attempt.Worker().AwaitRun(a.attempt, id, a.attempt.LastHandle(id))
 	isParked := err == nil && o.Failure != nil && o.Failure.Is(engine.ErrParked)
 	switch {
 	case errors.Is(err, engine.ErrNotFound):
 		a.w.fail("fees: the method that has started %v finds no run", a.fee)
-	case err == nil && !isParked:
-		return a.expect(string(a.input()), func(context.Context) (*engine.Outcome, error) { return o, nil })
+	case !isParked:
+		return a.w.checkResult(a.fee, o, err)
 	}
 	return err
 }
@@ -159,14 +159,18 @@ func (a feeAttempt) followStart(id engine.ID) error {
 			err = a.expect(strconv.FormatBool(!a.isDropped()), began.Outcome)
 		}
 	}
-	if err != nil || a.hasEarlierRun {
+	if err != nil || a.kind.replacesRun() {
 		return err
 	}
 	result, err := run.Observe("result")
 	if err != nil {
 		return err
 	}
-	return a.expect(string(a.input()), result.Await(func(ctx context.Context) (*engine.Outcome, error) { return run.OutcomeOf(ctx, id, start) }).Outcome)
+	o, err := result.Await(func(ctx context.Context) (*engine.Outcome, error) { return run.OutcomeOf(ctx, id, start) }).Outcome(a.attempt)
+	if a.attempt.Rehearsed() {
+		return err
+	}
+	return a.w.checkResult(a.fee, o, err)
 }
 
 func (a feeAttempt) expect(want string, wait func(context.Context) (*engine.Outcome, error)) error {

@@ -29,7 +29,7 @@ func TestStarts(t *testing.T) {
 	for _, kind := range program.StartKinds {
 		c.require(t, string(kind)+" that meets another release", met[string(kind)])
 	}
-	for _, thing := range []string{"a report of a dropped start", "a question about a dropped start"} {
+	for _, thing := range []string{"a report of a dropped start", "a question about a dropped start", "a wait for a start with another input"} {
 		c.require(t, thing, met[thing])
 	}
 }

@@ -1,7 +1,9 @@
 package program
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"math/rand/v2"
 	"slices"
@@ -16,6 +18,7 @@ import (
 //   - A fee is booked once, with the label of its start, by a build that knows the field of its input.
 //   - A start that finds an ended run books nothing. It has a report exactly if its starter has not asked.
 //   - A starter gets the true answer and the result, also if its fee is parked meanwhile. No operator touches a starter.
+//   - A start that finds a run with another input gets key_reused as its result.
 //   - A handle gives the result of no later run.
 
 // fee is a start, and what the world has seen of its run.
@@ -46,8 +49,8 @@ func (x *feeWorld) add(r *rand.Rand) *fee {
 	x.Lock()
 	defer x.Unlock()
 	f := &fee{number: len(x.all), kind: StartKinds[r.IntN(len(StartKinds))], hasField: r.IntN(3) > 0, hasBug: r.IntN(4) == 0, takes: someSeconds(r, 8), asksAfter: someSeconds(r, 10)}
-	f.asks = (f.kind == byRun || f.kind == byRunAgain) && r.IntN(3) > 0
-	f.hasEarlierRun = f.kind.replacesRun() || slices.Contains([]StartKind{byMethod, byRun, bySingleFiring}, f.kind) && r.IntN(2) == 0
+	f.asks = (f.kind == byRun || f.kind == byRunAgain) && r.IntN(3) > 0 || f.kind == byClient // a client gets its answer at once
+	f.hasEarlierRun = f.kind.replacesRun() || slices.Contains([]StartKind{byClient, byMethod, byRun, bySingleFiring}, f.kind) && r.IntN(2) == 0
 	x.all = append(x.all, f)
 	return f
 }
@@ -104,6 +107,27 @@ func (w *world) booksFee(f *fee, key string, fits bool, run *engine.Request) {
 	f.key = key
 }
 
+// checkResult checks what the start of a fee gets as its result. It returns the error of a wait that has no answer.
+func (w *world) checkResult(f *fee, o *engine.Outcome, err error) error {
+	isRefused := errors.Is(err, engine.ErrKeyReused) || err == nil && o.Failure != nil && o.Failure.Is(engine.ErrKeyReused)
+	if err != nil && !isRefused {
+		return err
+	}
+	want, hasOtherInput := f.input(), f.isDropped() && f.number != 0 // 0 is empty, like the input of the earlier run
+	if f.isDropped() {
+		want = nil
+	}
+	if isRefused != hasOtherInput || !isRefused && (o.Failure != nil || !bytes.Equal(o.Value, want)) {
+		w.fail("fees: the starter of %v gets %+v, %v; the run has another input: %v", f, o, err, hasOtherInput)
+	}
+	if isRefused {
+		w.fees.Lock()
+		defer w.fees.Unlock()
+		w.fees.cases = append(w.fees.cases, "a wait for a start with another input")
+	}
+	return nil
+}
+
 // checkFees is called when all fees have ended.
 func (c *checker) checkFees() error {
 	x := &c.fees
@@ -129,7 +153,7 @@ func (c *checker) checkFees() error {
 			c.wrong("fees: %v has %d reports: %+v", f, n, *f)
 		case n == 1:
 			x.cases = append(x.cases, "a report of a dropped start")
-		case f.isDropped():
+		case f.isDropped() && f.kind != byClient:
 			x.cases = append(x.cases, "a question about a dropped start")
 		}
 	}
