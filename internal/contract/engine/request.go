@@ -155,7 +155,7 @@ type Request struct {
 
 	Reminder string // the name of the reminder, in the first step of a firing
 
-	// Release is the version of the worker that has written the payload: for a run and an undo, and for a method whose input has members.
+	// Release is the version of the worker that has written the payload: for a run and an undo, and for a method that has an input.
 	// For a method it may begin with SessionMark.
 	Release string `cbor:",omitempty"`
 	// StartToken is equal in all repetitions of a start, and stays with the run that the start has begun, so it tells the runs of an id apart.

@@ -56,6 +56,9 @@ type (
 		sum  pawl.Value[int]
 	}
 
+	closedTill struct{ euroTill }
+	tippedTill struct{ euroTill }
+
 	anyRelease interface {
 		Sum(ctx context.Context, _ pawl.None) (int, error)
 	}
@@ -108,6 +111,9 @@ func (t *renamedTill) Sum(ctx context.Context, _ pawl.None) (int, error) {
 func (t *renamedInputTill) Sum(ctx context.Context, _ pawl.None) (int, error) {
 	return t.sum.Get(ctx), nil
 }
+
+func (*closedTill) Close(context.Context, pawl.None) (int, error) { return 0, nil }
+func (*tippedTill) Close(_ context.Context, tip int) (int, error) { return tip, nil }
 
 // tills is a world whose releases have versions, or have none.
 type tills struct {
@@ -191,6 +197,18 @@ func TestAReleaseThatKnowsAFieldGetsIt(t *testing.T) {
 			euros, err := pawl.Call(contextOf(next), pawl.Actor[*anyTill](strconv.Itoa(i)), (*anyTill).Pay, anyPayment{100, "JPY"})
 			if euros != 0 || err != nil {
 				w.Errorf("till %d has booked %d euros for yen, %v", i, euros, err)
+			}
+		}
+	})
+}
+
+func TestAReleaseThatTakesAnInputGetsIt(t *testing.T) {
+	withTills(t, func(w tills) {
+		deployTill[closedTill](w, "v1")
+		next := deployTill[tippedTill](w, "v2")
+		for i := range 6 {
+			if tip, err := pawl.Call(contextOf(next), pawl.Actor[*tippedTill](strconv.Itoa(i)), (*tippedTill).Close, 5); tip != 5 || err != nil {
+				w.Errorf("till %d has got the tip %d, %v", i, tip, err)
 			}
 		}
 	})

@@ -30,6 +30,9 @@ type Lost struct {
 	MayBeRenamed bool `json:"renamed,omitempty"`
 }
 
+// WholeInput is the Path of an input that is no object, for a method that takes none.
+const WholeInput = "1"
+
 // Name returns the name by which code declares the removal.
 func (l Lost) Name() string { return engine.FieldName{Name: l.Of, Member: l.Path}.String() }
 
@@ -72,12 +75,11 @@ func (c *Worker) noteRelease(s engine.Session) {
 	c.ownRelease = cmp.Or(c.cfg.Version, engine.SessionMark+strconv.FormatUint(s.Number(), 36))
 }
 
-// releaseFor returns engine.Request.Release for a request to a method. Only an input with members or several arguments needs it. A process that has neither a version
+// releaseFor returns engine.Request.Release for a request to a method. A request without an input needs none. A process that has neither a version
 // nor the callee's code counts as an outside caller.
 func (c *Worker) releaseFor(typ string, payload []byte) string {
-	t := c.types[typ]
-	hasMembers := bytes.ContainsAny(payload, "{,") || t != nil && t.Codec != nil
-	if !hasMembers || c.cfg.Version == "" && (t == nil || t.Opaque) {
+	t, isEmpty := c.types[typ], len(payload) == 0 || bytes.HasSuffix(payload, []byte("[]"))
+	if isEmpty || c.cfg.Version == "" && (t == nil || t.Opaque) {
 		return ""
 	}
 	return c.ownRelease
@@ -140,7 +142,9 @@ func (attempt *Attempt) unreadable(lost []Lost) *engine.Failure {
 func shown(name string) string {
 	parts := strings.Split(name, ".")
 	for i := range parts {
-		parts[i] = wording.Field(parts[i])
+		if parts[i] != WholeInput {
+			parts[i] = wording.Field(parts[i])
+		}
 	}
 	return strings.Join(parts, ".")
 }

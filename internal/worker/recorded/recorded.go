@@ -74,14 +74,23 @@ func (r *Reader) CheckInput(attempt *dispatch.Attempt, value []byte, t reflect.T
 	if attempt.CheckOfInput() == dispatch.CheckNone {
 		return r.CheckUndoValue(attempt, value, t)
 	}
-	if !hasFields(t) || r.custom == nil && valuecodec.DecodeStrictly(r.codec, value, t) == nil {
-		return nil
-	}
 	var lost []dispatch.Lost
-	for _, u := range exactjson.Unknowns(r.fieldsFor(value, t), t) {
+	for _, u := range r.unknownsOfInput(value, t) {
 		lost = append(lost, dispatch.Lost{Of: attempt.MethodName(), IsInput: true, Path: u.Path, MayBeRenamed: u.MayBeRenamed})
 	}
 	return attempt.RefuseLoss(lost...)
+}
+
+func (r *Reader) unknownsOfInput(value []byte, t reflect.Type) []exactjson.Unknown {
+	switch {
+	case valuecodec.IsNone(t) && r.custom == nil && len(value) > 0 && value[0] == '{':
+		return exactjson.Unknowns(value, t)
+	case valuecodec.IsNone(t) && len(value) > 0 && exactjson.HasMember(value, nil):
+		return []exactjson.Unknown{{Path: dispatch.WholeInput}}
+	case !hasFields(t), r.custom == nil && valuecodec.DecodeStrictly(r.codec, value, t) == nil:
+		return nil
+	}
+	return exactjson.Unknowns(r.fieldsFor(value, t), t)
 }
 
 // CheckUndoValue returns ErrBadState if the code of an undo would lose a field of its input or of its step's result.
