@@ -78,7 +78,7 @@ func (a *asking) ask() bool {
 		}
 		p := sim.Point{Kind: acts, Worker: c.name, Session: c.Session().Number(), Client: a.name}
 		if c.life.at(p) == nil {
-			o, err := a.try(sim.AsClient(context.Background(), a.name), c.Worker)
+			o, err := a.tryOrAttach(sim.AsClient(context.Background(), a.name), c.Worker)
 			if a.ended(c, o, err) {
 				return true
 			}
@@ -93,6 +93,17 @@ func (a *asking) ask() bool {
 			return false
 		}
 	}
+}
+
+// tryOrAttach is try for a request that may ask again for the run of a parent. That run has its cause in its input, so the client has
+// to attach to it.
+func (a *asking) tryOrAttach(ctx context.Context, c *dispatch.Worker) (*engine.Outcome, error) {
+	o, err := a.try(ctx, c)
+	if e, ok := errors.AsType[*engine.Error](err); ok && e.Code == engine.ErrKeyReused && a.Key == "again" {
+		a.id = e.Invocation
+		return a.try(ctx, c)
+	}
+	return o, err
 }
 
 // try sends the request, or attaches to it if it was sent before.
