@@ -27,7 +27,7 @@ func (s *session) recordActivated(a *engine.ActivatedFields) error {
 	defer s.e.mu.Unlock()
 	f := s.e.mu.flow
 	if s.alive() != nil || !f.WriteActivated(w, a) { // the record of the writes reports the end of a session
-		return nil //nolint:nilerr // see above
+		return nil
 	}
 	_, err := s.e.recordOp(w, func(at engine.Position) {
 		f.ApplyProgress(w, at)

@@ -19,7 +19,7 @@ import (
 )
 
 // holding is an actor with one field.
-type holding[T any] struct{ held T }
+type holding[T any] struct{ held T } //nolint:unused // Register reads it
 
 func (*holding[T]) ActorType() string { return "holding" }
 

@@ -33,8 +33,8 @@ func (v *voucherV1) Peek(ctx context.Context, _ string) (string, error) {
 
 // voucher is a later release, which has cents.
 type voucher struct {
-	cents pawl.Value[int] `pawl:"cents,index"`
-	owner pawl.Value[string]
+	cents pawl.Value[int]    `pawl:"cents,index"`
+	owner pawl.Value[string] //nolint:unused // Pawl reads it by reflection
 }
 
 func (*voucher) ActorType() string { return "Voucher" }
@@ -225,8 +225,8 @@ func TestOlderCodeNeverRunsOnANewerVersion(t *testing.T) {
 func TestAConversionLosesNothing(t *testing.T) {
 	t.Parallel()
 	type withOwner struct {
-		dollars int
-		owner   string
+		dollars int    //nolint:unused // Pawl reads it by reflection
+		owner   string //nolint:unused // Pawl reads it by reflection
 	}
 	for want, opt := range map[string]pawl.TypeOption{
 		"no rate":                      pawl.Convert(2, func(ofDollars) (ofCents, error) { return ofCents{}, errors.New("no rate") }),

@@ -47,12 +47,12 @@ type (
 	}
 	renamedTill struct {
 		tillName
-		last  pawl.Value[euroPayment]
+		last  pawl.Value[euroPayment] //nolint:unused // each release has it
 		total pawl.Value[int]
 	}
 	renamedInputTill struct {
 		tillName
-		last pawl.Value[euroPayment]
+		last pawl.Value[euroPayment] //nolint:unused // each release has it
 		sum  pawl.Value[int]
 	}
 

@@ -51,6 +51,7 @@ func (a *base) Deposit(ctx context.Context, d euroDeposit) (pawl.None, error) {
 func (a *base) Audit(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return rewrite(ctx, &a.entries)
 }
+
 func (a *base) Euros(ctx context.Context, _ pawl.None) (int, error) {
 	return a.total.Get(ctx).Euros, nil
 }
@@ -89,6 +90,7 @@ func (a *noted) Deposit(ctx context.Context, d euroDeposit) (pawl.None, error) {
 func (a *noted) Audit(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return rewrite(ctx, &a.entries)
 }
+
 func (a *noted) Euros(ctx context.Context, _ pawl.None) (int, error) {
 	return a.total.Get(ctx).Euros, nil
 }
@@ -128,6 +130,7 @@ type yen struct {
 func (a *yen) Deposit(ctx context.Context, d deposit) (pawl.None, error) {
 	return a.book(ctx, &a.total, d)
 }
+
 func (a *yen) Euros(ctx context.Context, _ pawl.None) (int, error) {
 	return a.total.Get(ctx).Euros, nil
 }
@@ -141,6 +144,7 @@ type renamed struct {
 func (a *renamed) Deposit(ctx context.Context, d deposit) (pawl.None, error) {
 	return a.book(ctx, &a.sum, d)
 }
+
 func (a *renamed) Euros(ctx context.Context, _ pawl.None) (int, error) {
 	return a.sum.Get(ctx).Euros, nil
 }

@@ -25,7 +25,6 @@ type checker struct {
 	failures     map[engine.ID]*engine.Failure // of the invocations that have ended with one
 	listed       map[engine.Actor]bool         // the actors of all invocations
 	failed, done map[string]bool               // the ids of those, and of the others
-
 }
 
 func (w *world) check() error {
