@@ -118,11 +118,10 @@ const shownOfMap = 20
 // beginning of each map.
 func (h *Handler) state(w http.ResponseWriter, r *http.Request) error {
 	a, s := actorOf(r), h.rt.Session()
-	fields, err := s.Load(r.Context(), a)
+	fields, err := h.flatFields(r.Context(), a)
 	if err != nil {
 		return err
 	}
-	fields, _ = engine.CutForeign(fields)
 	out := Page[Field]{Items: []Field{}}
 	logs := map[string]bool{}
 	for _, c := range fields {
