@@ -24,8 +24,9 @@ func TestMutants(t *testing.T) {
 		t.Run(fault.String(), func(t *testing.T) {
 			mutant.Set(fault)
 			defer mutant.Set(mutant.None)
+			c := conditions{kills: fault == mutant.NoTrial} // no calm program shows that fault
 			for seed := uint64(1); seed <= 200 && len(wanted) > 0; seed++ {
-				err := conditions{}.simulate(t, seed, map[string]int{})
+				err := c.simulate(t, seed, map[string]int{})
 				wanted = slices.DeleteFunc(wanted, func(want error) bool { return errors.Is(err, want) })
 			}
 			for _, want := range wanted {
