@@ -130,7 +130,8 @@ func (l *life) send(w worker, id string) {
 	l.accepted[id] = append(l.accepted[id], d)
 }
 
-// look waits until nothing moves. Then it judges what waits, and a read.
+// look advances the clock until all due requests have run or are held. It then checks that no request waits without need, and that a read-only
+// call to the account returns the balance of the model.
 func (l *life) look(id string) {
 	l.note("look at %s", id)
 	l.Advance(2 * time.Minute)
