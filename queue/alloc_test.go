@@ -12,7 +12,7 @@ import (
 
 // TestAppendAllocatesNothing: an append, a batch, and a wait that leads its flush allocate nothing.
 func TestAppendAllocatesNothing(t *testing.T) {
-	q := mustOpen(t, t.TempDir(), Config{CycleBytes: 1 << 20, Logger: quiet(), FlushEvery: time.Hour})
+	q := mustOpen(t, t.TempDir(), Config{CycleBytes: 1 << 20, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	p := make([]byte, 128)
 	batch := [][]byte{p, p, p}
 	ctx := context.Background()

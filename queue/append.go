@@ -45,7 +45,7 @@ type writer struct {
 }
 
 // Append adds an entry and returns its index; p is copied. When Append returns,
-// readers can see the entry, and it is as durable as Config.Durability says.
+// readers can see the entry, and it is on the disk, unless Config.Durability says otherwise.
 //
 // The error matches ErrTooLarge if p can never fit, ErrFull if the disk has no
 // room for the next cycle (nothing was appended; try again later), ErrClosed or

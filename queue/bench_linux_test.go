@@ -137,7 +137,7 @@ func BenchmarkAppend(b *testing.B) {
 			b.SetBytes(int64(n))
 			b.StopTimer()
 			for left := b.N; left > 0; left -= per {
-				q := mustOpen(b, b.TempDir(), Config{Logger: quiet(), FlushEvery: time.Hour})
+				q := mustOpen(b, b.TempDir(), Config{Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 				s := q.w.seg
 				if err := s.mu.file.Touch(s.mu.m, 0, s.size); err != nil {
 					b.Fatal(err)
@@ -175,7 +175,7 @@ func BenchmarkSustained(b *testing.B) {
 		}
 	})
 	b.Run("queue", func(b *testing.B) {
-		q := mustOpen(b, b.TempDir(), Config{Logger: quiet()})
+		q := mustOpen(b, b.TempDir(), Config{Logger: quiet(), Durability: Process})
 		b.ReportAllocs()
 		b.SetBytes(int64(len(p)))
 		k := 0
@@ -261,7 +261,7 @@ func BenchmarkGroupFlush(b *testing.B) {
 // BenchmarkReopen opens a queue whose process died with half a cycle written.
 func BenchmarkReopen(b *testing.B) {
 	dir := b.TempDir()
-	q := mustOpen(b, dir, Config{Logger: quiet(), FlushEvery: time.Hour})
+	q := mustOpen(b, dir, Config{Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	p := make([]byte, 128)
 	const n = 230_000
 	for range n {
@@ -273,7 +273,7 @@ func BenchmarkReopen(b *testing.B) {
 		b.Fatal(err)
 	}
 	for b.Loop() {
-		again, err := Open(dir, Config{Logger: quiet(), FlushEvery: time.Hour})
+		again, err := Open(dir, Config{Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -296,7 +296,7 @@ func (nopCloser) Close() error { return nil }
 // BenchmarkTail reads entries back: from the mapping of the live cycle, and
 // with ordinary reads once it is sealed.
 func BenchmarkTail(b *testing.B) {
-	q := mustOpen(b, b.TempDir(), Config{Logger: quiet(), FlushEvery: time.Hour})
+	q := mustOpen(b, b.TempDir(), Config{Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	p := make([]byte, 128)
 	for range 300_000 {
 		if _, err := q.Append(p); err != nil {

@@ -11,18 +11,19 @@ import (
 type Durability int
 
 const (
-	// Process: when Append returns, the entry survives the death of the process,
-	// because the pages belong to the operating system. A power cut can cost the
-	// entries since the last flush in the background, which runs every
-	// Config.FlushEvery. WaitDurable still works, for the few entries that need
-	// it.
-	Process Durability = iota
+	// EveryAppend, the default: Append, AppendBatch and Commit return only when the
+	// entry has been flushed, so it survives a power cut. Concurrent calls share a
+	// flush, and so do the entries of a batch.
+	EveryAppend Durability = iota
 	// Disk: Append returns as under Process; the caller waits with WaitDurable
 	// before it relies on the entry, and concurrent waiters share one flush.
 	Disk
-	// EveryAppend: Append, AppendBatch and Commit return only when the entry has
-	// been flushed. Concurrent calls share a flush.
-	EveryAppend
+	// Process is the fastest: when Append returns, the entry survives the death of the
+	// process, because the pages belong to the operating system. A power cut can cost the
+	// entries since the last flush in the background, which runs every
+	// Config.FlushEvery. WaitDurable still works, for the few entries that need
+	// it.
+	Process
 )
 
 // String returns the name used in configuration files and reports.
@@ -56,7 +57,7 @@ type Config struct {
 	// MaxEntry). A queue may be reopened with another size, which applies from
 	// the next cycle on.
 	CycleBytes int64
-	// Durability is Process by default. It applies to this appender, not to the
+	// Durability is EveryAppend by default. It applies to this appender, not to the
 	// files: it may differ from one Open to the next.
 	Durability Durability
 	// FlushEvery is the time between flushes in the background. It bounds the
@@ -133,7 +134,7 @@ func (c *Config) validate() error {
 	}{
 		{"CycleBytes", c.CycleBytes, MinCycleBytes, MaxCycleBytes},
 		{"FlushEvery", int64(c.FlushEvery), 1, math.MaxInt64},
-		{"Durability", int64(c.Durability), int64(Process), int64(EveryAppend)},
+		{"Durability", int64(c.Durability), int64(EveryAppend), int64(Process)},
 		{"RollEvery", int64(c.RollEvery), 0, math.MaxInt64},
 		{"Retain.Age", int64(c.Retain.Age), 0, math.MaxInt64},
 		{"Retain.Bytes", c.Retain.Bytes, 0, math.MaxInt64},

@@ -408,9 +408,9 @@ func TestCopyIgnoresForeignMarks(t *testing.T) {
 	for range rounds(t, 20) {
 		seed := rand.Uint64()
 		r := rand.New(rand.NewPCG(seed, 6))
-		src := mustOpen(t, t.TempDir(), Config{CycleBytes: 16 << 10, Logger: quiet()})
+		src := mustOpen(t, t.TempDir(), Config{CycleBytes: 16 << 10, Logger: quiet(), Durability: Process})
 		fsys := memfs.New()
-		cfg := Config{CycleBytes: 16 << 10, Logger: quiet(), FS: fsys, FlushEvery: time.Hour}
+		cfg := Config{CycleBytes: 16 << 10, Logger: quiet(), Durability: Process, FS: fsys, FlushEvery: time.Hour}
 		q, err := Open("q", cfg)
 		if err != nil {
 			t.Fatal(err)
@@ -464,7 +464,7 @@ func TestOwnCycleIgnoresForeignMarks(t *testing.T) {
 		seed := rand.Uint64()
 		r := rand.New(rand.NewPCG(seed, 7))
 		fsys := memfs.New()
-		cfg := Config{CycleBytes: 64 << 10, Logger: quiet(), FS: fsys, FlushEvery: time.Hour}
+		cfg := Config{CycleBytes: 64 << 10, Logger: quiet(), Durability: Process, FS: fsys, FlushEvery: time.Hour}
 		q, err := Open("q", cfg)
 		if err != nil {
 			t.Fatal(err)
@@ -473,7 +473,7 @@ func TestOwnCycleIgnoresForeignMarks(t *testing.T) {
 			mustAppend(t, q, string(make([]byte, r.IntN(700))))
 		}
 		mustBar(t, q)
-		other := mustOpen(t, t.TempDir(), Config{CycleBytes: 64 << 10, Logger: quiet()})
+		other := mustOpen(t, t.TempDir(), Config{CycleBytes: 64 << 10, Logger: quiet(), Durability: Process})
 		mustBar(t, other)
 		there := q.NewBlockReader(Place{})
 		if err := follow(other, there, q, 4<<10); err != nil {

@@ -160,7 +160,7 @@ func powerCut(seed uint64) error {
 	for life := range 6 {
 		cfg := Config{
 			CycleBytes: 8 << 10 << r.IntN(3), FS: fsys, Logger: quiet(),
-			Durability: Durability(r.IntN(2)), FlushEvery: time.Hour,
+			Durability: Durability(r.IntN(3)), FlushEvery: time.Hour,
 		}
 		q, err := Open("q", cfg)
 		if err != nil {
@@ -301,7 +301,7 @@ func TestFailedFlushOfTheHelperIsFinal(t *testing.T) {
 // TestFullDiskIsAnErrorOfAppend: nothing is damaged, and a later append succeeds.
 func TestFullDiskIsAnErrorOfAppend(t *testing.T) {
 	fsys := memfs.New()
-	cfg := Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet()}
+	cfg := Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), Durability: Process}
 	q, err := Open("q", cfg)
 	if err != nil {
 		t.Fatal(err)

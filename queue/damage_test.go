@@ -26,7 +26,7 @@ type victim struct {
 func newVictim(t *testing.T) *victim {
 	t.Helper()
 	v := &victim{fsys: memfs.New()}
-	q, err := Open("q", Config{CycleBytes: 8 << 10, FS: v.fsys, Logger: quiet(), FlushEvery: time.Hour})
+	q, err := Open("q", Config{CycleBytes: 8 << 10, FS: v.fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ func TestBitFlips(t *testing.T) {
 		off = v.skip(off)
 		fsys := v.fsys.Kill()
 		firstCycle(t, fsys)[off] ^= 1 << (off % 8)
-		cfg := Config{CycleBytes: MinCycleBytes, FS: fsys, Logger: quiet(), FlushEvery: time.Hour}
+		cfg := Config{CycleBytes: MinCycleBytes, FS: fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour}
 		q, err := Open("q", cfg)
 		switch wantErr, wantKept := v.afterFlip(off); {
 		case wantErr >= 0:
@@ -179,7 +179,7 @@ func TestTruncations(t *testing.T) {
 		if err := cutFirstCycle(fsys, n); err != nil {
 			t.Fatal(err)
 		}
-		q, err := Open("q", Config{CycleBytes: MinCycleBytes, FS: fsys, Logger: quiet(), FlushEvery: time.Hour})
+		q, err := Open("q", Config{CycleBytes: MinCycleBytes, FS: fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 		var c *CorruptError
 		if n < headerBytes {
 			if !errors.As(err, &c) || !strings.Contains(err.Error(), cycleName(1)) {
@@ -253,7 +253,7 @@ func TestDamageInAnEarlierCycle(t *testing.T) {
 		t.Run(fmt.Sprintf("flushed=%t", flushed), func(t *testing.T) {
 			fsys := memfs.New()
 			// The queue has no helper, which would seal and thereby flush the cycle.
-			q := newQueue("q", Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), FlushEvery: time.Hour, Now: func() time.Time { return someday }})
+			q := newQueue("q", Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour, Now: func() time.Time { return someday }})
 			d, err := fsys.OpenDir("q", true)
 			if err != nil {
 				t.Fatal(err)
@@ -272,7 +272,7 @@ func TestDamageInAnEarlierCycle(t *testing.T) {
 			dead := fsys.Kill()
 			_ = q.Close()
 			firstCycle(t, dead)[dataStart+entrySize(1500)+20] ^= 1
-			got, err := Open("q", Config{CycleBytes: MinCycleBytes, FS: dead, Logger: quiet(), FlushEvery: time.Hour})
+			got, err := Open("q", Config{CycleBytes: MinCycleBytes, FS: dead, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 			var c *CorruptError
 			if flushed {
 				if !errors.As(err, &c) || c.Offset != dataStart+entrySize(1500) || c.Index != NewIndex(1, 1) {

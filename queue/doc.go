@@ -59,7 +59,8 @@
 //
 // # Guarantees
 //
-//   - Once Append returns, the entry survives a crash of the process. Once WaitDurable returns, it also survives a power cut.
+//   - Once Append returns, the entry survives a power cut. With a faster Config.Durability it survives a crash of the process, and a
+//     power cut once WaitDurable returns.
 //   - A crash may leave a half-written entry at the end, called a torn tail. Open keeps every entry before it. It moves the remaining
 //     bytes to torn-* files, with a report, and deletes nothing. A batch is kept whole or not at all.
 //   - Each entry has a mark that says how far the queue was flushed when the entry was written. A bad entry below the mark of any

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// Append, make durable, read back by index and in order.
+// Append, and read back by index and in order.
 func Example() {
 	dir, err := os.MkdirTemp("", "queue")
 	if err != nil {
@@ -18,7 +18,7 @@ func Example() {
 	}
 	defer func() { _ = os.RemoveAll(dir) }()
 
-	q, err := queue.Open(dir, queue.Config{Durability: queue.Disk})
+	q, err := queue.Open(dir, queue.Config{})
 	if err != nil {
 		log.Fatal(err)
 	}
@@ -29,9 +29,6 @@ func Example() {
 		log.Fatal(err)
 	}
 	if _, err := q.AppendBatch([]byte("all of"), []byte("these or none")); err != nil {
-		log.Fatal(err)
-	}
-	if err := q.WaitDurable(context.Background(), q.Last()); err != nil {
 		log.Fatal(err)
 	}
 	p, err := q.Read(first)

@@ -217,7 +217,7 @@ func TestNextWakes(t *testing.T) {
 // moment.
 func TestWaitDurableGivesUpWithItsContext(t *testing.T) {
 	fsys := memfs.New()
-	q, err := Open("q", Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), FlushEvery: time.Hour})
+	q, err := Open("q", Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -300,12 +300,12 @@ func TestHoleInASealedCycle(t *testing.T) {
 // number of cycles read.
 func TestReadersKeepFewFilesOpen(t *testing.T) {
 	dir := t.TempDir()
-	q := mustOpen(t, dir, Config{CycleBytes: 8 << 10, Logger: quiet()})
+	q := mustOpen(t, dir, Config{CycleBytes: 8 << 10, Logger: quiet(), Durability: Process})
 	for range 200 {
 		mustAppend(t, q, string(make([]byte, 900)))
 	}
 	mustClose(t, q)
-	q = mustOpen(t, dir, Config{CycleBytes: 8 << 10, Logger: quiet()})
+	q = mustOpen(t, dir, Config{CycleBytes: 8 << 10, Logger: quiet(), Durability: Process})
 	for _, q := range []*Queue{q, mustOpenReadOnly(t, dir)} {
 		for range 2 {
 			is, _ := all(t, q, 0)

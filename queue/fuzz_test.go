@@ -59,7 +59,7 @@ func FuzzOpen(f *testing.F) {
 	f.Add(uint16(4200), []byte("\xff\xff\xff\xff\xff\xff\xff\xff"), false)
 	f.Fuzz(func(t *testing.T, off uint16, b []byte, closed bool) {
 		fsys := memfs.New()
-		cfg := Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), FlushEvery: time.Hour}
+		cfg := Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour}
 		q, err := Open("q", cfg)
 		if err != nil {
 			t.Fatal(err)
@@ -119,7 +119,7 @@ func FuzzReadPosition(f *testing.F) {
 
 // FuzzApply: a copy applies a block as the source had it, or rejects it, and keeps working.
 func FuzzApply(f *testing.F) {
-	src, err := Open("src", Config{CycleBytes: 8 << 10, FS: memfs.New(), Logger: quiet(), FlushEvery: time.Hour})
+	src, err := Open("src", Config{CycleBytes: 8 << 10, FS: memfs.New(), Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	if err != nil {
 		f.Fatal(err)
 	}
@@ -140,7 +140,7 @@ func FuzzApply(f *testing.F) {
 	f.Add(whole.Bytes, whole.Offset, whole.Entries, false)
 	f.Add(whole.Bytes[:32], whole.Offset, uint32(1), true)
 	f.Fuzz(func(t *testing.T, b []byte, off int64, entries uint32, end bool) {
-		q, err := Open("q", Config{CycleBytes: 8 << 10, FS: memfs.New(), Logger: quiet(), FlushEvery: time.Hour})
+		q, err := Open("q", Config{CycleBytes: 8 << 10, FS: memfs.New(), Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 		if err != nil {
 			t.Fatal(err)
 		}

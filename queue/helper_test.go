@@ -17,7 +17,7 @@ import (
 func TestSealingDoesNotHoldUpTheHelper(t *testing.T) {
 	hanging, goOn := make(chan struct{}), make(chan struct{})
 	var once sync.Once
-	q := mustOpen(t, "q", Config{CycleBytes: 32 << 10, Logger: quiet(), FlushEvery: time.Hour, FS: steppedFS{memfs.New(), func(change string) {
+	q := mustOpen(t, "q", Config{CycleBytes: 32 << 10, Logger: quiet(), Durability: Process, FlushEvery: time.Hour, FS: steppedFS{memfs.New(), func(change string) {
 		if change == "flush" || change == "truncate" { // the former only if files are mapped
 			once.Do(func() { close(hanging) })
 			<-goOn
@@ -45,7 +45,7 @@ func TestSealingDoesNotHoldUpTheHelper(t *testing.T) {
 func TestLargeFlushesAreMadeInSteps(t *testing.T) {
 	var flushes atomic.Int32
 	base := memfs.New()
-	cfg := Config{CycleBytes: 8 * flushStep, Logger: quiet(), FlushEvery: time.Hour, FS: steppedFS{base, func(change string) {
+	cfg := Config{CycleBytes: 8 * flushStep, Logger: quiet(), Durability: Process, FlushEvery: time.Hour, FS: steppedFS{base, func(change string) {
 		if change == "flush" {
 			flushes.Add(1)
 		}

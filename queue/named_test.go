@@ -236,7 +236,7 @@ func TestPositionFileDamage(t *testing.T) {
 // TestFailedSyncOfAPositionIsFinal: the queue itself is not affected.
 func TestFailedSyncOfAPositionIsFinal(t *testing.T) {
 	fsys := memfs.New()
-	q, err := Open("q", Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), FlushEvery: time.Hour})
+	q, err := Open("q", Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -268,7 +268,7 @@ func TestFailedSyncOfAPositionIsFinal(t *testing.T) {
 // had committed, the tailer reads the new entries that get their indexes.
 func TestPositionIsSetBack(t *testing.T) {
 	fsys := memfs.New()
-	cfg := Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), FlushEvery: time.Hour}
+	cfg := Config{CycleBytes: 8 << 10, FS: fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour}
 	q, err := Open("q", cfg)
 	if err != nil {
 		t.Fatal(err)

@@ -8,7 +8,7 @@ import (
 
 func TestAppendParts(t *testing.T) {
 	dir := t.TempDir()
-	q := mustOpen(t, dir, Config{CycleBytes: 1 << 20, Logger: quiet()})
+	q := mustOpen(t, dir, Config{CycleBytes: 1 << 20, Logger: quiet(), Durability: Process})
 	want := map[Index]string{}
 	for _, parts := range [][]string{{}, {"one"}, {"a", "", "bc"}, {"x", strings.Repeat("y", 600<<10)}, {strings.Repeat("z", 600<<10), "!"}} {
 		var ps [][]byte
@@ -27,7 +27,7 @@ func TestAppendParts(t *testing.T) {
 	if err := q.Close(); err != nil {
 		t.Fatal(err)
 	}
-	q = mustOpen(t, dir, Config{CycleBytes: 1 << 20, Logger: quiet()})
+	q = mustOpen(t, dir, Config{CycleBytes: 1 << 20, Logger: quiet(), Durability: Process})
 	for i, entry := range want {
 		if got, err := q.Read(i); err != nil || string(got) != entry {
 			t.Errorf("entry %v has %d bytes, want %d: %v", i, len(got), len(entry), err)

@@ -116,7 +116,7 @@ func TestKill9(t *testing.T) {
 	dir := t.TempDir()
 	checked, last := NewIndex(1, 0), uint64(0)
 	for k := range rounds(t, 50) {
-		p := rig.Again(t, "append", dir, strconv.Itoa(r.IntN(2)))
+		p := rig.Again(t, "append", dir, strconv.Itoa(r.IntN(3)))
 		acked := last
 		kill := 1 + r.IntN(200)
 		for line := range p.Lines {
@@ -133,7 +133,7 @@ func TestKill9(t *testing.T) {
 		if err := p.Wait(); kill > 0 || fmt.Sprint(err) != platform.Killed() {
 			t.Fatalf("round %d: the child ended by itself: %v", k, err)
 		}
-		q := mustOpen(t, dir, Config{CycleBytes: 64 << 10, Logger: quiet()})
+		q := mustOpen(t, dir, Config{CycleBytes: 64 << 10, Logger: quiet(), Durability: Process})
 		is, ps := all(t, q, checked)
 		for j, p := range ps {
 			n, err := number([]byte(p))
@@ -202,7 +202,7 @@ func sumEntry(w io.Writer, i Index, p []byte) {
 // TestTwoProcessesTailWhileOneAppendsAndRolls.
 func TestTwoProcessesTailWhileOneAppendsAndRolls(t *testing.T) {
 	dir := t.TempDir()
-	q := mustOpen(t, dir, Config{CycleBytes: 64 << 10, Logger: quiet()})
+	q := mustOpen(t, dir, Config{CycleBytes: 64 << 10, Logger: quiet(), Durability: Process})
 	const n = 6000
 	var readers []*rig.Child
 	for range 2 {
@@ -229,7 +229,7 @@ func TestTwoProcessesTailWhileOneAppendsAndRolls(t *testing.T) {
 
 // holdLock opens the queue for appending and keeps it until its input ends.
 func holdLock(args []string) error {
-	q, err := Open(args[0], Config{CycleBytes: 8 << 10, Logger: quiet()})
+	q, err := Open(args[0], Config{CycleBytes: 8 << 10, Logger: quiet(), Durability: Process})
 	if err != nil {
 		return err
 	}

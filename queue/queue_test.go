@@ -14,7 +14,7 @@ import (
 // quiet returns a logger that discards its output.
 func quiet() *slog.Logger { return slog.New(slog.NewTextHandler(io.Discard, nil)) }
 
-func small() Config { return Config{CycleBytes: 32 << 10, Logger: quiet()} }
+func small() Config { return Config{CycleBytes: 32 << 10, Logger: quiet(), Durability: Process} }
 
 func mustOpen(t testing.TB, dir string, cfg Config) *Queue {
 	t.Helper()

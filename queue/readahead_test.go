@@ -14,7 +14,7 @@ func TestDamageAheadOfATailer(t *testing.T) {
 	t.Logf("seed %d", seed)
 	r := rand.New(rand.NewPCG(seed, 3))
 	dir := t.TempDir()
-	q := mustOpen(t, dir, Config{CycleBytes: 1 << 20, Logger: quiet()})
+	q := mustOpen(t, dir, Config{CycleBytes: 1 << 20, Logger: quiet(), Durability: Process})
 	is, ps := mixed(t, q, r, 300)
 	at := q.Place()
 	damaged := mustAppend(t, q, "damaged")

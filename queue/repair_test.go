@@ -25,7 +25,7 @@ type patient struct {
 func newPatient(t testing.TB) *patient {
 	t.Helper()
 	v := &patient{fsys: memfs.New()}
-	q, err := Open("q", Config{CycleBytes: 8 << 10, FS: v.fsys, Logger: quiet(), FlushEvery: time.Hour})
+	q, err := Open("q", Config{CycleBytes: 8 << 10, FS: v.fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func (v *patient) options(fsys *memfs.FS) CheckOptions {
 // repaired opens a queue after Repair and returns the whole entries. It fails if
 // an index holds another entry than before.
 func (v *patient) repaired(fsys *memfs.FS) (whole map[Index]bool, q *Queue, err error) {
-	q, err = Open("q", Config{CycleBytes: MinCycleBytes, FS: fsys, Logger: quiet(), FlushEvery: time.Hour})
+	q, err = Open("q", Config{CycleBytes: MinCycleBytes, FS: fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 	if err != nil {
 		return nil, nil, err
 	}
@@ -281,7 +281,7 @@ func TestReadingLostEntries(t *testing.T) {
 	if rep, err := Repair("q", v.options(v.fsys)); err != nil || len(rep.Mends) != 1 || rep.Mends[0].Lost != 1 {
 		t.Fatalf("%+v %v", rep, err)
 	}
-	q, err := Open("q", Config{CycleBytes: MinCycleBytes, FS: v.fsys, Logger: quiet()})
+	q, err := Open("q", Config{CycleBytes: MinCycleBytes, FS: v.fsys, Logger: quiet(), Durability: Process})
 	if err != nil {
 		t.Fatal(err)
 	}

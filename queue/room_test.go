@@ -8,7 +8,7 @@ import (
 // Each entry is larger than what the helper prepares by itself.
 func TestAwaitRoom(t *testing.T) {
 	const n = 3 * touchAhead
-	q := mustOpen(t, t.TempDir(), Config{CycleBytes: 16 * touchAhead, Logger: quiet()})
+	q := mustOpen(t, t.TempDir(), Config{CycleBytes: 16 * touchAhead, Logger: quiet(), Durability: Process})
 	for q.Last().Cycle() < 3 {
 		q.AwaitRoom(n)
 		if !q.hasRoom(n) {

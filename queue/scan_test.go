@@ -48,7 +48,7 @@ func TestOpenReadsLittle(t *testing.T) {
 		t.Skip("the file system does not distinguish data from allocated space")
 	}
 	var read atomic.Int64
-	cfg := Config{CycleBytes: 256 << 20, FS: countingFS{OS(), &read}, Logger: quiet()}
+	cfg := Config{CycleBytes: 256 << 20, FS: countingFS{OS(), &read}, Logger: quiet(), Durability: Process}
 	for range 2 { // the second time the pages that the first has read are in memory
 		q := mustOpen(t, dir, cfg)
 		mustAppend(t, q, "an entry")

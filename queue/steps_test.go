@@ -97,7 +97,7 @@ func TestCrashAtEachStep(t *testing.T) {
 			moment{what, base.Kill(), appended, durable, true},
 			moment{what, base.Crash(r), appended, durable, false})
 	}
-	cfg := Config{CycleBytes: 8 << 10, FS: steppedFS{base, step}, Logger: quiet(), FlushEvery: time.Hour}
+	cfg := Config{CycleBytes: 8 << 10, FS: steppedFS{base, step}, Logger: quiet(), Durability: Process, FlushEvery: time.Hour}
 	if err := cfg.validate(); err != nil {
 		t.Fatal(err)
 	}
@@ -134,7 +134,7 @@ func TestCrashAtEachStep(t *testing.T) {
 		t.Fatalf("only %d changes of the file system", len(moments))
 	}
 	for _, m := range moments {
-		q, err := Open("q", Config{CycleBytes: MinCycleBytes, FS: m.fsys, Logger: quiet(), FlushEvery: time.Hour})
+		q, err := Open("q", Config{CycleBytes: MinCycleBytes, FS: m.fsys, Logger: quiet(), Durability: Process, FlushEvery: time.Hour})
 		if err != nil {
 			t.Fatalf("crash before %s behind %d entries: %v", m.what, m.appended, err)
 		}
@@ -212,7 +212,7 @@ func TestEmptyAndPreparedCycles(t *testing.T) {
 func TestManyRolls(t *testing.T) {
 	dir := t.TempDir()
 	sealed := make(chan uint32, 1024) // more than there are cycles
-	q := mustOpen(t, dir, Config{CycleBytes: 16 << 10, Logger: quiet(), OnRoll: func(c CycleInfo) { sealed <- c.Number }})
+	q := mustOpen(t, dir, Config{CycleBytes: 16 << 10, Logger: quiet(), Durability: Process, OnRoll: func(c CycleInfo) { sealed <- c.Number }})
 	tl := q.NewTailer(0)
 	defer tl.Close()
 	roll := func(n uint32) {

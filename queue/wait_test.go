@@ -102,7 +102,7 @@ func latencyTail(t *Tailer, n int) error {
 // another process. It needs two quiet cores.
 func BenchmarkAcrossProcesses(b *testing.B) {
 	dir := b.TempDir()
-	q := mustOpen(b, dir, Config{Logger: quiet()})
+	q := mustOpen(b, dir, Config{Logger: quiet(), Durability: Process})
 	reader := rig.Again(b, "latency", dir, strconv.Itoa(b.N))
 	reader.Says("ready")
 	p := make([]byte, 128)

@@ -26,7 +26,7 @@ func (echo) Order(c *Context, o *order) error { return c.Send(o) }
 
 func passThrough(b *testing.B, handler any) {
 	open := func(name string) *queue.Queue {
-		q, err := queue.Open(b.TempDir()+"/"+name, queue.Config{Logger: quiet()})
+		q, err := queue.Open(b.TempDir()+"/"+name, queue.Config{Logger: quiet(), Durability: queue.Process})
 		if err != nil {
 			b.Fatal(err)
 		}
@@ -38,7 +38,8 @@ func passThrough(b *testing.B, handler any) {
 	if err != nil {
 		b.Fatal(err)
 	}
-	s, err := New(Config{Name: "pass", Inputs: []Input{{ID: 1, Queue: in}}, Output: Output{Queue: out}, Stateless: true, Logger: quiet()}, h)
+	noWait := func(context.Context, queue.Index) error { return nil }
+	s, err := New(Config{Name: "pass", Inputs: []Input{{ID: 1, Queue: in, Acknowledged: noWait}}, Output: Output{Queue: out}, Stateless: true, Logger: quiet()}, h)
 	if err != nil {
 		b.Fatal(err)
 	}

@@ -23,7 +23,7 @@ const (
 	// FromEnd handles only inputs that arrive after the start, with an empty state.
 	FromEnd
 	// Named continues at the positions of Config.Name on the input queues, which are
-	// moved after an input is handled: each is handled at least once. It is for
+	// moved after an input is handled and its outputs are flushed: each is handled at least once. It is for
 	// services without an output queue, whose state is replayed from all entries of
 	// the input, and for those that are Stateless.
 	Named
@@ -53,8 +53,9 @@ type Input struct {
 	Queue *queue.Queue
 	// Acknowledged waits until an entry is safe. The service calls it before it
 	// writes the outputs, so that no crash leaves an output whose input is lost.
-	// WaitDurable needs the queue open for appending in this process. Nil: the
-	// service does not wait. Then a power cut may lose an input after its output
+	// Nil: the service waits until the entry is committed, if Queue is Local of a
+	// replicated queue, and otherwise until it is flushed. It cannot wait for a queue
+	// that is open for reading. A power cut may then lose an input after its output
 	// was written, which the next start reports as a LostInputError.
 	Acknowledged Wait
 	// Type, if set, is the message type of all entries, and each entry is a
@@ -70,8 +71,8 @@ type Output struct {
 	// Append appends a batch, whole or not at all, and does not keep it. Nil:
 	// Queue.AppendBatch. Set it for a replicated queue.
 	Append func(ctx context.Context, ps ...[]byte) (first queue.Index, err error)
-	// Committed waits until an entry is safe. The service calls it before a snapshot,
-	// after a Begin and for dead letters, not for each output. Nil: Queue.WaitDurable.
+	// Committed waits until an entry is safe. The service calls it before a snapshot, before it moves a
+	// position of Named, after a Begin and for dead letters, not for each output. Nil: Queue.WaitDurable.
 	Committed Wait
 }
 
@@ -123,11 +124,12 @@ type Config struct {
 
 // Defaults and limits.
 const (
-	burst         = 64      // maximum number of inputs taken from one queue in turn
-	groupBytes    = 1 << 20 // of outputs, after which they are written
-	orderRuns     = 64      // runs after which an Order is written
-	orderInputs   = 10_000  // inputs after which an Order is written
-	fullEvery     = 256     // records from one with positions to the next
+	burst         = 64       // maximum number of inputs taken from one queue in turn
+	groupBytes    = 1 << 20  // of outputs, after which they are written
+	batchBytes    = 64 << 10 // of the records in one append, unless it has only one
+	orderRuns     = 64       // runs after which an Order is written
+	orderInputs   = 10_000   // inputs after which an Order is written
+	fullEvery     = 256      // records from one with positions to the next
 	snapshotEvery = 100_000
 	snapshotKeep  = 2
 )

@@ -48,7 +48,7 @@ func (s *Service) post(ctx context.Context, cause Hop, letter []byte) error {
 	}
 	i, err := s.cfg.DeadLetters.Append(ctx, letter)
 	if err == nil {
-		err = s.cfg.DeadLetters.Committed(ctx, i)
+		err = s.cfg.DeadLetters.awaitSafe(ctx, i)
 	}
 	if err != nil {
 		return fmt.Errorf("write the dead letter of %s: %w", cause, err)

@@ -7,7 +7,7 @@
 // # How it works
 //
 // Every message on an output queue carries its history: the queue (the source, by its number) and the index of the input that caused
-// it, and likewise for the causes of that input. The outputs of one input are one batch, which is written whole or not at all. So the
+// it, and likewise for the causes of that input. The outputs of one input are in one batch, which is written whole or not at all. So the
 // output queue shows which inputs were handled. When a service starts, it finds the last record of its output queue, replays the
 // inputs up to that record to rebuild its state, and continues with the next input.
 //
@@ -73,7 +73,7 @@
 // # Invariants
 //
 //  1. No entry is appended before the inputs that it depends on (all handled up to
-//     its cause) are acknowledged, if Input.Acknowledged is set.
+//     its cause) are acknowledged: see Input.Acknowledged.
 //  2. The runs on the output queue, from a Begin on, are the whole order in which
 //     inputs were handled up to the last record.
 //  3. A snapshot is the state at a record, not between two, and is written after
@@ -81,8 +81,8 @@
 //  4. A Dead entry is committed before its letter is appended, and the letter is
 //     committed before anything else is appended: at most the last record can lack
 //     its letter.
-//  5. On replicated queues, a position is shared only after its outputs count, and no
-//     input has an effect before a takeover would find the position of the step before.
+//  5. A position of Named moves only after its outputs are committed and flushed. On replicated
+//     queues, no input has an effect before a takeover would find the position of the step before.
 //
 // # Limits
 //

@@ -109,7 +109,7 @@ func Example() {
 		}
 		billing, err := service.New(service.Config{
 			Name:   "billing",
-			Inputs: []service.Input{{ID: 1, Queue: orders, Acknowledged: orders.WaitDurable}},
+			Inputs: []service.Input{{ID: 1, Queue: orders}},
 			Output: service.Output{Queue: invoices},
 			Logger: quiet(),
 		}, handler)

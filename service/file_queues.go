@@ -18,20 +18,14 @@ type hostQueues struct {
 	host     *replica.Host
 	log      *slog.Logger
 	settings queue.Config
-	plain    map[string]plainQueue // by name; not changed once a service runs
+	plain    map[string]*queue.Queue // not replicated, by name; not changed once a service runs
 }
 
 func newHostQueues(file *config.File, host *config.OpenHost) *hostQueues {
 	log := cmp.Or(host.Options.Logger, slog.Default())
 	settings := host.Options.Queue
 	settings.Logger = cmp.Or(settings.Logger, log)
-	return &hostQueues{file: file, host: host.Host, log: log, settings: settings, plain: map[string]plainQueue{}}
-}
-
-// plainQueue is an open queue that is not replicated.
-type plainQueue struct {
-	*queue.Queue
-	isWritten bool // by a service of the file
+	return &hostQueues{file: file, host: host.Host, log: log, settings: settings, plain: map[string]*queue.Queue{}}
 }
 
 func (h *hostQueues) has(q config.Queue) bool {
@@ -58,7 +52,7 @@ func (h *hostQueues) open(queues []config.Queue, forAppending bool) error {
 		if err != nil {
 			return err
 		}
-		h.plain[q.Name] = plainQueue{opened, forAppending}
+		h.plain[q.Name] = opened
 	}
 	return nil
 }
@@ -71,11 +65,9 @@ func (h *hostQueues) close() (err error) {
 }
 
 func (h *hostQueues) input(q config.Queue) Input {
-	in := Input{ID: uint32(q.SourceID)}
+	in := Input{ID: uint32(q.SourceID), Queue: h.plain[q.Name]}
 	if r := h.host.Queue(q.Name); r != nil {
 		in.Queue, in.Acknowledged = r.Local(), r.WaitReplicated
-	} else if in.Queue = h.plain[q.Name].Queue; h.plain[q.Name].isWritten {
-		in.Acknowledged = in.Queue.WaitDurable
 	}
 	return in
 }
@@ -84,7 +76,7 @@ func (h *hostQueues) input(q config.Queue) Input {
 func (h *hostQueues) output(q config.Queue, t *replica.Tenure) Output {
 	r := h.host.Queue(q.Name)
 	if r == nil {
-		return Output{Queue: h.plain[q.Name].Queue}
+		return Output{Queue: h.plain[q.Name]}
 	}
 	return Output{Queue: r.Local(), Committed: t.Wait, Append: func(ctx context.Context, ps ...[]byte) (first queue.Index, err error) {
 		// With whenOver: fail, an append is refused while hosts are away. The service has no caller to tell, so it waits.

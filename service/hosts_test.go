@@ -78,7 +78,7 @@ func (h *hosts) open(id replica.HostID) {
 	}
 	for _, name := range h.queues {
 		q := replica.QueueConfig{
-			Name: name, Dir: name, Queue: queue.Config{FS: h.disks[id], CycleBytes: 16 << 10},
+			Name: name, Dir: name, Queue: queue.Config{FS: h.disks[id], CycleBytes: 16 << 10, Durability: queue.Process},
 			Replica: core.Config{Hosts: h.ids, Master: 1, Acknowledge: true, Strategy: core.Majority()},
 		}
 		q.Replica.HeartbeatInterval, q.Replica.HeartbeatTimeout = cfg.HeartbeatInterval, cmp.Or(h.silence, cfg.HeartbeatTimeout)

@@ -34,6 +34,18 @@ type input struct {
 	receipt      progress.Receipt // of the last shared position; nil once it is waited for
 }
 
+func newInput(in Input) *input {
+	open := progress.Of(in.Queue)
+	switch q := in.Queue; {
+	case in.Acknowledged != nil:
+	case open != nil:
+		in.Acknowledged = open.AwaitCounted
+	default:
+		in.Acknowledged = func(ctx context.Context, i queue.Index) error { return awaitFlush(ctx, q, i) }
+	}
+	return &input{Input: in, isReplicated: open != nil}
+}
+
 // behind returns the index at which to continue after i.
 func behind(i queue.Index) queue.Index {
 	if i == 0 {
@@ -133,7 +145,7 @@ func (in *input) awaitSafe(ctx context.Context, i queue.Index) error {
 
 // acknowledge waits until the input is acknowledged up to i.
 func (in *input) acknowledge(ctx context.Context, i queue.Index) error {
-	if in.Acknowledged == nil || i <= in.acked || imagined(i) {
+	if i <= in.acked || imagined(i) {
 		return nil
 	}
 	err := in.Acknowledged(ctx, i)

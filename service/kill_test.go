@@ -25,7 +25,7 @@ func TestMain(m *testing.M) {
 func serve(ctx context.Context, dir string, run func(*Service, context.Context) error) error {
 	var qs []*queue.Queue
 	open := func(how func(string, queue.Config) (*queue.Queue, error), name string) *queue.Queue {
-		q, err := how(filepath.Join(dir, name), queue.Config{CycleBytes: 64 << 10, Logger: quiet()})
+		q, err := how(filepath.Join(dir, name), queue.Config{CycleBytes: 64 << 10, Logger: quiet(), Durability: queue.Process})
 		if err != nil {
 			panic(err)
 		}
@@ -55,7 +55,7 @@ func serve(ctx context.Context, dir string, run func(*Service, context.Context) 
 		return err
 	}
 	second, err := New(Config{
-		Name: "pass", Inputs: []Input{{ID: 3, Queue: mid, Acknowledged: mid.WaitDurable}}, Output: Output{Queue: out}, Stateless: true, Logger: quiet(),
+		Name: "pass", Inputs: []Input{{ID: 3, Queue: mid}}, Output: Output{Queue: out}, Stateless: true, Logger: quiet(),
 	}, on)
 	if err != nil {
 		return err
@@ -81,7 +81,7 @@ func TestKill9(t *testing.T) {
 	feeders := map[uint32]*Publisher{}
 	ins := map[uint32]*queue.Queue{}
 	for id := range uint32(2) {
-		q, err := queue.Open(filepath.Join(dir, fmt.Sprint("in", id+1)), queue.Config{CycleBytes: 64 << 10, Logger: quiet()})
+		q, err := queue.Open(filepath.Join(dir, fmt.Sprint("in", id+1)), queue.Config{CycleBytes: 64 << 10, Logger: quiet(), Durability: queue.Process})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -89,7 +89,7 @@ func TestKill9(t *testing.T) {
 		ins[id+1], feeders[id+1] = q, NewPublisher(q, PublisherConfig{})
 	}
 	// The process creates the other queues.
-	mid, err := queue.Open(filepath.Join(dir, "mid"), queue.Config{CycleBytes: 64 << 10, Logger: quiet()})
+	mid, err := queue.Open(filepath.Join(dir, "mid"), queue.Config{CycleBytes: 64 << 10, Logger: quiet(), Durability: queue.Process})
 	if err != nil {
 		t.Fatal(err)
 	}

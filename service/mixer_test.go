@@ -89,7 +89,7 @@ func (d *desk) queue(name string) *queue.Queue {
 	if q := d.qs[name]; q != nil {
 		return q
 	}
-	q, err := queue.Open(d.root+"/"+name, queue.Config{FS: d.fs, CycleBytes: 64 << 10, Logger: quiet(), FlushEvery: time.Hour})
+	q, err := queue.Open(d.root+"/"+name, queue.Config{FS: d.fs, CycleBytes: 64 << 10, Logger: quiet(), FlushEvery: time.Hour, Durability: queue.Process})
 	if err != nil {
 		d.t.Fatal(err)
 	}

@@ -2,6 +2,7 @@ package service
 
 import (
 	"context"
+	"errors"
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/replica/progress"
@@ -12,7 +13,7 @@ import (
 const (
 	stepHandled      = "handled"      // nothing is written yet
 	stepAcknowledged = "acknowledged" // the inputs are acknowledged
-	stepAppended     = "appended"     // a record is on the output queue
+	stepAppended     = "appended"     // records are on the output queue
 	stepBuried       = "buried"       // a Dead entry is committed
 	stepLetter       = "letter"       // its letter is committed
 	stepSnapshot     = "snapshot"     // a snapshot is written, under another name
@@ -45,29 +46,61 @@ func (s *Service) flush(ctx context.Context) error {
 	if err := s.at(stepAcknowledged); err != nil {
 		return err
 	}
-	for _, r := range s.group {
-		if err := s.write(ctx, r); err != nil {
+	for rest := s.group; len(rest) > 0; {
+		n := batchLength(rest)
+		if err := s.write(ctx, rest[:n]); err != nil {
 			return err
 		}
+		rest = rest[n:]
 	}
 	return s.movePositions(ctx)
 }
 
-// write appends a record, and its letter if it has one.
-func (s *Service) write(ctx context.Context, r record) error {
-	if n := r.to.messages - r.from.messages; n > 0 {
-		first, err := s.cfg.Output.Append(ctx, s.c.entries(r.from, r.to)...)
-		if err != nil {
-			return fmt.Errorf("write the outputs of %s: %w", r.cause, err)
+// batchLength returns how many of the first records are appended together, so that they share a flush and the
+// acknowledgement of other hosts. A record with a letter ends its batch, since the letter must follow at once.
+func batchLength(rs []record) int {
+	n := 1
+	for n < len(rs) && rs[n-1].letter == nil && rs[n].to.bytes-rs[0].from.bytes <= batchBytes {
+		n++
+	}
+	return n
+}
+
+// appendRecords appends records as one batch, or in smaller ones if that does not fit into a cycle.
+func (s *Service) appendRecords(ctx context.Context, rs []record) error {
+	from, to := rs[0].from, rs[len(rs)-1].to
+	if from == to {
+		return nil
+	}
+	first, err := s.cfg.Output.Append(ctx, s.c.entries(from, to)...)
+	if half := len(rs) / 2; half > 0 && errors.Is(err, queue.ErrTooLarge) {
+		if err := s.appendRecords(ctx, rs[:half]); err != nil {
+			return err
 		}
-		if s.last = first + queue.Index(n-1); r.isFull {
-			s.fullAt = first
+		return s.appendRecords(ctx, rs[half:])
+	}
+	if err != nil {
+		return fmt.Errorf("write the outputs of %s: %w", rs[0].cause, err)
+	}
+	s.last = first + queue.Index(to.messages-from.messages-1)
+	for _, r := range rs {
+		if r.isFull {
+			s.fullAt = first + queue.Index(r.from.messages-from.messages)
 		}
 		s.stats.sent.Add(int64(r.outputs))
+	}
+	return nil
+}
+
+// write appends records, and the letter of the last one if it has one.
+func (s *Service) write(ctx context.Context, rs []record) error {
+	if err := s.appendRecords(ctx, rs); err != nil {
+		return err
 	}
 	if err := s.at(stepAppended); err != nil {
 		return err
 	}
+	r := rs[len(rs)-1]
 	if r.letter == nil {
 		return nil
 	}
@@ -87,8 +120,24 @@ func (s *Service) commit(ctx context.Context) error {
 	if s.last == 0 {
 		return nil
 	}
-	if err := s.cfg.Output.Committed(ctx, s.last); err != nil {
+	if err := s.cfg.Output.awaitSafe(ctx, s.last); err != nil {
 		return fmt.Errorf("commit output %s: %w", s.last, err)
+	}
+	return nil
+}
+
+// awaitSafe waits until an entry is committed, and on the disk of this host. Other hosts may have it only in their memory.
+func (o *Output) awaitSafe(ctx context.Context, i queue.Index) error {
+	if err := o.Committed(ctx, i); err != nil {
+		return err
+	}
+	return awaitFlush(ctx, o.Queue, i)
+}
+
+// awaitFlush waits until an entry is on the disk, if this process appends to the queue.
+func awaitFlush(ctx context.Context, q *queue.Queue, i queue.Index) error {
+	if err := q.WaitDurable(ctx, i); !errors.Is(err, queue.ErrReadOnly) {
+		return err
 	}
 	return nil
 }
@@ -124,7 +173,7 @@ func (s *Service) openPositions() error {
 func (s *Service) movePositions(ctx context.Context) error {
 	switch {
 	case s.cfg.Start == Named:
-		if s.home != nil && len(s.group) > 0 { // a takeover must not find the position without the outputs
+		if len(s.group) > 0 { // no start, after a power cut or a takeover, may find the position without the outputs
 			if err := s.commit(ctx); err != nil {
 				return err
 			}

@@ -36,8 +36,8 @@ func NewPublisher(q *queue.Queue, cfg PublisherConfig) *Publisher {
 	return p
 }
 
-// Publish appends a message and returns its index. To wait until it is durable,
-// call WaitDurable of the queue. Errors are those of the codec and of Append.
+// Publish appends a message and returns its index. It is as durable as the queue's
+// Append makes it: by default it is on the disk. Errors are those of the codec and of Append.
 func (p *Publisher) Publish(msg any) (queue.Index, error) {
 	b, err := p.Encode(nil, msg)
 	if err != nil {

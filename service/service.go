@@ -80,7 +80,7 @@ func New(cfg Config, h *Handler) (*Service, error) {
 	s.c.self = reflect.ValueOf(s.c)
 	s.snaps = snapshots{cfg: cfg.Snapshots, name: cfg.Name, log: cfg.Logger}
 	for _, in := range cfg.Inputs {
-		s.ins = append(s.ins, &input{Input: in, isReplicated: progress.Of(in.Queue) != nil})
+		s.ins = append(s.ins, newInput(in))
 		s.byID[in.ID] = s.ins[len(s.ins)-1]
 	}
 	return s, nil

@@ -92,7 +92,7 @@ func (w *world) open() error {
 	var err error
 	open := func(name string) *queue.Queue {
 		q, openErr := queue.Open(name, queue.Config{
-			FS: w.fs, Logger: quiet(), FlushEvery: time.Hour, CycleBytes: 8 << 10 << w.r.IntN(3),
+			FS: w.fs, Logger: quiet(), FlushEvery: time.Hour, Durability: queue.Durability(w.r.IntN(3)), CycleBytes: 8 << 10 << w.r.IntN(3),
 		})
 		err = errors.Join(err, openErr)
 		return q
@@ -140,8 +140,8 @@ func (w *world) service() (*Service, error) {
 	}
 	for id := range uint32(w.inputs) {
 		in := Input{ID: id + 1, Queue: w.ins[id+1]}
-		if w.powerCuts {
-			in.Acknowledged = in.Queue.WaitDurable
+		if !w.powerCuts {
+			in.Acknowledged = func(context.Context, queue.Index) error { return nil }
 		}
 		cfg.Inputs = append(cfg.Inputs, in)
 	}

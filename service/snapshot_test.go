@@ -108,8 +108,10 @@ func TestASnapshotOfAnotherHistory(t *testing.T) {
 		d := newDesk(t)
 		snaps := Snapshots{Dir: filepath.Join(d.root, "snaps"), Every: 2}
 		d.cfg.Snapshots = snaps
-		d.feed("in", 1, 3)
-		d.mustRun(&mixer{})
+		for _, n := range []int{1, 3} { // in two batches, since a cut cannot divide one
+			d.feed("in", n)
+			d.mustRun(&mixer{})
+		}
 		d.cfg.Output.Queue = d.cut("out", queue.NewIndex(1, 2))
 		want := "1.0/1 3.0/2"
 		if another {

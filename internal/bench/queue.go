@@ -44,8 +44,9 @@ func Queue(ctx context.Context, o QueueOptions) (*rounds.Report, error) {
 	return r, nil
 }
 
+// quietQueue is the fast mode, in which an append waits for no disk.
 func quietQueue() queue.Config {
-	return queue.Config{Logger: slog.New(slog.DiscardHandler), FlushEvery: time.Hour}
+	return queue.Config{Logger: slog.New(slog.DiscardHandler), FlushEvery: time.Hour, Durability: queue.Process}
 }
 
 // opening measures opening a queue of many cycles, created before the first round, for

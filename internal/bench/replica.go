@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/devtools/rounds"
 	"github.com/pawl-go/pawl/internal/replica/core"
 	"github.com/pawl-go/pawl/internal/sys/system"
+	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
 )
 
@@ -32,7 +33,7 @@ type ReplicaOptions struct {
 // window is the maximum number of unacknowledged messages in the jobs of that name.
 const window = 1024
 
-// Replica measures package queue/replica over loopback, all hosts in this process:
+// Replica measures package queue/replica over loopback, with queue.Process and all hosts in this process:
 //
 //	ack-SIZE       one message at a time, each stored by two hosts before the next
 //	window-SIZE    at most 1,024 messages that the second host has not stored yet
@@ -330,6 +331,7 @@ func (r *replicas) open(id replica.HostID) error {
 	}
 	qc := replica.QueueConfig{
 		Name: "bench", Dir: filepath.Join(r.dir, fmt.Sprint("host", id)),
+		Queue:   queue.Config{Durability: queue.Process},
 		Replica: core.Config{Master: 1, Acknowledge: true, Strategy: r.strategy},
 	}
 	for k := range r.hosts {

@@ -11,13 +11,14 @@ import (
 
 // Append adds an entry at the source and returns its index; p is copied. It returns
 // when the strategy of the queue lets it: under Any, Majority and All once the entry
-// counts, under Unbounded at once, under MaxGap once few enough before it do not.
+// counts, under Unbounded at once, under MaxGap once few enough before it do not. By default
+// it also waits until the entry is on the disk of this host: see QueueConfig.Queue.
 //
 // Nothing was appended when the error is a *LockedError: this host is not the source, or not yet (the error names the hosts for
 // which it waits); a *LeaseError: it is the source, and has not heard enough hosts for the lease timeout (under OrFail at once,
 // else when ctx has ended); a *GapError, under a strategy with OrFail; or one of queue.Append, such as one that matches
-// queue.ErrFull. The entry is there, and its index is returned, when it is an *UncertainError: ctx has ended, or this host has
-// ceased to be the source.
+// queue.ErrFull. The entry is there, and its index is returned, when it is an *UncertainError: ctx has ended, this host has
+// ceased to be the source, or its flush has failed.
 func (q *Queue) Append(ctx context.Context, p []byte) (queue.Index, error) {
 	return q.AppendBatch(ctx, p)
 }
@@ -47,6 +48,7 @@ func (q *Queue) appendBatch(ctx context.Context, in *Tenure, ps [][]byte) (first
 		q.mu.Unlock()
 		return 0, fmt.Errorf("append to replicated queue %s: %w", q.cfg.Name, err)
 	}
+	inner := q.mu.q
 	var w *waiters.Waiter
 	if q.holds() && q.mu.core.Ahead() < q.untold() {
 		w = q.mu.appends.Add(last)
@@ -60,10 +62,13 @@ func (q *Queue) appendBatch(ctx context.Context, in *Tenure, ps [][]byte) (first
 		q.mu.Unlock()
 		q.in.kick()
 	}
-	if w == nil {
-		return first, nil
+	if w != nil {
+		err = q.await(ctx, &q.mu.appends, w)
 	}
-	if err := q.await(ctx, &q.mu.appends, w); err != nil {
+	if err == nil && q.cfg.Queue.Durability == queue.EveryAppend {
+		err = inner.WaitDurable(ctx, last)
+	}
+	if err != nil {
 		return first, &UncertainError{First: first, Last: last, Err: err}
 	}
 	return first, nil

@@ -77,7 +77,7 @@ func (c *cluster) config(id replica.HostID) replica.Config {
 	}
 	cfg.OnEvent = func(e replica.Event) { c.events.add(id, e) }
 	qc := replica.QueueConfig{
-		Name: qname, Dir: c.queueDir(id), Queue: queue.Config{CycleBytes: 64 << 10},
+		Name: qname, Dir: c.queueDir(id), Queue: queue.Config{CycleBytes: 64 << 10, Durability: queue.Process},
 		Replica: core.Config{Master: 1, Acknowledge: true, Strategy: core.Majority()},
 	}
 	for other := replica.HostID(1); int(other) <= c.n; other++ {

@@ -96,8 +96,8 @@ type QueueConfig struct {
 	Dir string
 	// Replica says which hosts copy it and when an entry counts; Self is filled in.
 	Replica Settings
-	// Queue are the settings of the queue. Durability must not be EveryAppend: wait
-	// with WaitDurable, or set FlushToCount. CycleBytes must be the same at all
+	// Queue are the settings of the queue. Its Durability says whether Append also waits
+	// for the disk of the source, as it does by default. CycleBytes must be the same at all
 	// hosts.
 	Queue queue.Config
 	// HoldForSinks keeps retention from deleting entries that a sink has not got yet,
@@ -198,8 +198,6 @@ func (c *Config) validateQueues() error {
 			return fail("name or directory is there twice")
 		case q.Replica.Self != c.Self:
 			return fail("it is of host %d, and this is host %d", q.Replica.Self, c.Self)
-		case q.Queue.Durability == queue.EveryAppend:
-			return fail("durability %v: wait with WaitDurable, or set FlushToCount", q.Queue.Durability)
 		}
 		for _, id := range q.Replica.Hosts {
 			if !slices.ContainsFunc(c.Peers, func(p Peer) bool { return p.ID == id }) {

@@ -29,7 +29,6 @@ func TestConfigMistakes(t *testing.T) {
 		"has no queue":               func(cfg *replica.Config) { cfg.Queues = nil },
 		"directory is there twice":   func(cfg *replica.Config) { cfg.Queues = append(cfg.Queues, cfg.Queues[0]) },
 		"it is of host 2":            func(cfg *replica.Config) { cfg.Queues[0].Replica.Self = 2 },
-		"set FlushToCount":           func(cfg *replica.Config) { cfg.Queues[0].Queue.Durability = queue.EveryAppend },
 		"not among the hosts of the": func(cfg *replica.Config) { cfg.Queues[0].Replica.Hosts = []core.HostID{1, 2, 3} },
 		"must exceed the interval":   func(cfg *replica.Config) { cfg.HeartbeatTimeout = time.Millisecond },
 		"host id 0":                  func(cfg *replica.Config) { cfg.Peers[1].ID = 0 },

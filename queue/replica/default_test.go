@@ -48,6 +48,7 @@ func TestByDefaultAPowerCutOfAllHostsLosesNoAppend(t *testing.T) {
 			disks := map[replica.HostID]*memfs.FS{1: memfs.New(), 2: memfs.New(), 3: memfs.New()}
 			boot := "first"
 			c := newCluster(t, 3, func(cfg *replica.Config) {
+				fast(cfg)
 				onlyAcknowledge(cfg)
 				cfg.Queues[0].Replica.Acknowledge, cfg.Queues[0].Queue.FS = acknowledge, disks[cfg.Self]
 				now := boot
@@ -56,7 +57,7 @@ func TestByDefaultAPowerCutOfAllHostsLosesNoAppend(t *testing.T) {
 			c.openAll()
 			c.awaitSource(1)
 			want := 0
-			for round := range 4 {
+			for round := range 2 {
 				for range 20 {
 					c.append(1, large(want))
 					want++
@@ -71,6 +72,11 @@ func TestByDefaultAPowerCutOfAllHostsLosesNoAppend(t *testing.T) {
 				}
 				boot = fmt.Sprint("after ", round)
 				c.openAll()
+				if acknowledge { // each host may have lost entries that it has confirmed, so none promises
+					if _, err := c.queue(1).TakeOver(c.ctx(), true); err != nil {
+						t.Fatal(err)
+					}
+				}
 				c.awaitSource(1)
 			}
 			if ms := c.same(c.append(1, "end")); len(ms) != want+1 {

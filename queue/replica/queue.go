@@ -199,6 +199,9 @@ func (q *Queue) reopen() (core.Log, error) {
 	q.mu.life++
 	cfg, life := q.cfg.Queue, q.mu.life
 	cfg.Copy = true
+	if cfg.Durability == queue.EveryAppend {
+		cfg.Durability = queue.Disk // appendBatch waits for the flush, once it has released mu
+	}
 	told := cfg.OnFile
 	cfg.OnFile = func(e queue.FileEvent) {
 		if e.Kind == queue.FileDeleted {

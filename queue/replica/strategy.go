@@ -8,7 +8,7 @@ import "github.com/pawl-go/pawl/internal/replica/core"
 //	Hosts       []HostID // all hosts of the queue, including this one
 //	Master      HostID   // the first source
 //	Acknowledge bool     // sinks confirm entries; without it Strategy is not used
-//	Strategy    Strategy
+//	Strategy    Strategy // Majority by default
 type Settings = core.Config
 
 // Strategy says when an append returns. By default an append waits as long as the strategy holds it back; the methods OrFail and

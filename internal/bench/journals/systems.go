@@ -1,7 +1,6 @@
 package journals
 
 import (
-	"context"
 	"log/slog"
 	"runtime"
 	"time"
@@ -10,29 +9,25 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// Pawl returns package queue.
+// Pawl returns package queue: with its default durability in the jobs that flush, and with queue.Process in the others.
 func Pawl() System {
 	return System{Name: "pawl queue", Open: func(dir string, flushed bool) (*Journal, error) {
-		cfg := queue.Config{Logger: slog.New(slog.DiscardHandler), FlushEvery: time.Hour}
+		cfg := queue.Config{Logger: slog.New(slog.DiscardHandler), FlushEvery: time.Hour, Durability: queue.Process}
 		if flushed {
-			cfg.Durability = queue.Disk
+			cfg.Durability = queue.EveryAppend
 		}
 		q, err := queue.Open(dir, cfg)
 		if err != nil {
 			return nil, err
 		}
-		ctx := context.Background()
 		return &Journal{
 			Append: func(m []byte) error {
 				_, err := q.Append(m)
 				return err
 			},
 			Durable: func(m []byte) error {
-				i, err := q.Append(m)
-				if err != nil {
-					return err
-				}
-				return q.WaitDurable(ctx, i)
+				_, err := q.Append(m)
+				return err
 			},
 			Read: func() (n int, err error) {
 				t := q.NewTailer(0)

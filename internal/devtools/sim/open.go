@@ -1,6 +1,7 @@
 package sim
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -31,7 +32,7 @@ type Options struct {
 // caller closes it, also after a crash: a goroutine that still runs then would keep a
 // bubble from ending.
 func Open(d *Disk, o Options) (engine.Engine, error) {
-	eng, err := d.Open(o.Durability, o.Options, o.Settings...)
+	eng, err := d.Open(cmp.Or(o.Durability, queue.Process), o.Options, o.Settings...)
 	if err != nil {
 		return nil, err
 	}

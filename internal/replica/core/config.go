@@ -31,7 +31,7 @@ type Config struct {
 	// Acknowledge makes sinks confirm the entries that they hold. Without it an entry counts
 	// once the source has it (w = 1), and Strategy is not used.
 	Acknowledge bool
-	Strategy    Strategy
+	Strategy    Strategy // Majority by default
 	// FlushToCount counts a host for an entry only once the entry is on its
 	// disk; otherwise once it is readable there.
 	FlushToCount bool

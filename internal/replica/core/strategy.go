@@ -10,7 +10,7 @@ import (
 // Strategy says how many hosts must hold an entry before it counts, how far the
 // source may run ahead of that, and what happens to appends when it has. Make
 // one with Unbounded, MaxGap, Any, Majority, All or Custom, and change what it
-// does at its limit with OrFail or OrFlush. The zero value is Unbounded.
+// does at its limit with OrFail or OrFlush. The zero value is Majority.
 //
 // Fewer messages at risk cost more latency: the choice is per queue.
 type Strategy struct {
@@ -26,10 +26,10 @@ type Strategy struct {
 type strategyKind uint8
 
 const (
-	unbounded strategyKind = iota
+	majority strategyKind = iota
+	unbounded
 	maxGap
 	anyHost
-	majority
 	allHosts
 	custom
 )
@@ -53,7 +53,7 @@ const (
 
 // Unbounded never holds an append back. Entries count when a second host holds
 // them, unless Counting says otherwise.
-func Unbounded() Strategy { return Strategy{} }
+func Unbounded() Strategy { return Strategy{kind: unbounded} }
 
 // MaxGap holds appends back while more than the limit does not count.
 func MaxGap(l Limit) Strategy { return Strategy{kind: maxGap, limit: l} }
@@ -100,12 +100,12 @@ func (s Strategy) OrFlush(patience time.Duration) Strategy {
 
 // String is the name of the strategy in reports.
 func (s Strategy) String() string {
-	return [...]string{"unbounded", "max gap", "any", "majority", "all", "custom"}[s.kind]
+	return [...]string{"majority", "unbounded", "max gap", "any", "all", "custom"}[s.kind]
 }
 
 // HoldsEach reports whether the strategy holds each append back until it counts, or a
 // function says when.
-func (s Strategy) HoldsEach() bool { return s.kind >= anyHost }
+func (s Strategy) HoldsEach() bool { return s.kind != unbounded && s.kind != maxGap }
 
 // Waits reports whether an append waits at the limit, and does not fail.
 func (s Strategy) Waits() bool { return s.over == overWait }

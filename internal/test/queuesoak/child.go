@@ -59,7 +59,7 @@ func (a *appender) say(format string, args ...any) {
 func (a *appender) config() replica.Config {
 	qc := replica.QueueConfig{
 		Name: queueName, Dir: a.Dir,
-		Queue:   queue.Config{CycleBytes: 256 << 10},
+		Queue:   queue.Config{CycleBytes: 256 << 10, Durability: queue.Process},
 		Replica: core.Config{Master: 1, Acknowledge: true, Strategy: core.Majority()},
 	}
 	for _, p := range a.Peers {

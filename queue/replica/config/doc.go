@@ -43,9 +43,9 @@
 //	  sourceId             for the history of messages; above 0, once
 //	  replicaSets          sets that the queue is copied to; none: it is not copied
 //	  masterId, master     the host that is the source at first, by id or by name
-//	  acknowledge          sinks confirm what they hold
+//	  acknowledge          sinks confirm what they hold, and an append waits for them
 //	  allowLoss            starts and take-overs may continue without enough promises
-//	  strategy             any, majority, all, unbounded or maxGap; needs acknowledge
+//	  strategy             majority unless set, any, all, unbounded or maxGap; needs acknowledge
 //	  maxGap               messages, bytes, ageMs: the limits of strategy maxGap
 //	  counting             hosts that must hold an entry before it counts, for
 //	                       unbounded and maxGap; 2 unless set

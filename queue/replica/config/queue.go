@@ -158,7 +158,7 @@ func (p *parser) strategy(key *yaml.Node, q *Queue, s *settings) {
 	}
 	if s.strategy != "maxGap" {
 		p.needs(s, "strategy: maxGap", "maxGap")
-		if s.strategy != "unbounded" && s.strategy != "" {
+		if s.strategy != "unbounded" {
 			p.needs(s, "strategy: maxGap or unbounded", "counting")
 		}
 	}
@@ -183,7 +183,7 @@ func (p *parser) strategy(key *yaml.Node, q *Queue, s *settings) {
 
 func (s *settings) build() core.Strategy {
 	strategies := map[string]core.Strategy{
-		"": core.Unbounded(), "unbounded": core.Unbounded(), "any": core.Any(), "majority": core.Majority(),
+		"": core.Majority(), "unbounded": core.Unbounded(), "any": core.Any(), "majority": core.Majority(),
 		"all": core.All(), "maxGap": core.MaxGap(s.limit),
 	}
 	st := strategies[s.strategy].Counting(s.counting)

@@ -60,11 +60,10 @@ func _(db *sql.DB) {
 }
 
 func _() {
-	q, err := queue.Open("data/orders", queue.Config{Durability: queue.Disk})
-	i, err := q.Append([]byte("hello")) // visible to every reader when it returns
-	err = q.WaitDurable(ctx, i)         // on the disk when it returns
+	q, err := queue.Open("data/orders", queue.Config{})
+	i, err := q.Append([]byte("hello")) // on the disk, and visible to every reader, when it returns
 	err = q.Close()
-	use(err)
+	use(i, err)
 }
 
 func _() {
@@ -84,9 +83,8 @@ func _(order []byte) {
 	defer host.Close()
 	q := host.Queue("orders")
 	_, err = q.Tenure(ctx)         // waits until this host is the source
-	i, err := q.Append(ctx, order) // the strategy determines when it returns
-	err = q.WaitReplicated(ctx, i) // returns once the entry counts
-	use(err)
+	i, err := q.Append(ctx, order) // returns once the entry counts
+	use(i, err)
 }
 
 type Billing struct{ Last int }
@@ -101,7 +99,7 @@ func _(orders, invoices *queue.Queue) {
 	handler, err := service.Handle(&Billing{})
 	billing, err := service.New(service.Config{
 		Name:   "billing",
-		Inputs: []service.Input{{ID: 1, Queue: orders, Acknowledged: orders.WaitDurable}},
+		Inputs: []service.Input{{ID: 1, Queue: orders}},
 		Output: service.Output{Queue: invoices},
 	}, handler)
 	err = billing.Run(ctx) // nil when ctx has ended

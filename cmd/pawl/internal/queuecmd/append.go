@@ -119,6 +119,7 @@ func (a *appendFlags) toDirectory(dir string, count func(queue.Index, []byte)) e
 	cfg.CycleBytes = a.cycleBytes
 	switch a.durability {
 	case queue.Process.String():
+		cfg.Durability = queue.Process // Close flushes, before the command reports success
 	case queue.EveryAppend.String():
 		cfg.Durability = queue.EveryAppend
 	default:

@@ -61,7 +61,7 @@ func (s *queueServeFlags) run(c *cobra.Command) (err error) {
 		Queue: s.config(), Listen: s.listen, Insecure: s.insecure, Socket: s.path(file, self), AcceptAppends: true,
 		Logger: slog.New(slog.NewTextHandler(s.Errs, nil)),
 	}
-	options.Queue.CycleBytes, options.Queue.Durability = s.cycleBytes, queue.Disk
+	options.Queue.CycleBytes = s.cycleBytes
 	host, err := file.Open(s.host, options)
 	if err != nil {
 		return err

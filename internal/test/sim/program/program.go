@@ -91,8 +91,8 @@ import (
 
 // Program is the input of a run. It is a tree of scripts, so that it ends.
 type Program struct {
-	Seed       uint64 // of the schedule, the disk and the backoffs
-	Durability queue.Durability
+	Seed       uint64           // of the schedule, the disk and the backoffs
+	Durability queue.Durability // queue.Disk, or else queue.Process
 	// Ordered: actors call only those behind them, or their callers: there are no
 	// deadlocks.
 	Ordered   bool

@@ -1,14 +1,17 @@
 package program
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
+
+	"github.com/pawl-go/pawl/queue"
 )
 
 // String gives the program as text for people.
 func (p *Program) String() string {
 	var b strings.Builder
-	fmt.Fprintf(&b, "durability %v, schedule %d\n", p.Durability, p.Seed)
+	fmt.Fprintf(&b, "durability %v, schedule %d\n", cmp.Or(p.Durability, queue.Process), p.Seed)
 	for i, hosts := range p.Workers {
 		fmt.Fprintf(&b, "component c%d hosts", i+1)
 		for _, t := range hosts {
