@@ -1,6 +1,6 @@
 // An application whose login is a cookie with the name of the user.
 import { createRequire } from 'node:module'
-import { Actor, follow, log, serve, sse, webConsole } from 'pawl'
+import { Actor, close, follow, log, serve, sse, webConsole } from 'pawl'
 
 const require = createRequire(new URL('../../typescript/', import.meta.url))
 const [express, compression] = ['express', 'compression'].map(name => require(name))
@@ -30,4 +30,5 @@ app.get('/events', (req, res) => {
   const chat = Chat.ref('ann'), cursor = req.get('Last-Event-ID') ?? req.query.after
   sse(follow(chat.messages, cursor), res)
 })
-app.listen(process.env.PORT, '127.0.0.1')
+const server = app.listen(process.env.PORT, '127.0.0.1')
+process.once('SIGTERM', () => server.close(() => close()))
