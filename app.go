@@ -53,7 +53,8 @@ type Config struct {
 	// [ErrNoHost]. It applies only to calls that have not started. Tells, reminders, tail calls and started calls wait
 	// without a limit. The default is 2 minutes.
 	MissingTimeout time.Duration
-	// DrainTimeout is how long [App.Run] waits for running methods when it shuts down. The default is 30 seconds.
+	// DrainTimeout is how long [App.Run] waits for running methods when it shuts down. The default is 7 seconds,
+	// because some platforms kill a process 10 seconds after SIGTERM.
 	DrainTimeout time.Duration
 	// Limits bounds the sizes and numbers of requests.
 	Limits Limits
@@ -291,7 +292,7 @@ func (c *Config) validate() error {
 		c.MissingTimeout = 2 * time.Minute
 	}
 	if c.DrainTimeout == 0 {
-		c.DrainTimeout = 30 * time.Second
+		c.DrainTimeout = dispatch.DrainTime
 	}
 	return c.Limits.validate()
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/live"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
 )
 
@@ -25,6 +26,7 @@ func (a *App) Context(ctx context.Context) context.Context {
 // context and baggage become labels ([WithLabel]).
 func (a *App) Middleware(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		live.WatchServer(r.Context()) // h may open a stream only after a shutdown has begun
 		h.ServeHTTP(w, r.WithContext(a.Context(dispatch.WithHeader(r.Context(), r.Header))))
 	})
 }

@@ -75,7 +75,8 @@ func (u Update[T]) MarshalJSON() ([]byte, error) {
 // workflows cannot call Follow.
 //
 // An error ends the iteration: the cause of ctx, [ErrBadPayload] for a malformed cursor, or [ErrOverloaded] if the App
-// has more than 10,000 readers or stalled readers hold 128 MiB of updates.
+// has more than 10,000 readers or stalled readers hold 128 MiB of updates. If ctx belongs to an HTTP request, the
+// iteration also ends with [context.Canceled] when its server begins to shut down, which would otherwise wait forever.
 func Follow[T, A any](ctx context.Context, of Ref[A], log, after string) iter.Seq2[Update[T], error] {
 	return follow[T](ctx, of, log, after, false)
 }
@@ -107,6 +108,8 @@ func Watch[A, In, Out any](ctx context.Context, of Ref[A], m func(A, context.Con
 			return err
 		}
 		defer w.Close()
+		ctx, stop := live.UntilShutdown(ctx)
+		defer stop()
 		for {
 			next, err := w.Next(ctx)
 			if err != nil {
@@ -137,8 +140,8 @@ func FollowSSE[T, A any](w http.ResponseWriter, r *http.Request, of Ref[A], log,
 // Each message has the JSON of one value. An update also has its cursor as the id, so a browser's EventSource continues
 // by itself after a failure.
 //
-// SSE returns nil when the request is canceled. If the sequence fails, SSE sends the error's code as the event "end"
-// and returns the error. It also returns an error if the client has not read for 30 seconds.
+// SSE returns nil when the request is canceled, or its server shuts down. If the sequence fails, SSE sends the error's
+// code as the event "end" and returns the error. It also returns an error if the client has not read for 30 seconds.
 func SSE[T any](w http.ResponseWriter, values iter.Seq2[T, error]) error {
 	s := live.NewStream(w)
 	defer s.Close()
@@ -302,6 +305,8 @@ func follow[T, A any](ctx context.Context, of Ref[A], log, after string, place b
 			return err
 		}
 		defer f.Close()
+		ctx, stop := live.UntilShutdown(ctx)
+		defer stop()
 		for {
 			next := f.Next
 			if place && !f.Placed() {

@@ -57,10 +57,14 @@ func vendoredProject(t *testing.T, language, partners string) (p *project, check
 	checkout := filepath.Join(t.TempDir(), "pawl")
 	p.sh("ln -s " + rig.Root(t) + " " + checkout)
 	defer os.Remove(checkout) // the build cannot see the checkout
-	edits := strings.NewReplacer("http://localhost:9000", partners, "10s", "1h", "10 * time.Second", "time.Hour", "7s", "1h", "7 * time.Second", "time.Hour",
+	edits := strings.NewReplacer("http://localhost:9000", partners, "10s", "1h", "10 * time.Second", "time.Hour",
+		`config := pawl.Config{App: "shop"}`, `config := pawl.Config{App: "shop", DrainTimeout: time.Hour}`, "=> close())", "=> close('1h'))", "pawl.close()", `pawl.close("1h")`,
 		"/path/to/pawl", checkout, "--only", "--binary "+rig.Pawl(t)+" --only")
 	for _, wrote := range regexp.MustCompile(`(?m)^wrote (.+)$`).FindAllStringSubmatch(p.sh(rig.Pawl(t)+" init "+language), -1) {
 		p.write(wrote[1], edits.Replace(p.read(filepath.Join(p.dir, wrote[1]))))
+	}
+	if language == "java" {
+		p.sh("mkdir -p src/main/resources; echo pawl.shutdown-timeout=1h > src/main/resources/application.properties")
 	}
 	readme := p.read(filepath.Join(p.dir, "README.md"))
 	blocks := regexp.MustCompile("(?s)```sh\n(.*?)```").FindAllStringSubmatch(readme, -1)

@@ -50,7 +50,7 @@ type Hosting struct {
 	Schema func(typ, method string) (in, out map[string]any)
 }
 
-// leaveWait is the default time for running methods at a leave, and for the engine after it.
+// leaveWait is the time for the engine after a leave.
 const leaveWait = 10 * time.Second
 
 // link is the connection of one application.
@@ -163,7 +163,7 @@ func (l *link) take(m *Message) error {
 			l.slots.drain()
 		}
 		workers := l.joined
-		l.wg.Go(func() { l.leave(workers, cmp.Or(m.Within.Duration(), leaveWait)) })
+		l.wg.Go(func() { l.leave(workers, cmp.Or(m.Within.Duration(), dispatch.DrainTime)) })
 	case m.Op == "follow" || m.Op == "watch":
 		l.takeReader(m)
 	case m.Op == "forget":

@@ -36,7 +36,7 @@ type Config struct {
 	Watcher []string // see pair.Config
 
 	// Grace bounds how long running attempts may continue after the end was asked for; and, after
-	// that, how long the command has to end. Default 10 s.
+	// that, how long the command has to end. Default 7 s.
 	Grace time.Duration
 	// MissingTimeout is how long a request waits for a type that nobody hosts,
 	// and for a command that does not listen. Default 2 min.
@@ -94,7 +94,7 @@ func (c *Config) validate() error {
 		c.Engine = "local:./data"
 	}
 	if c.Grace == 0 {
-		c.Grace = 10 * time.Second
+		c.Grace = dispatch.DrainTime
 	}
 	if c.MissingTimeout == 0 {
 		c.MissingTimeout = 2 * time.Minute

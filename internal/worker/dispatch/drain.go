@@ -15,6 +15,10 @@ import (
 // Another attempt would repeat a call without a name, a tell sent at once, and recorded writes. An
 // attempt with one of these, or nested in one, begins actions during the first half of the time.
 
+// DrainTime is the default time of a drain. Platforms kill a process as early as 10 s after SIGTERM, and its open
+// requests and its leave need a part of that time. Each SDK has the same default.
+const DrainTime = 7 * time.Second
+
 // Drain lets the running attempts and their nested calls end, and begins no others. It returns when
 // the only attempts left are halted, or wait for a blocked call (blocked.go) or for a method that this
 // worker lacks, or with the cause of ctx.

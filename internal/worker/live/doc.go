@@ -11,5 +11,5 @@
 //   - The feed of a log, its readers, and their updates and cursors: follow.go, update.go.
 //   - The feed of a method, and its readers: watch.go.
 //   - The bytes that readers and feeds may hold, and the size of an update: budget.go, held.go.
-//   - Server-sent events and their data: sse.go, json.go.
+//   - Server-sent events, their data, and their end at a shutdown: sse.go, json.go, shutdown.go.
 package live

@@ -7,7 +7,6 @@ import (
 	"regexp"
 	"runtime"
 	"slices"
-	"strconv"
 	"strings"
 	"testing"
 
@@ -94,25 +93,6 @@ func TestRulesGiveEachRoundItsOwnID(t *testing.T) {
 		isTested := func(code string) bool { return idOfRound.MatchString(code) && strings.Contains(guide, code) }
 		if !slices.ContainsFunc(strings.Split(project["AGENTS.md"], "`"), isTested) {
 			t.Errorf("the rules for %s lack the manual's id for the round of a loop", language)
-		}
-	}
-}
-
-// Cloud Run kills a container 10 s after SIGTERM, and the open requests and the leave need a part of that time.
-func TestTheDrainEndsBeforeAPlatformKills(t *testing.T) {
-	const mostSeconds = 7
-	drain := regexp.MustCompile(`(?:DrainTimeout: |close\(['"]|pawl\.shutdown-timeout=)(\d+)(?:s| \* time\.Second)`)
-	for language, name := range map[string]string{"go": "main.go", "typescript": "app.ts", "python": "app.py", "java": "src/main/resources/application.properties"} {
-		project, err := projectFiles(language, runtime.GOOS)
-		must(t, err)
-		set := drain.FindStringSubmatch(project[name])
-		if set == nil {
-			t.Errorf("%s leaves the time of the drain at its default", name)
-			continue
-		}
-		seconds, _ := strconv.Atoi(set[1])
-		if isInREADME := strings.Contains(project["README.md"], "running actions "+set[1]+" seconds"); seconds > mostSeconds || !isInREADME {
-			t.Errorf("%s drains for %d s, want at most %d; the README names that time: %v", name, seconds, mostSeconds, isInREADME)
 		}
 	}
 }

@@ -72,7 +72,7 @@ func (c *commands) runCommand() *cobra.Command {
 	f.StringVar(&cfg.Service, "service", "", "name of the service that the command provides")
 	f.StringVar(&cfg.Engine, "engine", "local:./data", "URL of the engine")
 	f.StringVar(&durable, "durability", "", "of the engine: process, disk; default the engine's own")
-	f.DurationVar(&cfg.Grace, "grace", 0, "time for running methods to finish at the end (default 10s)")
+	f.DurationVar(&cfg.Grace, "grace", 0, "time for running methods to finish at the end (default 7s)")
 	f.DurationVar(&cfg.MissingTimeout, "missing-timeout", 0, "how long to wait for a worker that hosts a type (default 2m); with pawl serve, the server's setting applies")
 	f.DurationVar(&cfg.BusyTimeout, "busy-timeout", 0, "how long a call waits for its turn on an actor; negative: forever (default 2m)")
 	f.DurationVar(&cfg.IdleAfter, "idle-after", 0, "how long an actor may be idle before the command removes it from memory (default 10s)")

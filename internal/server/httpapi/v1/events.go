@@ -111,7 +111,9 @@ func (h *Handler) events(w http.ResponseWriter, r *http.Request) error {
 	if r.Method == http.MethodHead {
 		return nil
 	}
-	s.run(r.Context(), h)
+	ctx, stop := live.UntilShutdown(r.Context())
+	defer stop()
+	s.run(ctx, h)
 	return nil
 }
 

@@ -124,15 +124,17 @@ func (h *Handler) watch(w http.ResponseWriter, r *http.Request) error {
 	return err
 }
 
-// serveLive sends events until the client goes, or next fails or returns io.EOF.
+// serveLive sends events until the client goes, the server shuts down, or next fails or returns io.EOF.
 func serveLive(w http.ResponseWriter, r *http.Request, events live.Events, next func(context.Context) (live.Events, error)) {
+	ctx, stop := live.UntilShutdown(r.Context())
+	defer stop()
 	s := live.NewStream(w)
 	defer s.Close()
 	var err error
 	for err == nil && r.Method != http.MethodHead && s.Write(events) == nil {
-		events, err = next(r.Context())
+		events, err = next(ctx)
 	}
-	if _, told := errors.AsType[*Problem](err); told || err != nil && !errors.Is(err, io.EOF) && r.Context().Err() == nil {
+	if _, told := errors.AsType[*Problem](err); told || err != nil && !errors.Is(err, io.EOF) && ctx.Err() == nil {
 		data, _ := json.Marshal(problemOf(err)) // our own struct
 		s.End(data)
 	}

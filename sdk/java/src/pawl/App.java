@@ -7,17 +7,18 @@ import java.util.List;
 
 /** The one link of this process. */
 final class App {
-  static final Duration GRACE = Duration.ofSeconds(10);
+  static final Duration GRACE = Duration.ofSeconds(7); // some platforms kill a process 10 seconds after SIGTERM
 
   static volatile ExploringLink exploring; // replaces the link meanwhile
   private static volatile Link own;
   private static volatile Options options = new Options();
-  private static volatile boolean exiting;
+  static volatile boolean exiting;
 
   static {
     try {
       Runtime.getRuntime().addShutdownHook(new Thread(() -> {
         exiting = true;
+        Feed.endResponses();
         if (own != null) own.runs().forEach(Exits::report);
         if (options.closeAtExit) close(GRACE);
       }));

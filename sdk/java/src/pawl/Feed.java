@@ -10,6 +10,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.NoSuchElementException;
 import java.util.Queue;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
@@ -25,6 +27,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
       Map.of("Content-Type", "text/event-stream", "Cache-Control", "no-store, no-transform", "X-Accel-Buffering", "no");
 
   private static final AtomicLong READERS = new AtomicLong();
+  private static final Set<Feed<?>> RESPONSES = ConcurrentHashMap.newKeySet();
   private static final int HEARTBEAT = 15; // seconds
 
   private final Link link = App.link();
@@ -86,13 +89,15 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
 
   /**
    * Writes the feed to the body of an HTTP response as server-sent events. Set the {@link #HEADERS} first. It blocks until the client
-   * disconnects or the feed ends, and the feed is then closed.
+   * disconnects, the feed ends or the JVM begins to shut down, and the feed is then closed.
    *
    * <p>Each event has the JSON of an update or a result. The id of an update is its cursor, which a browser's EventSource sends as
    * {@code Last-Event-ID} when it reconnects. If the feed fails, Pawl logs the error and sends its code in an event named {@code end}.
    */
   public void sse(OutputStream body) {
     request.with("within", HEARTBEAT);
+    RESPONSES.add(this);
+    if (App.exiting) close();
     try {
       for (String text = "retry: 1000\n\n"; ; text = events()) {
         body.write(text.getBytes(UTF_8));
@@ -101,7 +106,14 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
       }
     } catch (IOException gone) {
       close();
+    } finally {
+      RESPONSES.remove(this);
     }
+  }
+
+  /** Ends each call of sse, because a web server waits for its open responses before it lets Pawl close. */
+  static void endResponses() {
+    RESPONSES.forEach(Feed::close);
   }
 
   private String events() {

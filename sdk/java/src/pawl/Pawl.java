@@ -137,7 +137,7 @@ public final class Pawl {
   }
 
   /**
-   * Disconnects from the engine, after giving running methods up to 10 seconds to finish. By default a shutdown hook calls it for you. See
+   * Disconnects from the engine, after giving running methods up to 7 seconds to finish. By default a shutdown hook calls it for you. See
    * {@link #close(Duration)}.
    */
   public static void close() {

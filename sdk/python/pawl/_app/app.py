@@ -12,6 +12,7 @@ from .._calls.actor import Actor
 from .._calls.link import Link
 from .._calls.process import Process, link
 from .._calls.sending import wait_for_answers
+from .._calls.shutdown import watch_signals_of_gunicorn
 from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
 from .._running.run import log
@@ -24,7 +25,7 @@ from .check import warn_of_misfits
 from .forks import Handlers, watch_forks
 from .runners import warn_of_shared_engine
 
-_GRACE = 10  # seconds
+_GRACE = 7  # seconds; some platforms kill a process 10 seconds after SIGTERM
 
 
 def connect(
@@ -65,6 +66,7 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
     """
     warn_of_shared_engine()
     watch_sessions()
+    watch_signals_of_gunicorn()
     own = link(types := [Type(cls) for cls in classes])
     if not own.explores:  # that engine answers only while the test waits for a request
         own.greeted()

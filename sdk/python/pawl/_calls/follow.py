@@ -18,6 +18,7 @@ from .._wire.messages import Message, dumps
 from .actor import RemoteLog
 from .link import Link
 from .process import link
+from .shutdown import Ending, ShutDown, watch_signals
 from .target import target_of
 
 T = TypeVar("T")
@@ -137,6 +138,19 @@ def watch(method: Any, /, *args: Any, **kwargs: Any) -> Stream[Any]:
     return Stream(request, lambda results: [at("the result", decode, _value(r)) for r in results])
 
 
+class _Texts(Stream[str]):
+    """A stream of server-sent events, which raises ShutDown when the web server gets a signal."""
+
+    def _open(self) -> tuple[Link, Message]:
+        watch_signals()
+        self._ending = Ending()
+        return super()._open()
+
+    async def _next(self, own: Link, m: Message) -> list[str]:
+        with self._ending.waiting(own, m["reader"]):
+            return await super()._next(own, m)
+
+
 def _event(update: Message) -> str:
     if update["kind"] == "place":  # a browser keeps the id, and dispatches nothing
         return f"id: {update['cursor']}\n\n"
@@ -184,6 +198,8 @@ class Events:
         yield self._BEGIN
         try:
             yield from self._texts
+        except ShutDown:
+            return
         except Failure as e:
             yield _end(e)
 
@@ -193,6 +209,8 @@ class Events:
         try:
             async for text in texts:
                 yield text
+        except ShutDown:
+            return
         except Failure as e:
             yield _end(e)
         finally:
@@ -205,6 +223,7 @@ def sse(stream: Stream[Any], **watches: Stream[Any]) -> Events:
     Return the result as the body of a streaming response, with the headers `Events.HEADERS`. Each message holds one
     update or result as JSON. The id of an update is its cursor, which the browser's EventSource sends as Last-Event-ID
     when it reconnects. If the stream fails, Pawl logs the error, and sends its code in an event named `end`.
+    On SIGTERM or Ctrl-C the response ends, so that your web server can shut down. The browser then connects again.
 
     To serve a whole page over one connection, pass further `watch` streams as keywords. Their results arrive as events
     with the names of those keywords.
@@ -216,8 +235,8 @@ def sse(stream: Stream[Any], **watches: Stream[Any]) -> Events:
         )
 
     def named(name: str, other: Stream[Any]) -> Stream[str]:
-        return Stream(other.request, lambda results: [f"event: {name}\n{_event(r)}" for r in results])
+        return _Texts(other.request, lambda results: [f"event: {name}\n{_event(r)}" for r in results])
 
     request = stream.request | {"within": _HEARTBEAT}
-    texts = Stream(request, lambda updates: ["".join(map(_event, updates)) or ":\n\n"])
+    texts = _Texts(request, lambda updates: ["".join(map(_event, updates)) or ":\n\n"])
     return Events(texts, *itertools.starmap(named, watches.items()))

@@ -334,7 +334,7 @@ class Link:
                     self._hellos, self._lost_at = self._hellos - 1, None
                     self._changed.notify_all()
             case "drain":
-                self.leave(m.get("within", 10))
+                self.leave(m.get("within", 7))
             case "bye":
                 if "error" in m:
                     raise error_of(m["error"])

@@ -2,6 +2,7 @@
 
 import { warnOfMisfits } from './check.js'
 import { leave, link, warnOfRealWork } from '../calls/process.js'
+import { exitOnSignal } from '../calls/signals.js'
 import { typeOf, type Servable } from './type.js'
 import { seconds, type Duration } from '../wire/messages.js'
 
@@ -18,13 +19,9 @@ export async function serve(...classes: Servable[]): Promise<void> {
   const host = link()
   if (classes.length > 0) warnOfRealWork()
   const hosted = host.host(classes.map(typeOf))
-  for (const name of ['SIGTERM', 'SIGINT', 'SIGBREAK'] as const) process.off(name, onSignal).prependOnceListener(name, onSignal)
+  exitOnSignal(() => void close().then(() => process.exit()))
   await hosted
   await warnOfMisfits(host, classes)
-}
-
-function onSignal(name: string): void {
-  if (process.listenerCount(name) === 0) void close().then(() => process.exit())
 }
 
 /**
@@ -33,6 +30,6 @@ function onSignal(name: string): void {
  *
  * A method that needs longer than `within` is not lost. It runs again, in another worker or after the restart.
  */
-export async function close(within: Duration = '10s'): Promise<void> {
+export async function close(within: Duration = '7s'): Promise<void> {
   await leave(seconds(within))
 }

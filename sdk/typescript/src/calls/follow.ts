@@ -9,6 +9,7 @@ import type { Fields, Fn } from '../wire/messages.js'
 import { logOf, targetOf, type LogRef } from './actor.js'
 import type { Args, Method } from './calls.js'
 import { link } from './process.js'
+import { endOnSignal } from './signals.js'
 
 /** One change that `follow` yields; check its `kind`. To continue after a disconnect, pass the last `cursor` to `follow`. */
 export type Update<V> = { cursor: string } & (
@@ -37,6 +38,7 @@ class Reader {
   readonly #link = link()
   readonly #request: Fields
   #closed = false
+  onClose: (() => void) | undefined
 
   constructor(request: Fields) {
     this.#request = { ...request, reader: ++readers }
@@ -61,6 +63,7 @@ class Reader {
   close(): void {
     if (!this.#closed) this.#link.send({ op: 'forget', reader: this.#request['reader'] })
     this.#closed = true
+    this.onClose?.()
   }
 }
 
@@ -124,6 +127,7 @@ export function watch(method: Fn, input?: unknown): Stream<unknown> {
 /** The part of Node's ServerResponse that `sse` uses. */
 export interface ServerResponse {
   readonly destroyed: boolean
+  readonly socket?: { end(): unknown } | null
   writeHead(status: number, headers: Record<string, string>): this
   write(text: string): boolean
   end(): unknown
@@ -158,6 +162,8 @@ async function* events(reader: Reader): AsyncGenerator<string> {
  *
  * Each message has the JSON of one update or result. For `follow`, the message id is the cursor. The browser sends it as `Last-Event-ID`
  * when it reconnects, so pass that header to `follow`. If the stream fails, Pawl logs the error and sends its code as the event `end`.
+ *
+ * On SIGTERM or Ctrl-C the response ends, so that your web server can shut down. The browser then connects again.
  */
 export function sse(stream: Stream<unknown>): Response
 /**
@@ -168,7 +174,13 @@ export function sse(stream: Stream<unknown>, to: ServerResponse): Promise<void>
 export function sse(stream: Stream<unknown>, to?: ServerResponse): Response | Promise<void> {
   const reader = new Reader({ ...stream.request, within: heartbeat })
   const texts = events(reader)
-  if (to) return write(texts, to.writeHead(200, headers).on('close', () => reader.close()))
+  // A server that closes still takes requests on its open connections. So the connection ends too, or a browser would keep it forever.
+  let shutsDown = false
+  reader.onClose = endOnSignal(() => ((shutsDown = true), queueMicrotask(() => reader.close())))
+  if (to) {
+    const { socket } = to
+    return write(texts, to.writeHead(200, headers).on('close', () => reader.close())).then(() => void (shutsDown && socket?.end()))
+  }
   const body = new ReadableStream<Uint8Array>({
     async pull(controller) {
       const { done, value } = await texts.next()
@@ -177,7 +189,7 @@ export function sse(stream: Stream<unknown>, to?: ServerResponse): Response | Pr
     },
     cancel: () => reader.close(),
   })
-  return new Response(body, { headers })
+  return new Response(body, { headers: shutsDown ? { ...headers, connection: 'close' } : headers })
 }
 
 async function write(texts: AsyncIterable<string>, to: ServerResponse): Promise<void> {

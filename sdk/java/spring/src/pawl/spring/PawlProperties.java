@@ -25,7 +25,7 @@ public record PawlProperties(
     @DefaultValue("1000") int runs,
     @DefaultValue("true") boolean host,
     List<String> packages,
-    @DefaultValue("10s") Duration shutdownTimeout) {
+    @DefaultValue("7s") Duration shutdownTimeout) {
 
   Options options() {
     var options = new Options().token(token).runs(runs).closeAtExit(false);
