@@ -70,7 +70,7 @@ func TestByDefaultADrainTakesSevenSeconds(t *testing.T) {
 	t.Parallel()
 	env := sources(t)
 	for language, command := range map[string][]string{
-		"TypeScript": {"node", "rounds.mjs"}, "Java": append(rig.Java(t, "testdata"), "Rounds"), "Python": {rig.Python(t), "rounds.py"},
+		"TypeScript": {"node", "order.mjs"}, "Java": append(rig.Java(t, "testdata"), "Closes"), "Python": {rig.Python(t), "order.py"},
 	} {
 		t.Run(language, func(t *testing.T) {
 			dir := t.TempDir()
