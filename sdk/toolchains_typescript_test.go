@@ -24,7 +24,7 @@ func testTypeScriptToolchains(t *testing.T, packages string) {
 		t.Run(name, func(t *testing.T) { test(&project{t, p.dir, p.env}) })
 	}
 	step("pnpm-deploy", func(p *project) {
-		p.booksCorrectly("env WITHOUT_RUN_CLOCK=1 node "+image+"/main.js", "cd server && vitest run && test ! -e data")
+		p.booksCorrectly("node "+image+"/main.js", "cd server && vitest run && test ! -e data")
 	})
 	step("tsup", func(p *project) {
 		p.sh("cd server && tsup --out-dir " + image + "/dist")

@@ -1,4 +1,4 @@
-// The libraries for dates, and the option runClock beside a logger, a tracer, an HTTP client and a pool. The servers are on loopback.
+// The run's clock in the libraries for dates, and beside a logger, a tracer, an HTTP client and a pool. The servers are on loopback.
 
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
@@ -54,10 +54,9 @@ async function twice(name, code) {
 const logged = []
 const log = pino({}, { write: line => logged.push(JSON.parse(line).time) })
 
-test("the libraries for dates have the run's time, and pino has the machine's", async () => {
-  const [, { now, value }] = await twice('dates', () => (log.info('read'), [dayjs(), DateTime.now(), moment(), constructNow(0)].map(Number)))
+test("the libraries for dates have the run's time", async () => {
+  const [, { now, value }] = await twice('dates', () => [dayjs(), DateTime.now(), moment(), constructNow(0)].map(Number))
   assert.deepEqual(value, [now, now, now, now])
-  assert.ok(logged.at(-1) > now)
 })
 
 test('axios outside of an action is logged', async () => {
@@ -66,14 +65,12 @@ test('axios outside of an action is logged', async () => {
   assert.match(warnings.join(), /posting uses the network outside of an action \(clocks\.test\.mjs:\d+\)/)
 })
 
-test("with runClock, pino has the run's time outside of actions", async () => {
-  pawl.defaultPolicy(undefined, { runClock: true })
-  logged.length = 0
+test("pino has the run's time outside of actions", async () => {
   const [{ now }] = await twice('logging', () => (log.info('in the workflow'), pawl.act('log', () => pause(5).then(() => log.info('in the action')))))
   assert.deepEqual(logged.map(time => Math.sign(time - now)), [0, 1, 0])
 })
 
-test('with runClock, spans have their own ids, shift no draws, and are exported without a warning', async () => {
+test('spans have their own ids, shift no draws, and are exported without a warning', async () => {
   const provider = new TracerProvider({ spanProcessors: [new BatchSpanProcessor({ exporter: new OTLPTraceExporter({ url }), scheduledDelayMillis: 1 })] })
   trace.setGlobalTracerProvider(provider)
   context.setGlobalContextManager(new AsyncLocalStorageContextManager().enable())
@@ -91,7 +88,7 @@ test('with runClock, spans have their own ids, shift no draws, and are exported 
   assert.deepEqual(warnings, [])
 })
 
-test("with runClock, a pool that a workflow makes connects in an action, and has the machine's time there", async () => {
+test("a pool that a workflow makes connects in an action, and has the machine's time there", async () => {
   let pool
   let released
   const [{ now, value }] = await twice('querying', () => {

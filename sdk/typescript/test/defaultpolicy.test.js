@@ -22,10 +22,6 @@ test('an action is retried until it has an answer, with or without a default pol
   assert.match(await reportUnder("defaultPolicy(backoff({ timeout: '10s' })); defaultPolicy(backoff({ patient: true, timeout: '10s' }))"), /keeps failing/)
 })
 
-test('a call without a policy keeps the given one', async () => {
-  assert.match(await reportUnder('defaultPolicy(undefined); defaultPolicy(backoff({ attempts: 2 })); defaultPolicy(undefined, { runClock: true })'), /failed 2 of 2 attempts/)
-})
-
 test('the default policy cannot decline patience', () => assert.rejects(reportUnder('defaultPolicy(backoff({ patient: false }))'), /always retries until it has an answer/))
 
 test('the default policy is a backoff', () => assert.rejects(reportUnder("defaultPolicy({ timeout: '10s' })"), /defaultPolicy needs a backoff/))

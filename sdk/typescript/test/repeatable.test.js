@@ -73,18 +73,18 @@ test("Temporal.Now has the run's time, in the zone of the machine or in a given 
   assert.deepEqual(first.texts, times.map(time => [instant, time, time.toPlainDateTime(), time.toPlainDate(), time.toPlainTime()].map(String)))
 })
 
-test("Temporal.Now rejects a wrong zone, and has the machine's time in a library and in outside", async () => {
+test("Temporal.Now rejects a wrong zone, and has the machine's time in outside", async () => {
   const [first, replayed] = await twice(() => {
     assert.throws(() => Temporal.Now.plainDateISO('Nowhere/Land'), RangeError)
     assert.throws(() => Temporal.Now.plainDateISO(null), TypeError)
     const later = pawl.outside(() => Date.now()) + 2
     while (pawl.outside(() => Date.now()) < later);
-    return [library.instant(), pawl.outside(() => Temporal.Now.instant())]
+    return pawl.outside(() => Temporal.Now.instant())
   })
-  for (const [i, instant] of first.entries()) assert.ok(instant.epochMilliseconds < replayed[i].epochMilliseconds)
+  assert.ok(first.epochMilliseconds < replayed.epochMilliseconds)
 })
 
-test('libraries and hooks get the values of the machine', async () => {
+test('libraries and hooks get the random values of the machine', async () => {
   const [first, replayed] = await twice(() => ({ ...library.span(), isDate: library.isDate(new Date()) }))
   assert.ok(first.id !== replayed.id && first.trace !== replayed.trace && first.isDate)
   assert.equal(new Set(spanIds).size, spanIds.length)

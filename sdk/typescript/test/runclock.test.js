@@ -9,8 +9,6 @@ import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
 import { library } from './library.js'
 
-pawl.defaultPolicy(undefined, { runClock: true })
-
 const dir = mkdtempSync(join(tmpdir(), 'pawl'))
 pawl.connect({ engine: `local:${dir}?durability=process` })
 after(() => pawl.close(0).then(() => rmSync(dir, { recursive: true })))
@@ -66,7 +64,3 @@ for (const from of ['', 'first', 'second']) {
     assert.ok(seen.length > 1 && seen.every(Boolean))
   })
 }
-
-test('a misspelled option is refused', () => {
-  assert.throws(() => pawl.defaultPolicy(undefined, { runclock: true }), /has no option runclock/)
-})

@@ -114,13 +114,7 @@ test('actions, outside and tracers are no slips', () =>
     })
   }))
 
-test('the clock of a library moves between replays, and its read is named', async () => {
-  const slip = () => library.now()
-  await assert.rejects(play(slip), new RegExp(`run 1, without any death[^]*nondeterministic replay[^]*reads the machine's clock .*slips\\.test\\.js:${lineOf(slip)}\\)`))
-})
-
-test('a library gets the time of the replay, as in production', async t => {
-  const { mock } = t.mock.method(console, 'warn', () => {})
+test('a deadline that a library has computed does not move in a replay', async () => {
   const flow = pawl.workflow('booking', async () => {
     const deadline = library.now() + 3_600_000
     await pawl.receive('withdrawal')
@@ -130,9 +124,8 @@ test('a library gets the time of the replay, as in production', async t => {
     const run = await pawl.start(flow.ref('a'))
     await advance('2h')
     await pawl.offer(flow.ref('a'), 'withdrawal', true)
-    assert.equal(await run.result(), 'refund') // the replay has computed a new deadline
+    assert.equal(await run.result(), 'fee')
   }, { failures: 0 })
-  assert.match(mock.calls[0].arguments[0], /booking reads the machine's clock .*slips\.test\.js:\d+.*runClock/)
 })
 
 test('a token is refreshed at its expiry', async () => {

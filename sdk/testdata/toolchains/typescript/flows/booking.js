@@ -3,8 +3,7 @@
 import dayjs from 'dayjs'
 import { actOn, backoff, defaultPolicy, receive, signal, workflow } from 'pawl'
 
-// The test also deploys this package without the option, which only bundles need.
-defaultPolicy(backoff({ timeout: '10s' }), { runClock: !process.env.WITHOUT_RUN_CLOCK })
+defaultPolicy(backoff({ timeout: '10s' }))
 
 async function post({ path }, key) {
   const response = await fetch(`${process.env.LEDGER}/${path}`, { method: 'POST', headers: { 'Idempotency-Key': key }, signal: signal() })
