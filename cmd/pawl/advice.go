@@ -76,9 +76,6 @@ func undoRepairs(ctx context.Context, cl *client.Client, a *report.Advice) (text
 func repairOfProblem(p *report.Problem) string {
 	a, filter := p.Advice, "--cause "+shell.Word(p.Cause)
 	switch {
-	case isReportOf(p, engine.CodeMachineClock):
-		text := strings.TrimSuffix(strings.TrimPrefix(p.Error, p.Report.Code+": "), " with `pawl invocations skip ID`") // the exact command follows
-		return cli.Visible(text) + ".\n  pawl invocations skip " + filter
 	case isReportOf(p, engine.CodePartlyDone): // each report needs its own correction, so no command skips them all
 		_, details, _ := strings.Cut(p.Error, engine.DetailsOfPartlyDone)
 		return cli.Visible("the oldest is about the invocation "+details) + ".\n  pawl invocations ls " + filter + "\n  pawl invocations skip ID"

@@ -63,10 +63,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 	l.Head, l.Empty = []string{"CAUSE", "STATUS", "COUNT", "METHOD", "AGE", "ATTEMPTS", "NEXT", "ERROR"}, "nothing is failing or parked"
 	add := func(p *report.Problem, status engine.Status, attempts, next string) {
 		text := p.Error
-		switch { // the rest of these texts is below the table
-		case isReportOf(p, engine.CodeMachineClock):
-			text, _, _ = strings.Cut(text, ". ")
-		case isReportOf(p, engine.CodePartlyDone):
+		if isReportOf(p, engine.CodePartlyDone) { // the rest of this text is below the table
 			text, _, _ = strings.Cut(text, engine.DetailsOfPartlyDone)
 		}
 		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodsOf(p), cli.Ago(p.Since), attempts, next, wording.Plain(text))

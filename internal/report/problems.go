@@ -99,7 +99,7 @@ const MostCauses = 100
 
 // Report describes a parked invocation that has never run, and only asks an operator for a decision: see engine.Request.IsReport.
 type Report struct {
-	Code string `json:"code"` // unused_effect, unused_event, replaced_run, failed_firing, skipped_firing, dropped_start, machine_clock, partly_done, not_cleaned_up or input_differs
+	Code string `json:"code"` // unused_effect, unused_event, replaced_run, failed_firing, skipped_firing, dropped_start, partly_done, not_cleaned_up or input_differs
 	Of   Name   `json:"of"`   // the invocation that has had the effect, or the run that has missed the event
 	// Undo is true if a resume sends the undo of the effect. Otherwise the report can only be skipped.
 	Undo bool `json:"undo"`

@@ -4,7 +4,7 @@ import { and, eq, gte, sql } from 'drizzle-orm'
 import { backoff, database, defaultPolicy, sleep, workflow } from 'pawl'
 import { accounts, orm, payments, products, purchases } from '@/db'
 
-defaultPolicy(backoff({ timeout: '10s' }), { runClock: true })
+defaultPolicy(backoff({ timeout: '10s' }))
 
 // snippet: orm-checkout
 const db = database(orm)

@@ -73,9 +73,6 @@ const CodeReplacedRun = "replaced_run"
 // CodeInputDiffers is the code of the report of a run that has used the record of a step with another input.
 const CodeInputDiffers = "input_differs"
 
-// CodeMachineClock is the code of the report of a workflow whose bundled code reads the machine's clock.
-const CodeMachineClock = "machine_clock"
-
 // CodeOf returns the code of the outermost Error or Code in err's tree, or "".
 func CodeOf(err error) Code {
 	if e, ok := errors.AsType[*Error](err); ok {

@@ -15,7 +15,6 @@
 //   - Reading and writing messages, and the goroutines that handle them: conn.go, workers.go, unanswered.go.
 //   - One connection, and the types that it hosts: link.go, hello.go.
 //   - Errors, and the engine's warnings for the application's logger: problem.go, enginelog.go.
-//   - The machine's clock: machineclock.go.
 //
 // Actors:
 //   - Requests from outside of methods: outside.go.

@@ -54,8 +54,6 @@ type Type struct {
 	versions *stateversion.Versions // see setVersions
 
 	conflicts sync.Map // the fields whose conflict of Was has been logged
-
-	clockReport dispatch.ClockReport
 }
 
 // Field returns the name under which a field is recorded. A renamed field keeps its durable field, so

@@ -153,8 +153,6 @@ func (r *run) take(m *Message) error {
 		r.mistake = cmp.Or(r.mistake, r.preview(m))
 	case "lacks":
 		_ = r.attempt.RefuseLoss(m.Lacks...) // the application has that error already
-	case "machine_clock":
-		r.reportMachineClock()
 	case "progress":
 		r.takeProgress(m)
 	case "entries":

@@ -47,7 +47,6 @@
 //   - Actions in doubt, their keys, and settlements: announce.go, atmostonce.go, keys.go, fault.go, finding.go.
 //   - The saved progress and the live preview of a long action: saved.go, preview.go.
 //   - Undos: progress.go, undo.go.
-//   - The report of a workflow's clock: clockreports.go.
 //
 // Methods that are whole, or stop:
 //   - Finding the record of a call or an action: recall.go, reads.go, trial.go, start.go. The clock and the random values: clock.go.

@@ -128,7 +128,7 @@ class Exploration extends KitLink {
         return this.#restart()
       case 'report':
         this.finish()
-        return m.error ? this.reject(new Error(this.explain(m.error), this.#thrown ? { cause: this.#thrown } : {})) : this.resolve(m.value as Report)
+        return m.error ? this.reject(new Error(m.error.message, this.#thrown ? { cause: this.#thrown } : {})) : this.resolve(m.value as Report)
     }
     super.take(m)
   }

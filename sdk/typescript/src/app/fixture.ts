@@ -46,7 +46,7 @@ class TestLink extends KitLink {
 
   protected override take(m: Message): void {
     if (this.failure) return
-    if (m.op === 'report') return this.#fail(this.explain(m.error!).replace(/\nto repeat only this run.*/, ''))
+    if (m.op === 'report') return this.#fail(m.error!.message.replace(/\nto repeat only this run.*/, ''))
     if (m.op !== 'scenario') return super.take(m)
     clock.virtual = m.at
     this.slips.beginScenario()

@@ -5,7 +5,7 @@ import { clock } from '../running/context.js'
 import { releaseGlobals } from '../running/globals.js'
 import { placeOf } from '../running/place.js'
 import { SlipFinder } from '../running/slipfinder.js'
-import { workflowMethod, type Message, type Problem } from '../wire/messages.js'
+import { workflowMethod, type Message } from '../wire/messages.js'
 import { setImmediate } from '../wire/timers.js'
 
 /** Of the event loop, after which a method that has given up its open actions has sent its end. */
@@ -19,18 +19,13 @@ export abstract class KitLink extends Link {
   protected override take(m: Message): void {
     clock.virtual = m.at ?? clock.virtual
     if (m.op === 'ping') return this.#pong(turns)
-    if (m.op === 'run' && m.method === workflowMethod) this.slips.beginAttempt(m.inv)
+    if (m.op === 'run' && m.method === workflowMethod) this.slips.beginAttempt()
     super.take(m)
   }
 
   #pong(left: number): void {
     if (left > 0) setImmediate(() => this.#pong(left - 1))
     else this.send({ op: 'pong' })
-  }
-
-  /** Returns the engine's report of a failure, with the reads that may have caused it. */
-  protected explain({ message }: Problem): string {
-    return [message, ...this.slips.clockReads].join('\n\nhint: ')
   }
 
   protected finish(): void {

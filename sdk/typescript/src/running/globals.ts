@@ -6,7 +6,7 @@ import nodeModule from 'node:module'
 import type { Fn } from '../wire/messages.js'
 import { hasNodeTest } from '../wire/runners.js'
 import { callerOf, type Source } from './caller.js'
-import { getsDraws, getsTime, noteMachineTime, recordReach, warnOfMachineValue } from './clocks.js'
+import { getsDraws, getsTime, recordReach, warnOfMachineValue } from './clocks.js'
 import { repeatedRun } from './context.js'
 import { useOfDate } from './dateuse.js'
 import { fractionOf, uuidOf } from './draws.js'
@@ -47,11 +47,9 @@ export function intercept(owner: object | undefined, name: string, instead: (cal
 }
 
 /** Returns the time that a caller gets, or undefined for that of the machine. */
-function timeFor({ run, caller, callee }: Omit<Call, 'self' | 'args'>): number | undefined {
+function timeFor({ run, caller }: Pick<Call, 'run' | 'caller'>): number | undefined {
   if (getsTime(run, caller)) return run.replay!.readClock()
-  if (isOwn(caller)) return undefined
-  if (run.link.slips) return run.link.slips.machineTime(run, callee)
-  noteMachineTime(run, caller)
+  warnOfMachineValue(run, caller)
   return undefined
 }
 
@@ -59,13 +57,13 @@ const isOwn = (caller: Source): boolean => caller === 'node' || caller === 'pawl
 
 /** Returns a Date for which the present time is that of timeFor. */
 function dateFor(caller: Source, original: DateConstructor): DateConstructor {
-  const present = (callee: Fn): number => {
+  const present = (): number => {
     const run = repeatedRun()
-    return (run && timeFor({ run, caller, callee })) ?? original.now()
+    return (run && timeFor({ run, caller })) ?? original.now()
   }
-  const apply = (): string => new original(present(apply)).toString()
+  const apply = (): string => new original(present()).toString()
   const construct = (_: unknown, args: unknown[], subclass: Function): object =>
-    Reflect.construct(original, args.length > 0 ? args : [present(construct)], subclass === proxy ? original : subclass)
+    Reflect.construct(original, args.length > 0 ? args : [present()], subclass === proxy ? original : subclass)
   const proxy: DateConstructor = new Proxy<DateConstructor>(original, { apply, construct })
   return proxy
 }
@@ -84,8 +82,8 @@ function interceptDate(): void {
     const caller = callerOf(get)
     if (caller === 'application') return proxyFor(caller)
     if (isOwn(caller)) return original
-    if (getsTime(run, caller) || run.link.slips) return useOfDate(get) === 'comparison' ? original : proxyFor(caller)
-    if (caller !== 'library' && useOfDate(get) === 'clock') noteMachineTime(run, caller)
+    if (getsTime(run, caller)) return useOfDate(get) === 'comparison' ? original : proxyFor(caller)
+    if (caller !== 'library' && useOfDate(get) === 'clock') warnOfMachineValue(run, caller)
     return original
   }
   wrappers.add(get)

@@ -14,8 +14,6 @@ import { Waivers } from './waivers.js'
 
 /** The part of a SlipFinder that the globals use. */
 export interface SlipFinding {
-  /** Returns the time for a caller that has the machine's clock in production, and names that read. */
-  machineTime(run: Run, callee: Fn): number
   /** Names the application's call that has led to a function of the network. */
   noteNetwork(run: Run, callee: Fn): void
 }

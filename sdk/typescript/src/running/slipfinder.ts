@@ -3,14 +3,12 @@
 import { createHook, executionAsyncResource, type AsyncHook } from 'node:async_hooks'
 import nodeCrypto from 'node:crypto'
 import { Socket } from 'node:net'
-import { logOnce } from '../wire/logging.js'
 import type { Fn } from '../wire/messages.js'
-import { callerOf, callersOf, deepStack, isApplication } from './caller.js'
-import { setRunClock } from './clocks.js'
-import { clock, repeatedRun, unrepeated } from './context.js'
+import { callersOf, deepStack, isApplication } from './caller.js'
+import { repeatedRun } from './context.js'
 import { intercept, type Call } from './globals.js'
 import type { Run, SlipFinding } from './run.js'
-import { reportSlip, textOfSlip } from './slips.js'
+import { reportSlip } from './slips.js'
 
 const useAction = 'move that into an action'
 
@@ -28,11 +26,8 @@ function noteSocket({ run, self, callee }: Call): void {
 export class SlipFinder implements SlipFinding {
   /** The stack of the application's call that has caused an async resource. A pool sends its query from such a resource. */
   readonly #origins = new WeakMap<object, Error>()
-  readonly #replays = new Map<string, number>() // by invocation
   readonly #hook: AsyncHook
   #scenarios = 0
-  /** Names the reads of the machine's clock in the present scenario. They fail no test, since those of a logger are harmless. */
-  readonly clockReads = new Set<string>()
 
   constructor() {
     const init = (_id: number, type: string, _trigger: number, resource: object): void => {
@@ -47,13 +42,10 @@ export class SlipFinder implements SlipFinding {
 
   beginScenario(): void {
     this.#scenarios++
-    this.#replays.clear()
-    this.clockReads.clear()
   }
 
   /** Is called before each attempt of a workflow. */
-  beginAttempt(invocation: string): void {
-    this.#replays.set(invocation, (this.#replays.get(invocation) ?? -1) + 1)
+  beginAttempt(): void {
     this.#hook.enable()
     for (const [owner, name] of [[performance, 'now'], [process, 'hrtime'], [process.hrtime, 'bigint'], [process, 'uptime']] as const) {
       nameCalls(owner, [name], 'reads a clock of the machine', 'use Date.now()')
@@ -65,18 +57,6 @@ export class SlipFinder implements SlipFinding {
 
   close(): void {
     this.#hook.disable()
-  }
-
-  /** Virtual time stands still during a replay, and the machine's does not. So each replay adds a millisecond. */
-  machineTime(run: Run, callee: Fn): number {
-    const origin = callerOf(callee) === 'bundle' ? deepStack() : this.#originOf(callee)
-    unrepeated(() => {
-      const text = origin && textOfSlip(run, "reads the machine's clock through a library or a bundle", setRunClock, origin)
-      if (!text) return
-      this.clockReads.add(text)
-      logOnce('warn', text)
-    })
-    return Math.max(run.replay!.now, unrepeated(() => Date.parse(clock.virtual!))) + (this.#replays.get(run.message.inv) ?? 0)
   }
 
   noteNetwork(run: Run, callee: Fn): void {

@@ -21,7 +21,7 @@ function isIgnored(place: string): boolean {
 }
 
 /** Returns the text that names a slip with its place, or undefined if the slip is ignored. */
-export function textOfSlip(run: Run, deed: string, remedy: string, stack: Error): string | undefined {
+function textOfSlip(run: Run, deed: string, remedy: string, stack: Error): string | undefined {
   const place = placeOf(stack)
   if (place && isIgnored(place)) return undefined
   return `${run.name} ${deed} outside of an action${at(stack)}, and each replay does so again: ${remedy}. If that is harmless, add the comment "pawl:ignore" with a reason`

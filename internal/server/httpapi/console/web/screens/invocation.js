@@ -127,7 +127,7 @@ const Report = ({ of: x }) => html`
   <${Screen} title="Report" above=${html`<a href=${link('reports')}>Reports</a>`} say=${html`A report about <${SourceLink} of=${x.report.of} look="" /> waits for your decision.`}
     tools=${html`<${ReportButtons} of=${x} on=${{ ids: [x.id] }} />`}>
     <div class="run-trouble"><${Trouble} text=${x.report.code === 'input_differs' ? x.error.detail : reportText(x.error.detail)} data=${x.error.data} /></div>
-    <${Facts} of=${[['Since', clock(x.created)], ['Undo', x.report.undo && callName(x)], ['Key', !['unused_event', 'replaced_run', 'machine_clock', 'partly_done'].includes(x.report.code) && html`<span class="mono key">${x.undoes}</span>`]]} />
+    <${Facts} of=${[['Since', clock(x.created)], ['Undo', x.report.undo && callName(x)], ['Key', !['unused_event', 'replaced_run', 'partly_done'].includes(x.report.code) && html`<span class="mono key">${x.undoes}</span>`]]} />
     ${x.input !== undefined && html`<h3>${x.report.undo ? 'Input of the undo' : 'Value'}</h3><${Json} of=${x.input} />`}
   <//>`
 

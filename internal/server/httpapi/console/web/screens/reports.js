@@ -13,7 +13,6 @@ const titles = {
   replaced_run: 'a failed run that the next run has replaced', failed_firing: 'a scheduled run that has failed',
   dropped_start: 'a start that created no run',
   partly_done: 'a method that is partly done', skipped_firing: 'firings that were skipped during a backfill',
-  machine_clock: "a bundled workflow that reads the machine's clock",
 }
 
 /**
