@@ -39,9 +39,10 @@ func testPythonRunners(t *testing.T, packages string) {
 	p.sh(`python -c 'import multiprocessing as m, django.core.management as d; m.set_start_method("spawn"); d.execute_from_command_line()'` + django + " --parallel 2")
 	p.sh("test ! -e production && test ! -e data && mkdir tmp")
 
-	// The project is in the temporary directory, whose engines get no warning.
-	p.env = append(p.env, "TMPDIR="+filepath.Join(p.dir, "tmp"))
-	const warning = ` 2>&1 | grep -c 'a test hosts .*/production, .*`
-	p.prints("python -m pytest -o addopts= --log-cli-level warning test_async.py -k 'real_time and 0'"+warning+"-p pawl.pytest_plugin'", "1\n")
-	p.prints("python -m django"+django+" -k on_commit --testrunner django.test.runner.DiscoverRunner"+warning+"pawl.django.testing.Runner'", "1\n")
+	// The project is in the temporary directory, whose engines are allowed.
+	p.env = append(p.env, "TMPDIR="+filepath.Join(p.dir, "tmp"), "PAWL_TEST_REAL_ENGINE=")
+	const refusal = ` 2>&1 | grep -q 'a test uses the engine .*/production, .*`
+	p.sh("python -m pytest -o addopts= test_async.py -k 'real_time and 0'" + refusal + "-p pawl.pytest_plugin'")
+	p.sh("python -m django" + django + " -k on_commit --testrunner django.test.runner.DiscoverRunner" + refusal + "pawl.django.testing.Runner'")
+	p.sh("test ! -e production")
 }

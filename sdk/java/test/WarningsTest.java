@@ -3,6 +3,8 @@ import static pawl.Pawl.*;
 
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.*;
@@ -35,24 +37,28 @@ class WarningsTest {
   void end() {
     LOGGER.setFilter(null);
     Database.use(null);
+    System.clearProperty("PAWL_TEST_REAL_ENGINE");
     close();
   }
 
   @Test
-  void aTestThatHostsOnARealEngineGetsOneWarning() {
+  void aTestOnARealEngineFailsUnlessItAsksForOne() {
+    System.setProperty("PAWL_TEST_REAL_ENGINE", ""); // hides the variable of the suite that runs this test
     connect(new Options().engine("nowhere://shop:se@cret@localhost/shop?password=secret")); // no engine has this scheme
-    assertThrows(PawlError.class, () -> ref(Till.class, "a").call(Till::sum));
-    assertEquals(List.of(), logged, "a client hosts nothing");
-    for (int i = 0; i < 2; i++) assertThrows(PawlError.class, () -> serve(Till.class));
-    assertEquals(1, logged.size(), logged::toString);
-    assertTrue(logged.get(0).matches("a test hosts .* on the engine nowhere://localhost/shop, .*io.github.pawl-go:pawl-test.*"), logged::toString);
+    String refusal = assertThrows(IllegalStateException.class, () -> serve(Till.class)).getMessage();
+    assertTrue(refusal.matches("a test uses the engine nowhere://localhost/shop, .*io.github.pawl-go:pawl-test.*"), refusal);
+    var inHandler = CompletableFuture.runAsync(() -> ref(Till.class, "a").call(Till::sum), code -> new Thread(code).start());
+    assertEquals(refusal, assertThrows(CompletionException.class, inHandler::join).getCause().getMessage());
+    System.setProperty("PAWL_TEST_REAL_ENGINE", "1");
+    assertThrows(PawlError.class, () -> serve(Till.class));
   }
 
   @Test
-  void aTemporaryDirectoryGetsNoWarning() {
+  void aTemporaryDirectoryIsAllowed() {
+    System.setProperty("PAWL_TEST_REAL_ENGINE", "");
     connect(new Options().engine("local:" + data + "?durability=process"));
     serve(Till.class);
-    assertEquals(List.of(), logged);
+    assertEquals(0, ref(Till.class, "a").call(Till::sum));
   }
 
   @Test

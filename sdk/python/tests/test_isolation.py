@@ -72,13 +72,15 @@ class Shop(unittest.TestCase):
 """
 
 CARELESS = """
-import threading, unittest, pawl
+import concurrent.futures, unittest, pawl
 from shop import Stock, order
 class Shop(unittest.TestCase):
     def test_serves_in_a_thread(self):
-        for hosted in Stock, order:
-            (server := threading.Thread(target=pawl.serve, args=[hosted])).start()
-            server.join()
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            pool.submit(pawl.serve, Stock).result()
+
+    def test_starts_a_run(self):
+        pawl.start(order.ref("1"))
 """
 
 
@@ -90,38 +92,37 @@ class Isolation(unittest.TestCase):
         (self.folder / "tmp").mkdir()
         (self.folder / "shop.py").write_text(SHOP)
 
-    def python(self, program: str, *arguments: str, **variables: str) -> str:
+    def python(self, program: str, *arguments: str, status: int = 0, **variables: str) -> str:
         (self.folder / "test_shop.py").write_text(program)
         env = os.environ | {"TMPDIR": str(self.folder / "tmp"), "PYTHONDONTWRITEBYTECODE": "1"}
-        env |= {"SHOP_ENGINE": "real", "PAWL_ENGINE": "real"} | variables
+        env |= {"SHOP_ENGINE": "real", "PAWL_ENGINE": "real", "PAWL_TEST_REAL_ENGINE": ""} | variables
         line = [sys.executable, *arguments]
         done = subprocess.run(line, cwd=self.folder, env=env, capture_output=True, text=True, timeout=300, check=False)
-        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(done.returncode, status, done.stderr)
         return done.stderr
 
     def test_each_test_has_its_own_engine(self) -> None:
         said = self.python(TESTS, "-m", "unittest", PAWL_OUTBOX="no database", PAWL_WEBHOOK="no address")
         self.assertIn("Ran 9 tests", said)
-        self.assertNotIn("a test hosts", said)
         self.assertEqual(sorted(path.name for path in self.folder.rglob("*")), ["shop.py", "test_shop.py", "tmp"])
 
-    def test_a_test_without_that_gets_one_warning(self) -> None:
-        said = self.python(CARELESS, "-m", "unittest")
-        self.assertEqual(said.count("a test hosts"), 1)
-        self.assertIn(f"on the engine {self.folder / 'real'}, so it may take real work", said)
+    def test_a_test_without_that_fails(self) -> None:
+        said = self.python(CARELESS, "-m", "unittest", status=1)
+        self.assertIn("errors=2", said)
+        self.assertIn(f"the engine {self.folder / 'real'}, which may have real work", said)
         self.assertIn("pawl.testing.isolate()", said)
+        self.assertFalse((self.folder / "real").exists())
 
-    def test_the_warning_has_no_password(self) -> None:
-        program = CARELESS.replace("target=pawl.serve,", "target=pawl.serve, daemon=True,").replace("join()", "join(2)")
+    def test_the_error_has_no_password(self) -> None:
         engine = f"postgres://shop:se/cret@/shop?host={self.folder}/nobody&password=secret"
-        said = self.python(program + "        __import__('os')._exit(0)", "-m", "unittest", SHOP_ENGINE=engine)
-        (warning,) = (line for line in said.splitlines() if "a test hosts" in line)
-        self.assertIn("on the engine postgres:///shop,", warning)
+        self.assertIn("the engine postgres:///shop,", self.python(CARELESS, "-m", "unittest", status=1, SHOP_ENGINE=engine))
 
-    def test_a_temporary_engine_gets_none(self) -> None:
-        self.assertNotIn(
-            "a test hosts", self.python(CARELESS, "-m", "unittest", SHOP_ENGINE="local:tmp/data?durability=process")
-        )
+    def test_a_temporary_engine_is_allowed(self) -> None:
+        self.python(CARELESS, "-m", "unittest", SHOP_ENGINE="local:tmp/data?durability=process")
 
-    def test_a_program_that_only_imports_unittest_gets_none(self) -> None:
-        self.assertNotIn("a test hosts", self.python(CARELESS + "pawl.serve(Stock)", "test_shop.py"))
+    def test_a_test_may_ask_for_a_real_engine(self) -> None:
+        self.python(CARELESS, "-m", "unittest", PAWL_TEST_REAL_ENGINE="1")
+        self.assertTrue((self.folder / "real").exists())
+
+    def test_a_program_that_only_imports_unittest_is_no_test(self) -> None:
+        self.python(CARELESS + "pawl.serve(Stock)", "test_shop.py")
