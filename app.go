@@ -14,7 +14,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"syscall"
-	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
@@ -65,8 +64,6 @@ type Config struct {
 type App struct {
 	misuses sync.Map // the lines of the application whose misuse has been logged
 
-	engineURL string // as Open has opened it
-
 	cfg    Config
 	values *recorded.Reader
 	eng    engine.Engine
@@ -115,6 +112,7 @@ type App struct {
 //
 // Packages internal/engine/local and internal/engine/remote describe all parameters. If the server is not up yet, Open logs that and
 // waits until ctx ends. In tests that use pawltest.Main, Open opens the engine of those tests instead.
+// In other tests it fails, unless the engine is in a temporary directory or PAWL_TEST_REAL_ENGINE is 1.
 // In any test, an engine in a temporary directory skips its flushes to the disk, unless go test runs with -bench.
 func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	if err := cfg.validate(); err != nil {
@@ -127,6 +125,9 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	case "http", "https":
 		return nil, fmt.Errorf("open app %s: a Go program does not join over HTTP: write %s, which has the same port; with TLS, give it the parameter ca",
 			cfg.App, engine.Redact("pawl:"+rest))
+	}
+	if err := testengine.Check(engineURL); err != nil {
+		return nil, fmt.Errorf("open app %s: %w", cfg.App, err)
 	}
 	eng, err := engine.Open(ctx, engineURL, engine.Options{
 		App:            cfg.App,
@@ -143,9 +144,7 @@ func Open(ctx context.Context, engineURL string, cfg Config) (*App, error) {
 	if err != nil {
 		return nil, fmt.Errorf("open app %s: %w", cfg.App, err)
 	}
-	app := newApp(eng, cfg)
-	app.engineURL = engineURL
-	return app, nil
+	return newApp(eng, cfg), nil
 }
 
 // Start connects the app to its engine and returns. From then on you can make calls, and pending work for the
@@ -355,12 +354,8 @@ func (a *App) start(ctx context.Context) error {
 		if p, ok := a.probe.(probe.Replaying); ok {
 			cfg.Worker.OnTestReplay = p.OnTestReplay()
 		}
-	} else { // a test sends no notice, and would repeat the warning at each restart
+	} else { // a test sends no notice
 		cfg.Webhook = os.Getenv(webhook.Variable)
-		if len(types) > 0 && testing.Testing() && testengine.MayHoldRealWork(a.engineURL) {
-			a.cfg.Logger.Warn("a test hosts workflows or actors on the engine " + engine.Redact(a.engineURL) + ", so it may take real work and run it against its mocks. " +
-				"Give the tests their own engine: func TestMain(m *testing.M) { pawltest.Main(m) }")
-		}
 	}
 	if slices.ContainsFunc(types, func(t *dispatch.Type) bool { return t.Methods[engine.WorkflowMethod] != nil }) {
 		a.values.WarnAtStart()

@@ -13,8 +13,8 @@ import (
 // productionVariables lead to the systems of a real deployment, or only fit its engine.
 var productionVariables = []string{"PAWL_OUTBOX", "PAWL_TOKEN", webhook.Variable, encryption.Variable}
 
-// Main gives the tests of a package their own engine. Without it, a test that reaches pawl.Open with your production
-// URL could take real work and run it against its mocks.
+// Main gives the tests of a package their own engine. Without it, pawl.Open fails in a test unless the engine is in a
+// temporary directory, because the test could take real work and run it against its mocks.
 //
 //	func TestMain(m *testing.M) { pawltest.Main(m) }
 //

@@ -1,9 +1,10 @@
 // Package testengine keeps the tests of an application away from its real work. The fixture pawltest.Main calls [Isolate], and
-// pawl.Open then asks [For] which engine to open. Without the fixture, [MayHoldRealWork] decides whether a test gets a warning.
+// pawl.Open then asks [For] which engine to open. Without the fixture, [Check] refuses an engine that may have real work.
 package testengine
 
 import (
 	"flag"
+	"fmt"
 	"net/url"
 	"os"
 	"path/filepath"
@@ -50,7 +51,7 @@ func For(app, engineURL string) string {
 	if isolation.dir == "" {
 		return engineURL
 	}
-	if isChosenByTest := engineURL != isolation.configured && engineURL != urlOf(0) && !MayHoldRealWork(engineURL); isChosenByTest {
+	if isChosenByTest := engineURL != isolation.configured && engineURL != urlOf(0) && !mayHoldRealWork(engineURL); isChosenByTest {
 		return engineURL
 	}
 	if !slices.Contains(isolation.apps, app) {
@@ -59,9 +60,25 @@ func For(app, engineURL string) string {
 	return urlOf(slices.Index(isolation.apps, app))
 }
 
-// MayHoldRealWork reports whether an engine is neither one of the test kit nor in a temporary directory. A relative path always
+// realEngineVariable is the environment variable that, with the value 1, lets a test use any engine.
+const realEngineVariable = "PAWL_TEST_REAL_ENGINE"
+
+// deployedSchemes are those of the engines that an application can open.
+var deployedSchemes = []string{"local", "pawl", "pawl+unix", "postgres", "postgresql", "kafka"}
+
+// Check returns an error if a test is about to open an engine that may have real work, and has not asked for that.
+func Check(engineURL string) error {
+	scheme, _, _ := strings.Cut(strings.ToLower(engineURL), ":")
+	if !testing.Testing() || os.Getenv(realEngineVariable) == "1" || !slices.Contains(deployedSchemes, scheme) || !mayHoldRealWork(engineURL) {
+		return nil
+	}
+	return fmt.Errorf("a test uses the engine %s, which may have real work. Give the tests their own engine: "+
+		"func TestMain(m *testing.M) { pawltest.Main(m) }. If that engine is only for tests, set %s=1", engine.Redact(engineURL), realEngineVariable)
+}
+
+// mayHoldRealWork reports whether an engine is neither one of the test kit nor in a temporary directory. A relative path always
 // may hold real work, since it is the usual engine of a project, wherever that project is.
-func MayHoldRealWork(engineURL string) bool {
+func mayHoldRealWork(engineURL string) bool {
 	u, err := engine.ParseURL(engineURL)
 	if err != nil || u.Host != "" {
 		return true
@@ -77,7 +94,7 @@ func MayHoldRealWork(engineURL string) bool {
 func IsTemporary(engineURL string) bool {
 	bench := flag.Lookup("test.bench")
 	isBenchmark := bench != nil && bench.Value.String() != ""
-	return testing.Testing() && !isBenchmark && !MayHoldRealWork(engineURL)
+	return testing.Testing() && !isBenchmark && !mayHoldRealWork(engineURL)
 }
 
 func isIn(dir, path string) bool {

@@ -92,8 +92,8 @@ export async function advance(by: Duration = 0): Promise<void> {
 }
 
 /**
- * Gives each test an empty in-memory engine with virtual time, whatever `PAWL_ENGINE` and `connect` say. Without it, a test could take real
- * work from your engine and run it against your mocks.
+ * Gives each test an empty in-memory engine with virtual time, whatever `PAWL_ENGINE` and `connect` say. Without it, a test that uses
+ * your real engine fails, because it could take real work and run it against its mocks.
  *
  * In Jest or Mocha, call `fixture(beforeEach, afterEach)` in a setup file. In Vitest, use `setupFiles: ['pawl/vitest']` instead, and in
  * Node's runner `--import pawl/node-test`.

@@ -48,6 +48,7 @@ final class App {
       return own;
     }
     Options o = options;
+    if (!TestScope.isUsed()) TestRunners.refuseRealEngine(o.engine);
     var link = TestScope.isUsed() ? TestScope.newLink(o) : new Link(() -> Dialer.dial(o.engine, o.token.strip(), o.outbox), o);
     link.host(types);
     link.start();
@@ -69,7 +70,6 @@ final class App {
   }
 
   static void serve(List<Hosted> types) {
-    if (!types.isEmpty() && !TestScope.isUsed()) TestRunners.checkHosting(options.engine);
     Link link = link(types);
     link.awaitGreeting();
     if (link instanceof TestLink) { // its engine has no older data to check, and its end must not end the JVM

@@ -23,7 +23,6 @@ from .._wire.messages import Duration, seconds
 from .action_results import log_undefined_results
 from .check import warn_of_misfits
 from .forks import Handlers, watch_forks
-from .runners import warn_of_shared_engine
 
 _GRACE = 7  # seconds; some platforms kill a process 10 seconds after SIGTERM
 
@@ -64,7 +63,6 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
     If you call it on an event loop, async methods and workflows run on that loop. It logs a warning if stored data is
     not compatible with the classes; `check` finds the same problems before you deploy.
     """
-    warn_of_shared_engine()
     watch_sessions()
     watch_signals_of_gunicorn()
     own = link(types := [Type(cls) for cls in classes])

@@ -8,6 +8,7 @@ from typing import ClassVar, Protocol
 from .._running.context import context
 from .._running.state import Type
 from .._running.waiting import running_loop
+from .._wire.runners import refuse_real_engine
 from .._wire.transport import dial, dial_test_engine, directory_of
 from .link import Link
 
@@ -47,6 +48,7 @@ def _new_link() -> Link:
         own = Link(lambda: dial_test_engine(directory), Process.runs, version)
         own.is_of_test = True
         return own
+    refuse_real_engine(Process.engine)
     return Link(lambda: dial(Process.engine, Process.token, Process.outbox), Process.runs, version)
 
 

@@ -1,7 +1,7 @@
 // The life of an application: it hosts, and ends.
 
 import { warnOfMisfits } from './check.js'
-import { leave, link, warnOfRealWork } from '../calls/process.js'
+import { leave, link } from '../calls/process.js'
 import { exitOnSignal } from '../calls/signals.js'
 import { typeOf, type Servable } from './type.js'
 import { seconds, type Duration } from '../wire/messages.js'
@@ -17,7 +17,6 @@ import { seconds, type Duration } from '../wire/messages.js'
  */
 export async function serve(...classes: Servable[]): Promise<void> {
   const host = link()
-  if (classes.length > 0) warnOfRealWork()
   const hosted = host.host(classes.map(typeOf))
   exitOnSignal(() => void close().then(() => process.exit()))
   await hosted

@@ -3,9 +3,9 @@
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { context, unrepeated } from '../running/context.js'
-import { logOnce, setLogger } from '../wire/logging.js'
+import { setLogger } from '../wire/logging.js'
 import type { Options } from '../wire/messages.js'
-import { warningOfTests } from '../wire/runners.js'
+import { refuseRealEngine } from '../wire/runners.js'
 import { dialer, directoryOf } from '../wire/transport.js'
 import { Link } from './link.js'
 
@@ -31,8 +31,9 @@ export function link(): Link {
   if (run?.message.rehearsal) return run.link as Link
   if (exploration.link) return exploration.link
   if (fixture.engines) return fixture.engines.link()
-  if (!own || own.failure) own = new Link(dialer(options), options.runs, options.version ?? process.env['PAWL_APP_VERSION'])
-  return own
+  if (own && !own.failure) return own
+  refuseRealEngine(options)
+  return (own = new Link(dialer(options), options.runs, options.version ?? process.env['PAWL_APP_VERSION']))
 }
 
 /** @internal Returns the data directory that `link` would create, if any. */
@@ -40,12 +41,6 @@ export function missingDirectory(): string | undefined {
   if (exploration.link || fixture.engines || (own && !own.failure)) return undefined
   const directory = directoryOf(options)
   return directory && !existsSync(directory) ? resolve(directory) : undefined
-}
-
-/** @internal Is called when the process begins to host. */
-export function warnOfRealWork(): void {
-  const warning = !exploration.link && warningOfTests(options)
-  if (warning) logOnce('warn', warning)
 }
 
 /**

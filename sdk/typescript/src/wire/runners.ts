@@ -1,4 +1,4 @@
-// Test runners, and the warning for their tests that host code on an engine which may have real work.
+// Test runners, whose tests must stay away from an engine that may have real work.
 
 import { tmpdir } from 'node:os'
 import { dirname, isAbsolute, relative, resolve } from 'node:path'
@@ -24,11 +24,12 @@ function isTemporary(directory: string): boolean {
   return path !== '' && !path.startsWith('..') && !isAbsolute(path)
 }
 
-/** Returns the warning for a process that begins to host, or undefined if none is due. */
-export function warningOfTests(options: Options): string | undefined {
+/** Throws under a test runner, unless the engine is temporary or the test has asked for a real one. */
+export function refuseRealEngine(options: Options): void {
+  if (engineOfTests() || process.env['PAWL_TEST_REAL_ENGINE'] === '1') return
   const [line, address, directory] = [lineOfFixture(), engineOf(options), directoryOf(options)]
   const place = address.startsWith('unix:') ? dirname(address.slice('unix:'.length)) : directory
-  if (!line || engineOfTests() || (place && isTemporary(place))) return undefined
+  if (!line || (place && isTemporary(place))) return
   const engine = directory ? resolve(directory) : address.replace(/\/\/.*@/s, '//').replace(/\?.*/s, '')
-  return `a test hosts workflows or actors on the engine ${engine}, so it may take real work and run it against its mocks. Give the tests their own engine: ${line}`
+  throw new Error(`a test uses the engine ${engine}, which may have real work. Give the tests their own engine: ${line}. If that engine is only for tests, set PAWL_TEST_REAL_ENGINE=1`)
 }

@@ -1,6 +1,5 @@
-"""Warns of a test that hosts code on an engine which may hold real work."""
+"""Keeps a test without the fixture away from an engine that may have real work."""
 
-import logging
 import os
 import re
 import sys
@@ -9,9 +8,7 @@ import threading
 import traceback
 from pathlib import Path
 
-from .._calls.process import Process, engine_of_tests
-from .._running.misuse import log_once
-from .._wire.transport import directory_of, or_default
+from .transport import directory_of, or_default
 
 # By a module that is on the stack of the main thread while the runner imports or runs tests. The first match counts.
 _FIXTURES = {
@@ -24,21 +21,23 @@ _FIXTURES = {
 }
 
 
-def warn_of_shared_engine() -> None:
-    """Logs once if a test runner runs this process without Pawl's fixture."""
-    if Process.exploration or engine_of_tests() or not (fixture := _missing_fixture()):
+def refuse_real_engine(engine: str | None) -> None:
+    """Raises an error under a test runner, unless the engine is temporary or the test has asked for a real one."""
+    if os.environ.get("PAWL_TEST_REAL_ENGINE") == "1" or not (fixture := _missing_fixture()):
         return
-    if directory := directory_of(Process.engine):
+    if directory := directory_of(engine):
         if _is_temporary(path := Path(directory).resolve()):
             return
-        engine = str(path)
+        shown = str(path)
     else:
-        without_parameters = or_default(Process.engine).partition("?")[0]  # one of them may be a password too
-        engine = re.sub(r"//.*@", "//", without_parameters)
-        if engine.startswith("unix:") and _is_temporary(Path(engine.removeprefix("unix:")).resolve().parent):
+        without_parameters = or_default(engine).partition("?")[0]  # one of them may be a password too
+        shown = re.sub(r"//.*@", "//", without_parameters)
+        if shown.startswith("unix:") and _is_temporary(Path(shown.removeprefix("unix:")).resolve().parent):
             return
-    text = f"a test hosts workflows or actors on the engine {engine}, so it may take real work and run it against its mocks"
-    log_once(logging.WARNING, f"{text}. Give the tests their own engine: {fixture}")
+    raise RuntimeError(
+        f"a test uses the engine {shown}, which may have real work. Give the tests their own engine: {fixture}. "
+        "If that engine is only for tests, set PAWL_TEST_REAL_ENGINE=1"
+    )
 
 
 def _is_temporary(folder: Path) -> bool:

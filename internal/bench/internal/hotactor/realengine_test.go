@@ -1,0 +1,3 @@
+package hotactor
+
+import _ "github.com/pawl-go/pawl/internal/test/kit/realengine" // the benchmark serves its engine over TCP
