@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 import functools
-import os
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
-from unittest import mock
 
 import pawl
-from pawl.testing import explore
 from program import Program
 
 if TYPE_CHECKING:
@@ -27,10 +24,6 @@ class Invoice:
 
 def price(item: str, key: str) -> Decimal:
     raise AssertionError("the action has begun")
-
-
-def embed(text: str, model: str = "small") -> str:
-    return model
 
 
 class SpentAttempts(Program):
@@ -115,41 +108,51 @@ class TypesForTheChecker(Program):
         self.assertTrue(workflow.ref("1")())
 
 
-class KeyInADefault(Program):
-    def explore(self, code: Any, *input: object) -> None:
+class KeyParameter(Program):
+    def result_of(self, code: Any, *input: object) -> Any:
+        """Runs the function as the one action of a new run."""
         act = pawl.act_on if input else pawl.act
-        order = pawl.workflow(name="order")(lambda: act("embed", code, *input))
-        explore([order], lambda: order.ref("1")(), failures=0)
+        order = self.release("v1", lambda: act("pay", code, *input, pawl.backoff(attempts=1)))
+        self.effects.append(code)
+        return order.ref(str(len(self.effects)))()
 
-    def test_production_warns_once(self) -> None:
-        order = self.release("v1", lambda: pawl.act_on("index", embed, "text"))
-        self.assertNotEqual(order.ref("1")(), order.ref("2")())
-        (record,) = self.records
-        self.assertEqual(record.levelname, "WARNING")
-        self.assertRegex(record.getMessage(), r"test_action_code.py:\d+: .*idempotency key as model")
+    def test_a_parameter_with_a_default_keeps_it(self) -> None:
+        def pay(cents: int, currency: str = "EUR") -> str:
+            return currency
 
-    def test_a_test_fails(self) -> None:
-        class Client:
-            async def embed(self, text: str, retries: int = 0) -> None: ...
+        class Bank:
+            async def pay(self, cents: int, currency: str = "EUR") -> str:
+                return currency
 
-        for code, *input in [(embed, "a"), (functools.partial(embed, "a"),), (Client().embed, "a"), (lambda n=1: n,)]:
-            with (
-                mock.patch.dict(os.environ, PAWL_TEST_ENGINE="isolated"),
-                self.assertRaisesRegex(AssertionError, "idempotency key as"),
-            ):
-                self.explore(code, *input)
+        async def order() -> str:
+            return await pawl.act_on("pay", Bank().pay, 1)
 
-    def test_a_released_test_without_the_fixture_passes(self) -> None:
-        self.explore(lambda text, reference="none": text, "a")
-        self.logged("idempotency key as reference")
+        self.assertEqual([self.result_of(pay, 1), self.result_of(functools.partial(pay, 1))], ["EUR", "EUR"])
+        self.assertEqual((self.release("v1", order).ref("async")(), self.lines()), ("EUR", []))
 
-    def test_an_optional_key_is_right(self) -> None:
-        self.explore(lambda text, key="none", model="small": model, "a")
-        self.explore(lambda text, idempotency_key=None: text, "a")
-        self.explore(lambda _="": None)
-        self.assertEqual(self.lines(), [])
+    def test_an_action_need_not_take_a_key(self) -> None:
+        self.assertEqual([self.result_of(lambda job: job.split(), "a b"), self.result_of(lambda: 7)], [["a", "b"], 7])
 
-    def test_a_parameter_that_may_be_an_optional_key_only_warns(self) -> None:
-        with mock.patch.dict(os.environ, PAWL_TEST_ENGINE="isolated"):
-            self.explore(lambda text, request_id=None: text, "a")
-        self.logged("idempotency key as request_id")
+    def test_a_parameter_that_is_meant_for_the_key_gets_it(self) -> None:
+        for code in (
+            lambda _, token: token == pawl.action_key(),
+            lambda _, key="none": key == pawl.action_key(),
+            lambda _, _key=None: _key == pawl.action_key(),
+            lambda _, token, key="own": (token, key) == (pawl.action_key(), "own"),
+            lambda _, currency="EUR", idempotency_key=None: (currency, idempotency_key) == ("EUR", pawl.action_key()),
+            lambda _, *, key: key == pawl.action_key(),
+            lambda *args: args[1] == pawl.action_key(),
+            functools.partial(lambda _, key: key == "own", key="own"),
+        ):
+            self.assertIs(self.result_of(code, 1), True)
+
+    def test_a_function_that_might_lose_its_key_is_refused(self) -> None:
+        paid: list[int] = []
+        for code, name in (
+            (lambda cents, reference=None: paid.append(cents), "reference"),
+            (lambda cents, reference="", currency="EUR": paid.append(cents), "reference"),
+            (lambda cents, currency="EUR", reference=None: paid.append(cents), "reference"),
+            (lambda cents, currency, key: paid.append(cents), "key"),
+        ):
+            self.assertRaisesRegex(pawl.PawlError, rf"test_action_code.py:\d+: .* parameter {name}", self.result_of, code, 1)
+        self.assertEqual(paid, [])

@@ -59,15 +59,10 @@ class Shop(unittest.TestCase):
         subprocess.run([os.environ["PAWL_BIN"], "start", "order/command"], check=True)
         self.assertEqual(sorted(run.id for run in order.runs()), ["command", "job"])
 
-    def test_7_fails_for_a_key_in_a_default(self):
-        index = pawl.workflow(name="index")(lambda: pawl.act("embed", lambda model="small": model))
-        pawl.serve(index)
-        self.assertRaisesRegex(pawl.PawlError, "idempotency key as model", index.ref("1"))
-
-    def test_8_closes(self):
+    def test_7_closes(self):
         pawl.close()
 
-    def test_9_hosts_nothing(self):
+    def test_8_hosts_nothing(self):
         self.assertFalse(pawl.ready())
 """
 
@@ -103,7 +98,7 @@ class Isolation(unittest.TestCase):
 
     def test_each_test_has_its_own_engine(self) -> None:
         said = self.python(TESTS, "-m", "unittest", PAWL_OUTBOX="no database", PAWL_WEBHOOK="no address")
-        self.assertIn("Ran 9 tests", said)
+        self.assertIn("Ran 8 tests", said)
         self.assertEqual(sorted(path.name for path in self.folder.rglob("*")), ["shop.py", "test_shop.py", "tmp"])
 
     def test_a_test_without_that_fails(self) -> None:

@@ -59,12 +59,11 @@ def _() -> None:
     result_of("nested", lambda: pawl.act("ship", lambda key: pawl.act_on("charge", charge, 100)))
 
 
-@situation("An action's function would get the idempotency key in place of a default")
-def _() -> str:
-    def embed(text: str, model: str = "small") -> None: ...
+@situation("An action's function has an optional parameter that may be meant for the idempotency key")
+def _() -> None:
+    def embed(text: str, request_id: str | None = None) -> None: ...
 
     result_of("index", lambda: pawl.act_on("embed", embed, "hello"))
-    return logged("gets its idempotency key")
 
 
 @situation("A workflow forgets to await an action")
