@@ -165,7 +165,6 @@ class _Exploration(Link):
 
     def __init__(self, flags: list[str], outbox: str) -> None:
         super().__init__(lambda: child(flags, PAWL_OUTBOX=outbox))
-        self.is_of_test = bool(engine_of_tests())
         self._cues: queue.SimpleQueue[Message | None] = queue.SimpleQueue()
         self._interrupt: Callable[[], object] | None = None  # ends the scenario, while it runs
         self._stuck = False

@@ -8,7 +8,7 @@ from .._running.backoff import Backoff, merged
 from .._running.context import context, running, within
 from .._running.default_policy import Default
 from .._running.guard import context_of
-from .._running.key_parameter import check_key_parameter
+from .._running.key_parameter import caller_of
 from .._running.limit import Limit, limit_members
 from .._running.losers import note_answer
 from .._running.method import UNDO, Answer, decode_answer
@@ -72,10 +72,10 @@ Option = Undo | Limit | Backoff | Declaration | Hint | None
 
 @overload
 def act(
-    actor: Actor, name: str, code: Callable[[str], R], /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
+    actor: Actor, name: str, code: Callable[[str], R] | Callable[[], R], /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
 ) -> R: ...
 @overload
-def act(name: str, code: Callable[[str], R], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+def act(name: str, code: Callable[[str], R] | Callable[[], R], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
 def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
     """Runs `code(key)` as an action: a call to the outside world whose result Pawl records.
 
@@ -123,11 +123,11 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
 
 @overload
 def act_on(
-    actor: Actor, name: str, code: Callable[[T, str], R], input: T, /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
+    actor: Actor, name: str, code: Callable[[T, str], R] | Callable[[T], R], input: T, /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
 ) -> R: ...
 @overload
 def act_on(
-    name: str, code: Callable[[T, str], R], input: T, /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
+    name: str, code: Callable[[T, str], R] | Callable[[T], R], input: T, /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
 ) -> R: ...
 def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
     """Runs `code(input, key)` as an action: a call to the outside world whose result Pawl records.
@@ -137,6 +137,9 @@ def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, ret
     A replay of the workflow gets the recorded result, and does not charge again. After a crash or an error, Pawl
     retries `code` with the same `key`, so pass `key` to your provider as the idempotency key. To stop the retries,
     raise a `Failure`. In a method of an actor, pass `self` first. `act` describes the options, errors and cancellation.
+
+    The key goes to the parameter after the input if that has no default or begins with `_`, or else to a parameter
+    named `key` or `idempotency_key`. A function need not take it.
 
     The input must be serializable. A workflow matches the recorded action by its name and its input. If a replay passes
     a different input, Pawl parks the run instead of returning the wrong result. Each attempt of the action gets
@@ -170,7 +173,7 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
     run, what = running("act"), f'the action "{text("the name of an action", name)}"'
     if not callable(code):
         raise TypeError(f"{what} needs a function: write act(self, name, lambda key: ...)")
-    check_key_parameter(run, what, code, len(input))
+    caller = caller_of(run, what, code, len(input))
     if returns is None:
         returns = result_type(code)
     begin: Message = {"op": "act", "name": name}
@@ -183,7 +186,7 @@ def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *option
     begin["backoff"] = policy.members
     if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
         begin["stay"] = True
-    work = Action(run, begin, code, each_try, policy, at(f"the result of {what}", codec, returns)).perform()
+    work = Action(run, begin, code, caller, each_try, policy, at(f"the result of {what}", codec, returns)).perform()
     return tracked(what, work) if running_loop() else block(work)
 
 

@@ -42,7 +42,6 @@ class Link:
     """One thread connects and reads, and runs no code of the application. Any thread may send."""
 
     explores = False
-    is_of_test = False  # the tests have Pawl's fixture, so a suspicious action fails them instead of logging a warning
 
     def __init__(self, dial: Callable[[], Connection], max_runs: int | None = None, version: str = "") -> None:
         self.workers = Workers()

@@ -45,9 +45,7 @@ def _new_link() -> Link:
     if Process.virtual:
         return Process.virtual()
     if directory := engine_of_tests():
-        own = Link(lambda: dial_test_engine(directory), Process.runs, version)
-        own.is_of_test = True
-        return own
+        return Link(lambda: dial_test_engine(directory), Process.runs, version)
     refuse_real_engine(Process.engine)
     return Link(lambda: dial(Process.engine, Process.token, Process.outbox), Process.runs, version)
 

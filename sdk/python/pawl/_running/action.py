@@ -21,6 +21,7 @@ from .exits import as_failed_try
 from .finding import verdict_on
 from .guard import Watch
 from .idle import answers_itself
+from .key_parameter import Caller
 from .misuse import misuse
 from .offloop import Outcome, start_in_thread, value_of
 from .placeholder import placeholder
@@ -42,12 +43,13 @@ class Action:
         run: Run,
         begin: Message,
         code: Callable[..., Any],
+        caller: Caller,
         input: TryInput[Any] | None,
         policy: Backoff,
         result: Codec,
     ):
         self._run, self._begin, self._code, self._policy, self._result = run, begin, code, policy, result
-        self._input = input
+        self._caller, self._input = caller, input
         self._name: str = begin["name"]
         self._about: Message = {"name": self._name} | run.link.where()
         self._begin |= self._about
@@ -375,7 +377,7 @@ class Action:
 
     async def _call(self, key: str) -> Any:
         self._watch = Watch(self._run, self._name)
-        code = functools.partial(self._code, *([self._input.take()] if self._input else []), key)
+        code = self._caller(functools.partial(self._code, *([self._input.take()] if self._input else [])), key)
         if not self._loop or inspect.iscoroutinefunction(code):
             with self._watch:
                 value = code()

@@ -49,7 +49,6 @@ class Host(Protocol):
     workers: Workers
     deactivations: Deactivations
     explores: bool
-    is_of_test: bool
 
     @property
     def runs(self) -> Mapping[int, Run]: ...

@@ -12,7 +12,7 @@ import { WorkflowRun } from './workflow.js'
 import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
 import { inputOfTries } from '../running/inputs.js'
-import { warnOfKeyParameter } from '../running/keyparameter.js'
+import { checkKeyParameter } from '../running/keyparameter.js'
 import { misuse } from '../running/misuse.js'
 import { comparable, present } from '../values/data.js'
 import type { DecimalResult, IfDecimal } from '../values/decimal.js'
@@ -127,7 +127,7 @@ export function actOn<I, T>(name: string, code: (input: I, key: string) => T, in
 export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
 export function actOn(...args: unknown[]): Promise<unknown> {
   const [name, code] = isOwner(args[0]) ? args.slice(1) : args
-  if (typeof code === 'function') warnOfKeyParameter(name as string, code as Fn, 1)
+  if (typeof code === 'function') checkKeyParameter(name as string, code as Fn, 1)
   return actOnCopies(args, (perform, nextInput, key) => perform(nextInput(), key))
 }
 
@@ -166,7 +166,7 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   const run = running('act')
   text('the name of an action', name)
   if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function: write act(this, name, key => ...)`)
-  warnOfKeyParameter(name, code, 0)
+  checkKeyParameter(name, code, 0)
   const [limits, policies] = [options.filter(o => o instanceof Limit).map(l => l.members), options.filter(o => o instanceof Backoff)]
   const schemas = options.filter(isSchema)
   const declared = declaredOfAction(name, options.filter(o => o instanceof Declaration))
