@@ -3,11 +3,6 @@
 package sdk
 
 import (
-	"fmt"
-	"path/filepath"
-	"regexp"
-	"slices"
-	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/sys/system"
@@ -40,24 +35,21 @@ func (s shop) chargesEachInvoice() {
 	app, base := s.listen(bookingsJar + " >bookings.log")
 	newReader(s.project).expect("grep -c 'Payment uses transact, and its database lacks the table pawl_transactions' bookings.log", "1")
 	run(s.T, "", nil, rig.Pawl(s), "database", "create", s.server.URL())
-	for _, way := range []string{"inside", "listener", "outbox"} {
+	if got := s.request("POST", base+"/invoices/inside/inside"); got != "500" {
+		s.Fatalf("a start inside the transaction gets the answer %s", got)
+	}
+	for _, way := range []string{"listener", "outbox"} {
 		for _, want := range []string{"200", "409", "409"} {
 			if got := s.request("POST", base+"/invoices/"+way+"/"+way); got != want {
 				s.Fatalf("the invoice %s gets the answer %s, want %s", way, got, want)
 			}
 		}
 	}
-	s.await("count(*) = 5 FROM pawl_transactions") // each payment ends with a transaction
-	s.await("count(*) = 3 FROM invoice WHERE paid")
+	s.await("count(*) = 2 FROM pawl_transactions") // each payment ends with a transaction
+	s.await("count(*) = 2 FROM invoice WHERE paid")
 	bank.await("charges/queued")
-	bank.has("charges/inside", "charges/inside", "charges/inside", "charges/listener", "charges/outbox", "charges/queued")
+	bank.has("charges/listener", "charges/outbox", "charges/queued")
 	app.Apply(system.Terminate)
 	app.Wait()
-
-	source := strings.Split(s.read(filepath.Join(s.dir, "src/main/java/bookings/Billing.java")), "\n")
-	mistake := fmt.Sprint("Billing.java:", 1+slices.IndexFunc(source, func(line string) bool { return strings.Contains(line, "// the mistake") }))
-	warnings := regexp.MustCompile(`(\S+): the \w+ is sent inside a transaction.*`).FindAllStringSubmatch(s.sh("cat bookings.log"), -1)
-	if len(warnings) != 1 || warnings[0][1] != mistake {
-		s.Errorf("the warnings are %q, want one for %s", warnings, mistake)
-	}
+	s.sh("grep -q 'the start is inside a transaction' bookings.log")
 }

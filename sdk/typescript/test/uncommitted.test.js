@@ -1,4 +1,4 @@
-// A request from inside a transaction is sent although the transaction may roll back.
+// A request from inside a transaction is refused, since the transaction may roll back.
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
@@ -9,17 +9,16 @@ import { advance, explore } from 'pawl/testing'
 const client = { query: async () => ({ rows: [{ state: 'new' }] }), release() {}, on() {}, off() {} }
 const db = pawl.database({ connect: async () => client })
 
-test('a start in an open transaction is sent, and warns once for its line', async t => {
-  const { mock } = t.mock.method(console, 'warn', () => {})
+test('a start in an open transaction fails, and one after its commit is sent', async () => {
   const sent = []
   const mail = pawl.workflow('mail', (_, id) => pawl.act('send', () => void sent.push(id)))
   let onCommit, later
   const committed = new Promise(resolve => (onCommit = resolve))
   const invoice = pawl.workflow('invoice', async () => {
     await db.transact('save', () => pawl.outside(async () => {
-      for (const id of ['1', '2']) await pawl.start(mail.ref(id))
+      await pawl.start(mail.ref('1')).catch(e => sent.push(e.message))
       await mail.runs()
-      later = committed.then(() => pawl.start(mail.ref('3')))
+      later = committed.then(() => pawl.start(mail.ref('2')))
     }))
     await pawl.act('after', async () => {
       onCommit()
@@ -27,7 +26,6 @@ test('a start in an open transaction is sent, and warns once for its line', asyn
     })
   })
   await explore([mail, invoice], () => invoice.ref('a')().then(() => advance()), { failures: 0 })
-  assert.deepEqual([...new Set(sent)].sort(), ['1', '2', '3'])
-  assert.equal(mock.callCount(), 1)
-  assert.match(mock.calls[0].arguments[0], /start \(.*uncommitted\.test\.js:\d+\) is sent inside a transaction.*after the commit.*outbox/)
+  assert.deepEqual([sent.includes('1'), sent.at(-1)], [false, '2'])
+  assert.match(sent[0], /start \(.*uncommitted\.test\.js:\d+\) is inside a transaction.*after the commit.*outbox/)
 })

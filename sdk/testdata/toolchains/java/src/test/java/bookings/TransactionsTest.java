@@ -4,15 +4,12 @@ import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Pawl.*;
 
 import java.util.List;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
+import java.util.UUID;
 import org.junit.jupiter.api.*;
-import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.TestComponent;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Import;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 import org.springframework.transaction.annotation.Propagation;
 import org.springframework.transaction.annotation.Transactional;
@@ -21,14 +18,11 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionTemplate;
 import pawl.*;
 
-/** Which requests in Spring's transactions get a warning, and what a database other than PostgreSQL does. */
+/** Which requests in Spring's transactions fail, and what a database other than PostgreSQL does. */
 @OnH2
 @Timeout(300)
 @Import(TransactionsTest.Service.class)
-@ExtendWith(OutputCaptureExtension.class)
 class TransactionsTest {
-  static final Pattern WARNING = Pattern.compile("(?<=TransactionsTest.java:\\d{1,3}: the )\\w+(?= is sent inside a transaction)");
-
   @TestComponent
   static class Service {
     @Transactional
@@ -52,11 +46,20 @@ class TransactionsTest {
 
   @MockitoBean Ledger ledger;
   @Autowired Service service;
+  @Autowired Invoices invoices;
+  @Autowired JdbcTemplate jdbc;
   @Autowired TransactionTemplate template;
   final Ref<Counter> counter = ref(Counter.class, "a");
 
-  static List<String> warnings(CapturedOutput log) {
-    return WARNING.matcher(log.getOut()).results().map(MatchResult::group).toList();
+  Invoice save() {
+    var invoice = new Invoice();
+    invoice.number = UUID.randomUUID().toString();
+    return invoices.save(invoice);
+  }
+
+  static void assertRefused(Runnable request) {
+    String refusal = assertThrows(PawlError.class, request::run).getMessage();
+    assertTrue(refusal.matches(".* is inside a transaction.*after the commit.*Outbox.*"), refusal);
   }
 
   static void afterCommit(Runnable code) {
@@ -67,56 +70,77 @@ class TransactionsTest {
   }
 
   @Test
-  void eachLineIsSentAndWarnsOnce(CapturedOutput log) {
+  void eachKindOfWorkFailsAfterAWrite() {
     var booking = ref(Booking.class, "a");
-    for (int i = 0; i < 2; i++) {
+    service.joining(() -> {
+      save();
+      assertRefused(() -> booking.start(Booking::run, 0L));
+      assertRefused(() -> booking.offer("note", true, "e1"));
+      assertRefused(() -> booking.cancelRun("withdrawn"));
+      assertRefused(() -> counter.call(Counter::add));
+      assertRefused(() -> counter.target(Counter::add).schedule("yearly", When.cron("0 0 1 1 *")));
+      assertRefused(() -> counter.pauseSchedule("yearly"));
+      assertRefused(() -> new Topic<Integer>("news").publish(1));
+      counter.schedules();
+    });
+    assertEquals(List.of(0, 0), List.of(counter.call(Counter::count), runs(Booking.class).list().size()));
+  }
+
+  @Test
+  void eachKindOfWriteCounts() {
+    var id = save().id;
+    List<Runnable> writes = List.of(
+        () -> invoices.findById(id).orElseThrow().number = "changed in memory",
+        () -> invoices.deleteById(id),
+        () -> jdbc.update("UPDATE invoice SET number = 'changed by JDBC' WHERE id = ?", id));
+    for (Runnable write : writes) {
       template.executeWithoutResult(tx -> {
-        booking.start(Booking::run, 0L);
-        booking.offer("note", true, "e1");
-        booking.cancelRun("withdrawn");
-        counter.call(Counter::add);
-        counter.target(Counter::add).schedule("yearly", When.cron("0 0 1 1 *"));
-        counter.pauseSchedule("yearly");
-        new Topic<Integer>("news").publish(1);
+        write.run();
+        assertRefused(() -> counter.call(Counter::add));
+        assertEquals(0, counter.call(Counter::count));
         tx.setRollbackOnly();
       });
     }
-    assertEquals(List.of("start", "offer", "cancel", "call", "schedule", "pause", "publication"), warnings(log));
+  }
+
+  @Test
+  void aTransactionThatHasOnlyReadSends() {
+    var id = save().id;
+    service.joining(() -> {
+      invoices.findById(id).orElseThrow();
+      counter.call(Counter::add);
+    });
+    service.reading(() -> counter.call(Counter::add));
     assertEquals(2, counter.call(Counter::count));
   }
 
   @Test
-  void readsDoNotWarn(CapturedOutput log) {
-    var started = counter.start(Counter::add);
+  void afterTheCommitOnlyANewTransactionCounts() {
     service.joining(() -> {
-      started.result();
-      counter.call(Counter::count);
-      counter.schedules();
-      runs(Booking.class).list();
+      save();
+      afterCommit(() -> {
+        counter.call(Counter::add);
+        service.joining(() -> counter.call(Counter::add));
+        service.separate(this::writeAndFail);
+      });
     });
-    service.reading(() -> counter.call(Counter::add));
-    assertEquals(List.of(), warnings(log));
+    assertEquals(2, counter.call(Counter::count));
   }
 
-  @Test
-  void afterTheCommitOnlyANewTransactionWarns(CapturedOutput log) {
-    service.joining(() -> afterCommit(() -> {
-      counter.call(Counter::add);
-      service.joining(() -> counter.call(Counter::add));
-      service.separate(() -> counter.start(Counter::add).result());
-    }));
-    assertEquals(List.of("start"), warnings(log));
-    assertEquals(3, counter.call(Counter::count));
+  void writeAndFail() {
+    save();
+    assertRefused(() -> counter.call(Counter::add));
   }
 
   @Test
   @Transactional
-  void inTheTransactionOfATestOnlyTheApplicationsOwnWarns(CapturedOutput log) {
+  void theTransactionOfATestIsExempt() {
+    save();
     counter.call(Counter::add);
-    service.reading(() -> counter.call(Counter::add));
-    service.joining(() -> counter.start(Counter::add));
-    template.executeWithoutResult(tx -> ref(Booking.class, "a").offer("note", true, "e1"));
-    assertEquals(List.of("start", "offer"), warnings(log));
+    service.joining(() -> counter.call(Counter::add));
+    service.separate(this::writeAndFail);
+    template.executeWithoutResult(tx -> counter.call(Counter::add));
+    assertEquals(3, counter.call(Counter::count));
   }
 
   @Test

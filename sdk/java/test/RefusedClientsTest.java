@@ -2,20 +2,15 @@ import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Pawl.*;
 
 import java.nio.file.Path;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.logging.Logger;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
-/** The warnings for a test without the fixture, and for work that is sent inside a transaction. */
+/** A test without the fixture is refused, and so is work that is sent inside a transaction. */
 @Timeout(300)
-class WarningsTest {
-  static final Logger LOGGER = Logger.getLogger("pawl");
-  final List<String> logged = new CopyOnWriteArrayList<>();
+class RefusedClientsTest {
   @TempDir Path data;
 
   static class Till extends Actor {
@@ -30,12 +25,10 @@ class WarningsTest {
   @BeforeEach
   void begin() {
     close();
-    LOGGER.setFilter(record -> logged.add(record.getMessage()));
   }
 
   @AfterEach
   void end() {
-    LOGGER.setFilter(null);
     Database.use(null);
     System.clearProperty("PAWL_TEST_REAL_ENGINE");
     close();
@@ -62,15 +55,13 @@ class WarningsTest {
   }
 
   @Test
-  void workInATransactionIsSentAndWarnsOnceForEachLine() {
+  void workInATransactionFails() {
     connect(new Options().engine(data.toString()));
     serve(Till.class);
     Database.use(new TriesTest.OpenTransaction(Thread.currentThread()));
-    for (int i = 0; i < 2; i++) {
-      ref(Till.class, "a").start(Till::add, 1).result();
-      ref(Till.class, "a").call(Till::add, 10);
-    }
-    assertEquals(22, ref(Till.class, "a").call(Till::sum));
-    assertLinesMatch(List.of("WarningsTest.java:\\d+: the start is sent inside a transaction.*after the commit.*Outbox.*", "WarningsTest.java:\\d+: the call is .*"), logged);
+    String refusal = assertThrows(PawlError.class, () -> ref(Till.class, "a").start(Till::add, 1)).getMessage();
+    assertTrue(refusal.matches("the start is inside a transaction.*after the commit.*Outbox.*"), refusal);
+    assertThrows(PawlError.class, () -> ref(Till.class, "a").call(Till::add, 10));
+    assertEquals(0, ref(Till.class, "a").call(Till::sum));
   }
 }
