@@ -88,7 +88,7 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
   }
 
   static Reply request(Message m, Run run) {
-    if (run == null) OpenTransactions.checkRequest(m);
+    if (run == null || get().action != null) OpenTransactions.checkRequest(m);
     return (run == null ? App.link() : run.link).request(m, run);
   }
 

@@ -63,6 +63,11 @@ public final class Database {
      */
     Object current();
 
+    /** Reports whether this thread's open transaction has written, or may have. Pawl then refuses to start work, which a rollback would not undo. */
+    default boolean hasWritten() {
+      return current() != null;
+    }
+
     /**
      * Throws a {@link Retry} if PostgreSQL warned that no synchronous replica confirmed the commit. Your implementation must call it right
      * after each commit.

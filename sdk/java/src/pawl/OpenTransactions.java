@@ -8,8 +8,8 @@ import java.util.WeakHashMap;
 
 /**
  * Reports actions and waits inside a transaction of the application's framework. A suspension or a crash rolls that transaction
- * back, while the actions stay recorded, so the next attempt skips their statements. It also reports the work that a client sends
- * inside such a transaction, since a rollback does not undo that work.
+ * back, while the actions stay recorded, so the next attempt skips their statements. It also refuses the work that a client sends
+ * inside a transaction that has written, since a rollback does not undo that work.
  */
 final class OpenTransactions {
   private static final String ADVICE = "remove @Transactional from the code around it, and put the statements into Database.transact";
@@ -46,13 +46,13 @@ final class OpenTransactions {
     if (work != null && !(operates && request.<Message>get("input").has("dry_run"))) checkWork(request.has("cancels") ? "cancel" : work);
   }
 
-  /** Warns once for each line of a client. The work is still sent, since the result is right whenever the transaction commits. */
   static void checkWork(String work) {
-    if (Context.get().run() != null || current() == null) return;
-    var caller = Place.frameIn(new Throwable().getStackTrace());
-    Misuse.logOnce("in a transaction " + caller, caller.map(frame -> Place.of(frame) + ": ").orElse("") + "the " + work + " is sent inside a transaction of the database, "
-        + "and a rollback does not undo it. Send it after the commit, from a @TransactionalEventListener or an afterCommit, "
-        + "or make it a part of the transaction with Outbox.tell, Outbox.offer or Outbox.cancel");
+    var used = framework;
+    boolean isOfClient = Context.get().run() == null || Context.get().action() != null;
+    if (!isOfClient || used == null || !used.hasWritten()) return;
+    throw Misuse.refused(new PawlError("bad_method", "the " + work + " is inside a transaction that has written, and a rollback would not undo it. "
+        + "Send it after the commit, from a @TransactionalEventListener or an afterCommit, "
+        + "or as a part of the transaction, with Outbox.tell, Outbox.offer or Outbox.cancel"));
   }
 
   /** Notes that an action has returned its recorded result. */

@@ -311,7 +311,6 @@ public final class Target<O, X extends Exception> {
     return Hooks.around(Hook.Kind.CALL, to, method.name(), () -> Context.request(m).value(method.result(), method));
   }
 
-  /** Comes before the hooks, whose code would otherwise pass for the caller. */
   private void checkTransaction() {
     if (OpenTransactions.framework != null && !method.reflected().isAnnotationPresent(ReadOnly.class)) OpenTransactions.checkWork("call");
   }

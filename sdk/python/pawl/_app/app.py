@@ -9,6 +9,7 @@ import threading
 from typing import Any
 
 from .._calls.actor import Actor
+from .._calls.in_transaction import watch_transactions
 from .._calls.link import Link
 from .._calls.process import Process, link
 from .._calls.sending import wait_for_answers
@@ -16,7 +17,6 @@ from .._calls.shutdown import watch_signals_of_gunicorn
 from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
 from .._running.run import log
-from .._running.sessions import watch_sessions
 from .._running.state import Type
 from .._running.waiting import Done, running_loop
 from .._wire.messages import Duration, seconds
@@ -63,7 +63,6 @@ def serve(*classes: "type[Actor] | Workflow[..., Any] | UndoFunction") -> None:
     If you call it on an event loop, async methods and workflows run on that loop. It logs a warning if stored data is
     not compatible with the classes; `check` finds the same problems before you deploy.
     """
-    watch_sessions()
     watch_signals_of_gunicorn()
     own = link(types := [Type(cls) for cls in classes])
     if not own.explores:  # that engine answers only while the test waits for a request
@@ -149,3 +148,4 @@ async def _closed(own: Link) -> None:
 
 atexit.register(close)
 watch_forks()
+watch_transactions()

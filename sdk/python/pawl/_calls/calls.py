@@ -11,7 +11,7 @@ from .._values.models import Adapter
 from .._wire.errors import PawlError
 from .._wire.messages import Duration, Message, moment, seconds, text
 from .declaration import Declaration, declared_members
-from .in_transaction import warn_in_transaction
+from .in_transaction import refuse_in_transaction
 from .process import link
 from .sending import sending
 from .target import Target, Undo, target_of, undo_members
@@ -35,7 +35,7 @@ async def request(m: Message, result: Codec | None = None, answer: Message | Non
 async def _call(target: Target, m: Message) -> Any:
     m["op"] = "call"
     if not hasattr(target.method.function, "__pawl_read_only__"):
-        warn_in_transaction("call")
+        refuse_in_transaction("call")
     with hooked("call", target.to, target.name):
         return await request(m, target.method.result)
 

@@ -14,7 +14,7 @@ from .calls import WorkflowRef
 from .calls import request as send
 from .declaration import Declaration, declared_members
 from .flow import Question, ask_members
-from .in_transaction import warn_in_transaction
+from .in_transaction import refuse_in_transaction
 from .many import offer_members
 from .process import link
 from .target import Undo, undo_members
@@ -93,7 +93,7 @@ def request(
     In a method of an actor, make the request inside `act`, and pass the action's key.
     """
     m = offer_members(run, name, value, key, or_start, next_run)
-    warn_in_transaction("request")
+    refuse_in_transaction("request")
     return block(_request(m, reply, timeout, undo, declared), "await pawl.arequest(...)")
 
 
@@ -112,7 +112,7 @@ def arequest(
 ) -> Work[T]:
     """The async form of `request`: sends an event to a run, and returns the run's reply."""
     m = offer_members(run, name, value, key, or_start, next_run)
-    warn_in_transaction("request")
+    refuse_in_transaction("request")
     return tracked("arequest", _request(m, reply, timeout, undo, declared))
 
 

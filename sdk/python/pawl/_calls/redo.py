@@ -5,6 +5,7 @@ from dataclasses import dataclass
 
 from .._running.waiting import Work, tracked
 from .._wire.messages import Message, text
+from .in_transaction import refuse_in_transaction
 from .runs import operate
 
 
@@ -63,4 +64,6 @@ def redo_run(
     for choice, names in {"keep": keep, "repeat": repeat}.items():
         if names:
             run[choice] = [names] if isinstance(names, str) else list(names)
+    if "dry_run" not in options:
+        refuse_in_transaction("redo")
     return tracked("aredo", _redo({**run, "from": from_step, **options}))

@@ -10,6 +10,7 @@ from .._values.data import codec
 from .._wire.messages import Message, stamp, text
 from .actor import Actor
 from .calls import WorkflowRef
+from .in_transaction import refuse_in_transaction
 from .runs import read
 from .schedule import Overlap
 from .sending import sending
@@ -119,6 +120,7 @@ def trigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: st
 def atrigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: str | None = None) -> Work[str]:
     """The async form of `trigger_schedule`: fires a schedule now."""
     key = os.urandom(16).hex() if key is None else text("the key of a trigger", key)
+    refuse_in_transaction("trigger_schedule")
     return tracked("atrigger_schedule", _operate("trigger_schedule", _named(name, actor) | {"key": key}))
 
 
@@ -134,6 +136,7 @@ def backfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, 
 
 def abackfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime) -> Work[Backfilled]:
     """The async form of `backfill_schedule`: starts the runs for a past range of a schedule."""
+    refuse_in_transaction("backfill_schedule")
     times = {"from": _end_of_range(start), "until": _end_of_range(until)}
     return tracked("abackfill_schedule", _backfill(_named(name, actor) | times | {"key": os.urandom(16).hex()}))
 

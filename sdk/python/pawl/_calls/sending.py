@@ -17,7 +17,7 @@ from .._running.context import context
 from .._running.run import log
 from .._running.waiting import Pending, Work, running_loop
 from .._running.workers import Workers
-from .in_transaction import warn_in_transaction
+from .in_transaction import refuse_in_transaction
 from .process import link
 
 # The engine records these in the order of their lines. The others are operations, or take several messages.
@@ -54,16 +54,24 @@ Sender.current = Sender()
 
 def sending(what: str, work: Work[Any], *, waits_for_code: bool = False) -> Work[Any] | Pending:
     """Returns the work for a `Done`. A request that waits for methods must never block the loop on which they may run."""
-    warn_in_transaction(what)
     if not running_loop() or context.get().run:
-        return work
+        return _checked(what, work)
     frame = caller()
     if can_await(frame) or returns_to_await(frame):
         return Unsent(what, place_of(frame), work)
-    sent = _Sent(what, place_of(frame), work, waits_for_code)
+    sent = _Sent(what, place_of(frame), _checked(what, work), waits_for_code)
     if sent.may_block and discards_result(frame):
         sent.result()
     return sent
+
+
+def _checked(what: str, work: Work[Any]) -> Work[Any]:
+    try:
+        refuse_in_transaction(what)
+    except BaseException:
+        work.close()
+        raise
+    return work
 
 
 def wait_for_answers(seconds: float) -> None:
@@ -79,7 +87,7 @@ class Unsent(Pending):
 
     def __await__(self) -> Generator[Any, None, Any]:
         self._begun = True
-        return self._work.__await__()
+        return _checked(self._what, self._work).__await__()
 
     def __del__(self) -> None:
         if not self._begun:

@@ -6,7 +6,6 @@ Django has one connection for each thread and alias. The ORM joins a transaction
 import contextlib
 import importlib
 import logging
-import sys
 from collections.abc import Generator
 from typing import Any
 
@@ -15,16 +14,6 @@ from .misuse import misuse
 # QuerySet.iterator keeps a cursor open between transactions.
 _HAS_SESSION_STATE = """SELECT EXISTS (SELECT FROM pg_cursors WHERE is_holdable)
 OR EXISTS (SELECT FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid())"""
-
-
-def is_in_atomic() -> bool:
-    """Reports whether this thread is in an `atomic()`, other than those in which a TestCase wraps its tests."""
-    connections: Any = getattr(sys.modules.get("django.db"), "connections", None)
-    if connections is None or "settings" not in vars(connections):  # Django has opened no connection
-        return False
-    opened = (getattr(connections._connections, alias, None) for alias in connections)
-    blocks = (block for connection in opened for block in getattr(connection, "atomic_blocks", ()))
-    return any(not getattr(block, "_from_testcase", False) for block in blocks)
 
 
 def close_if_idle(connection: Any) -> None:

@@ -1,6 +1,6 @@
 import { context, hooked, maybeRunning } from '../running/context.js'
+import { misuse } from '../running/misuse.js'
 import { at } from '../running/place.js'
-import { logOnce } from '../wire/logging.js'
 import type { Fields, Message, Target } from '../wire/messages.js'
 import { link } from './process.js'
 
@@ -14,17 +14,19 @@ export function call(m: Fields & Target): Promise<unknown> {
 /** The names, for messages, of the ops that a rollback does not undo. */
 const sendings: Record<string, string> = { start: 'a start', offer: 'an event', publish: 'an event', request: 'a request', answer: 'an answer', stop: 'a cancellation' }
 
-/** Pawl sees only its own transactions, whose code can send through `outside`. */
-function warnOfTransaction(op: string): void {
-  if (!sendings[op] || !context.getStore()?.originTry?.inTransaction) return
-  logOnce('warn', `${sendings[op]}${at(new Error())} is sent inside a transaction, and a rollback does not undo it: send it after the commit, or through the outbox`)
+/** Returns the error for a request inside one of Pawl's own transactions, which always write. Pawl sees no others. */
+function refusalInTransaction(op: string): Error | undefined {
+  const { try: own, originTry = own } = context.getStore() ?? {}
+  if (!sendings[op] || !originTry?.inTransaction) return undefined
+  return misuse('bad_method', `${sendings[op]}${at(new Error())} is inside a transaction, and a rollback would not undo it: send it after the commit, or through the outbox`)
 }
 
 /** Makes a request, from a method or from outside. `see` gets the whole answer. */
 export function request<T>(m: Fields, convert = (value: unknown): T | Promise<T> => value as T, see?: (answer: Message) => void): Promise<T> {
   const what = String(m['op'])
   const run = maybeRunning(what)
-  warnOfTransaction(what)
+  const refusal = refusalInTransaction(what)
+  if (refusal) return Promise.reject(refusal)
   const result = (run?.link ?? link()).value(m, run, see).then(convert)
   return run ? run.track(what, result) : result
 }

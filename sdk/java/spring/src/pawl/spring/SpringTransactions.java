@@ -26,7 +26,7 @@ import pawl.Retry;
 
 /** Begins and ends Pawl's transactions with Spring's transaction manager, so that JPA, JdbcTemplate and transactional services join them. */
 final class SpringTransactions implements Database.Framework {
-  private static final boolean HAS_JPA = Stream.of("org.springframework.orm.jpa.JpaTransactionManager", "jakarta.persistence.EntityManager")
+  static final boolean HAS_JPA = Stream.of("org.springframework.orm.jpa.JpaTransactionManager", "jakarta.persistence.EntityManager")
       .allMatch(name -> ClassUtils.isPresent(name, SpringTransactions.class.getClassLoader()));
   private static final TransactionDefinition NEW = new DefaultTransactionDefinition(TransactionDefinition.PROPAGATION_REQUIRES_NEW);
   private static final int MOST_CAUSES = 8;
@@ -68,7 +68,12 @@ final class SpringTransactions implements Database.Framework {
   @Override
   public Object current() {
     if (!isActualTransactionActive() || !isSynchronizationActive() || isCurrentTransactionReadOnly()) return null;
-    return hasCommitted() || TestTransactions.isAlone() ? null : Witness.ofCurrent();
+    return hasCommitted() || TestTransactions.isCurrent() ? null : Witness.ofCurrent();
+  }
+
+  @Override
+  public boolean hasWritten() {
+    return current() != null && UncommittedWrites.exist();
   }
 
   /**

@@ -1,38 +1,33 @@
 package pawl.spring;
 
 import java.lang.reflect.Method;
-import org.springframework.transaction.NoTransactionException;
-import org.springframework.transaction.interceptor.TransactionAspectSupport;
-import org.springframework.transaction.support.TransactionTemplate;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Recognizes the transaction in which Spring wraps a @Transactional test. Production has no such transaction. */
+/**
+ * Recognizes the transaction in which Spring wraps a @Transactional test. Production has no such transaction. The application's own methods
+ * join it, and Spring does not say when, so their writes cannot be told from those of the test.
+ */
 final class TestTransactions {
-  private static final Method IS_ACTIVE = findIsActive(); // null without spring-test
+  private static final String PACKAGE = "org.springframework.test.context.transaction.";
+  private static final Method CONTEXT = find("TransactionContextHolder", "getCurrentTransactionContext"); // null without spring-test
+  private static final Method STATUS = find("TransactionContext", "getTransactionStatus");
 
   private TestTransactions() {}
 
-  private static Method findIsActive() {
-    String name = "org.springframework.test.context.transaction.TestTransaction";
+  private static Method find(String type, String name) {
     ClassLoader loader = TestTransactions.class.getClassLoader();
-    return ClassUtils.isPresent(name, loader) ? ClassUtils.getMethod(ClassUtils.resolveClassName(name, loader), "isActive") : null;
+    Method method = ClassUtils.isPresent(PACKAGE + type, loader) ? ReflectionUtils.findMethod(ClassUtils.resolveClassName(PACKAGE + type, loader), name) : null;
+    if (method != null) ReflectionUtils.makeAccessible(method);
+    return method;
   }
 
-  /** Reports whether this thread has a test's transaction, and is in no code that would write in a transaction in production. */
-  static boolean isAlone() {
-    return IS_ACTIVE != null && (Boolean) ReflectionUtils.invokeMethod(IS_ACTIVE, null) && !isInWritingMethod() && !isInTemplate();
-  }
-
-  private static boolean isInWritingMethod() {
-    try {
-      return !TransactionAspectSupport.currentTransactionStatus().isReadOnly();
-    } catch (NoTransactionException outsideOfSuchMethods) {
-      return false;
-    }
-  }
-
-  private static boolean isInTemplate() {
-    return StackWalker.getInstance().walk(frames -> frames.anyMatch(frame -> frame.getClassName().equals(TransactionTemplate.class.getName())));
+  /** Reports whether this thread's transaction is that of a test, and not a new one inside it. */
+  static boolean isCurrent() {
+    Object context = CONTEXT == null || STATUS == null ? null : ReflectionUtils.invokeMethod(CONTEXT, null);
+    return context != null && ReflectionUtils.invokeMethod(STATUS, context) instanceof TransactionStatus ofTest
+        && ofTest.getTransactionName().equals(TransactionSynchronizationManager.getCurrentTransactionName());
   }
 }
