@@ -25,7 +25,7 @@ class Routes(BaseHTTPRequestHandler):
                     self.reply(404, "no such route")
         except (TypeError, ValueError) as e:
             self.reply(400, str(e))
-        except pawl.Failure as e:
+        except pawl.PawlException as e:
             self.reply(500, str(e))
 
     def reply(self, status: int, text: str) -> None:

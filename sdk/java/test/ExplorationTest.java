@@ -67,7 +67,7 @@ class ExplorationTest {
     var report = shop().failures(1).explore(() -> {
       BANK.clear();
       Instant began = now();
-      assertEquals("expired", assertThrows(PawlError.class, () -> ORDER.call(Order::place)).code());
+      assertEquals("expired", assertThrows(Expired.class, () -> ORDER.call(Order::place)).code());
       Exploration.advance(Duration.ZERO);
       assertEquals(List.of(30L, List.of(), 3), List.of(Duration.between(began, now()).toDays(), BANK, STOCK.call(Stock::take, 0)));
     });

@@ -37,7 +37,7 @@ class RetriesTest {
     connect(new Options().engine("local:" + data + "?durability=process"));
     try {
       serve(Payer.class);
-      assertEquals("expired", assertThrows(PawlError.class, () -> ref(Payer.class, "a").call(Payer::hang)).code());
+      assertEquals("expired", assertThrows(Expired.class, () -> ref(Payer.class, "a").call(Payer::hang)).code());
     } finally {
       close();
     }

@@ -129,7 +129,7 @@ class RunningTest {
   void aQuestionWithoutTimeExpiresAtOnce() {
     for (var within : List.of(Duration.ZERO, Duration.ofDays(-1))) {
       var asking = inside("late", self -> ask("ok", Boolean.class, null, within).await()).within(Duration.ofSeconds(30));
-      assertEquals("expired", assertThrows(PawlError.class, asking::call).code());
+      assertEquals("expired", assertThrows(Expired.class, asking::call).code());
     }
   }
 

@@ -58,7 +58,7 @@ from ._running.log import Log
 from ._running.map import Map
 from ._running.method import Answer
 from ._running.waiting import Done
-from ._wire.errors import Expired, Failure, NotDone, PawlError, RejectedEvents, Retry, is_refusal, outcome_unknown
+from ._wire.errors import Expired, Failure, NotDone, PawlError, PawlException, RejectedEvents, Retry, is_refusal, outcome_unknown
 
 _keep_module_names()
 
@@ -91,6 +91,7 @@ __all__ = [
     "NotDone",
     "Operation",
     "PawlError",
+    "PawlException",
     "Question",
     "Range",
     "RedoPlan",

@@ -82,6 +82,6 @@ class FailureHandlers(Program):
         self.assertEqual(self.finish(self.begin()), ["other", "other"])
 
     def test_an_old_run_keeps_the_branch_that_it_has_taken(self) -> None:
-        with mock.patch("pawl._running.waivers.Waivers._waive"):  # as Pawl 0.10, it records nothing about its errors
+        with mock.patch("pawl._running.waivers.Waivers.note"):  # as Pawl 0.10, it records nothing about its errors
             workflow = self.begin()
         self.assertEqual(self.finish(workflow), ["Failure", "other"])

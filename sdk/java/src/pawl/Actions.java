@@ -115,18 +115,18 @@ final class Actions {
   /** Returns the report of a failed attempt. The code and the detail of a declared error describe all but its cause, and a workflow must notice if its class is gone. */
   private Message acted(Ending ending, Throwable e, Backoff policy) {
     var error = new Message().with(Errors.ending(Errors.inDoubt(e, false), null).<Message>get("error"));
-    boolean needed = e instanceof Failure f ? f.problem == null && (f.getCause() != null || run.isWorkflow() && hasOwnClass(f)) : run.isWorkflow() && !(e instanceof Retry);
+    boolean needed = e instanceof PawlException f ? f.problem == null && (f.getCause() != null || run.isWorkflow() && hasOwnClass(f)) : run.isWorkflow() && !(e instanceof Retry);
     if (needed) error.with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
     return acted().with("error", error).with("ending", ending.members().with("thrown", lastThrown(ending, policy)));
   }
 
-  private static boolean hasOwnClass(Failure f) {
-    return f.getClass() != Failure.class && !(f instanceof PawlError);
+  private static boolean hasOwnClass(PawlException f) {
+    return f.getClass() != Failure.class;
   }
 
   /** Returns the cause that the code gets if this attempt spends the attempts, or null. A Failure is none, since it would pass for a declared error. */
   private Json lastThrown(Ending ending, Backoff policy) {
-    if (!policy.members.has("attempts") || ending.error() instanceof Failure) return null;
+    if (!policy.members.has("attempts") || ending.error() instanceof PawlException) return null;
     return Thrown.encode(ending.own().timedOut ? new TimeoutException(ending.error().getMessage()) : ending.error(), run.type().of.getClassLoader());
   }
 
@@ -142,7 +142,7 @@ final class Actions {
     if (problem.has("unknown") && !problem.has("pawl") && !answer.has("replays")) throw new InDoubt(problem, run.type());
     Throwable e = Sources.note(exception(problem), problem);
     if (problem.has("undeclared")) Errors.UNDECLARED.add(e instanceof CompletionException && e.getCause() != null ? e.getCause() : e);
-    throw Unchecked.rethrow(Errors.inDoubt(e, problem.has("unknown")));
+    throw Unchecked.rethrow(FormerHandlers.checked(Errors.inDoubt(e, problem.has("unknown"))));
   }
 
   /** Returns the exception for a recorded error. */
@@ -160,7 +160,7 @@ final class Actions {
     Throwable restored = thrown.restore(loader).orElse(null);
     if (restored != null) Sources.note(restored, problem); // the code may take it out of its wrapper
     if (restored != null && plain.getCause() != null) restored.addSuppressed(plain.getCause()); // the stack in the action
-    if (!run.isWorkflow()) return restored == null ? plain : new Failure(problem, restored);
+    if (!run.isWorkflow()) return restored == null ? plain : new Unexpected(problem, restored);
     if (restored != null && !problem.has("stack")) Errors.REJECTIONS.add(restored);
     return restored == null ? plain : declarable(restored);
   }
@@ -226,7 +226,7 @@ final class Actions {
       if (answer.has("key")) return answer;
       throw Unchecked.rethrow(Errors.inDoubt(declarable(e), answer.has("unknown")));
     } catch (Throwable forMethod) {
-      if (!(e instanceof Failure)) run.actionExceptions.put(forMethod, () -> log(e));
+      if (!(e instanceof PawlException)) run.actionExceptions.put(forMethod, () -> log(e));
       throw Unchecked.rethrow(forMethod);
     }
   }

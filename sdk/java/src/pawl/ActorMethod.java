@@ -24,7 +24,7 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
     Class<?> wrapper = many || raw == Answer.class || raw == Result.class ? raw : null;
     if (wrapper != null) parameter = (many ? parameter.argument(0) : parameter).argument(0);
     var errors = new HashMap<String, Class<?>>();
-    Stream.of(m.getExceptionTypes()).filter(c -> !Shape.ofJdk(c) && Exception.class.isAssignableFrom(c) && c != Failure.class)
+    Stream.of(m.getExceptionTypes()).filter(c -> !Shape.ofJdk(c) && Exception.class.isAssignableFrom(c) && c != Failure.class && c != PawlException.class)
         .flatMap(Structs::family).forEach(c -> errors.put(Shape.nameOf(c), c));
     for (var c : errors.values()) {
       if (Modifier.isAbstract(c.getModifiers()) && !c.isSealed()) {
@@ -55,7 +55,7 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
     if (wrapper == List.class) return run.<List<Message>>get("answers").stream().map(one -> result(one, "value")).toList();
     if (wrapper == Result.class) return result(run, "input");
     if (run.has("error")) {
-      var error = (Failure) Errors.exception(run.get("error"), null);
+      var error = (PawlException) Errors.exception(run.get("error"), null);
       if (wrapper == null) throw error;
       return new Answer<>(null, error);
     }
@@ -80,7 +80,7 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
 
   /** Decodes one of many answers. One that does not fit must not hide the others. */
   private Result<Object> result(Message one, String member) {
-    if (one.has("error")) return new Result<>(one.text("name"), null, (Failure) Errors.exception(one.get("error"), null));
+    if (one.has("error")) return new Result<>(one.text("name"), null, (PawlException) Errors.exception(one.get("error"), null));
     try {
       return new Result<>(one.text("name"), input.read("the answer", one.get(member)), null);
     } catch (PawlError e) {

@@ -90,8 +90,8 @@ final class ActorType {
   }
 
   /** Reports whether the code of a Failure is enough to find its class. */
-  boolean finds(Failure f) {
-    return f.getClass() == Failure.class || f instanceof PawlError || failure(f.code()) == f.getClass();
+  boolean finds(PawlException f) {
+    return f.getClass() == Failure.class || f.problem != null || failure(f.code()) == f.getClass();
   }
 
   private Stream<Class<?>> neighbour(String simpleName) {

@@ -6,7 +6,7 @@ package pawl;
  * @param value the event
  * @param error why there is no value, such as {@link Expired}; null if there is a value
  */
-public record Answer<T>(T value, Failure error) {
+public record Answer<T>(T value, PawlException error) {
   /** Returns the value, or throws the error if there is one. */
   @Override
   public T value() {

@@ -68,7 +68,7 @@ final class Errors {
   static Throwable unwrapped(Throwable e, ActorMethod method) {
     Throwable cause = e;
     while ((cause instanceof CompletionException || cause instanceof ExecutionException) && cause.getCause() != null) cause = cause.getCause();
-    boolean known = cause instanceof Failure || cause instanceof InDoubt || cause instanceof Retry || cause instanceof InterruptedException || method != null && method.declared(cause) != null;
+    boolean known = cause instanceof PawlException || cause instanceof InDoubt || cause instanceof Retry || cause instanceof InterruptedException || method != null && method.declared(cause) != null;
     return known ? cause : e;
   }
 
@@ -79,7 +79,7 @@ final class Errors {
       return new Message().with("error", problem(e, e.getMessage()).with("undeclared", doubt.undeclared ? Boolean.TRUE : null)
           .with("unconfirmed", doubt.unconfirmed ? Boolean.TRUE : null));
     }
-    if (e instanceof Failure failure && failure.problem != null) return new Message().with("error", failure.problem);
+    if (e instanceof PawlException failure && failure.problem != null) return new Message().with("error", failure.problem);
     Class<?> declared = method == null ? null : method.declared(e);
     if (declared == null && !(e instanceof Failure)) {
       if (REJECTIONS.contains(e instanceof CompletionException ? e.getCause() : e)) return new Message().with("error", problem(e, e.toString()));
@@ -124,26 +124,27 @@ final class Errors {
   }
 
   /** Returns the error of an answer. A checked exception of the callee, which may be null, becomes a Failure with its code. */
-  static Failure failure(Message problem, ActorMethod callee) {
-    return exception(problem, callee) instanceof Failure known ? known : inDoubt(Sources.note(new Failure(problem), problem), problem.has("unknown"));
+  static PawlException failure(Message problem, ActorMethod callee) {
+    return exception(problem, callee) instanceof PawlException known ? known : inDoubt(Sources.note(new Failure(problem), problem), problem.has("unknown"));
   }
 
   /** Returns the exception that the code gets for an error: one in doubt is no Failure. The callee may be null. */
   static Exception forCode(Exception e, ActorMethod callee) {
     Run run = Context.get().run();
     ActorType type = run != null ? run.type() : callee == null ? null : callee.owner();
-    boolean bare = e instanceof Failure f && f.problem != null && f.code().isEmpty() && !f.problem.has("stack") && !f.problem.has("thrown");
-    return bare && doubted(e) && type != null ? new InDoubt(((Failure) e).problem, type) : e;
+    boolean bare = e instanceof PawlException f && f.problem != null && f.code().isEmpty() && !f.problem.has("stack") && !f.problem.has("thrown");
+    return bare && doubted(e) && type != null ? new InDoubt(((PawlException) e).problem, type) : e;
   }
 
   /** Reports whether an error is one of Pawl that only a change of the code ends. */
   static boolean isMistake(Throwable e) {
-    return e instanceof PawlError error && MISTAKES.contains(error.code());
+    return (e instanceof PawlError || e instanceof RejectedEvents) && e instanceof PawlException error && MISTAKES.contains(error.code());
   }
 
   private static Exception make(Message problem, ActorMethod callee) {
     String code = problem.text("code");
     if (problem.has("pawl")) return code.equals(Expired.CODE) ? new Expired(problem.text("message")) : new PawlError(code, problem.text("message"));
+    if (code.isEmpty()) return new Unexpected(problem);
     Run run = Context.get().run();
     ActorType near = callee != null ? callee.owner() : run == null ? null : run.type();
     Class<?> type = near == null ? null : Thrown.of(problem).flatMap(thrown -> thrown.failureClass(code, near.of.getClassLoader())).orElse(null);

@@ -5,10 +5,10 @@ package pawl;
  * never has this class, so catching it does not swallow one.
  */
 @SuppressWarnings("serial")
-public final class Expired extends PawlError {
+public final class Expired extends Failure {
   static final String CODE = "expired";
 
   Expired(String message) {
-    super(CODE, message);
+    super(PawlError.problemOf(CODE, message));
   }
 }

@@ -126,7 +126,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
         Json.write(text.append(result ? "" : "id: " + sent.text("cursor") + "\n").append("data: "), result ? sent.get("value") : sent, 0);
         text.append("\n\n");
       }
-    } catch (Failure e) {
+    } catch (PawlException e) {
       Log.warn("a stream of events ends: " + e.getMessage());
       Json.write(text.append("event: end\ndata: "), new Message().with("code", e.code()), 0);
       text.append("\n\n");

@@ -23,7 +23,7 @@ final class HttpAnswer {
 
   /** Returns the Retry-After of an exception with the status 429 or 503, or of such a cause. It is null without a valid one. */
   static Duration retryAfter(Throwable e) {
-    return Stream.iterate(e, cause -> cause != null && !(cause instanceof Failure), Throwable::getCause).limit(8)
+    return Stream.iterate(e, cause -> cause != null && !(cause instanceof PawlException), Throwable::getCause).limit(8)
         .filter(cause -> !Shape.ofJdk(cause.getClass()))
         .flatMap(cause -> Stream.concat(Stream.of(cause), results(cause, "getResponse", "response")))
         .filter(HttpAnswer::asksToWait)

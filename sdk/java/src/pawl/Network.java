@@ -29,7 +29,7 @@ final class Network {
   static boolean caused(Throwable e) {
     SqlState ofDatabase = SqlState.classOf(e);
     if (ofDatabase == SqlState.CONFLICT || ofDatabase == SqlState.OUTAGE) return true;
-    return Stream.iterate(e, cause -> cause != null && !(cause instanceof Failure), Throwable::getCause).limit(8).anyMatch(Network::is);
+    return Stream.iterate(e, cause -> cause != null && !(cause instanceof PawlException), Throwable::getCause).limit(8).anyMatch(Network::is);
   }
 
   private static boolean is(Throwable e) {

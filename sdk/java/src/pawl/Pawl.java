@@ -537,11 +537,11 @@ public final class Pawl {
    * Returns true if an action, a call or a run ended with a declared error (a {@link Failure}), so that your code can safely try an
    * alternative.
    *
-   * <p>It returns false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Check it inside
-   * {@code catch (Failure e)}, because that clause can catch those cases too.
+   * <p>It returns false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Unlike
+   * {@code catch (Failure e)}, it is false for {@link Expired} too.
    */
   public static boolean isRefusal(Throwable thrown) {
-    return Errors.unwrapped(thrown, null) instanceof Failure f && !(f instanceof PawlError) && !f.code().isEmpty() && !outcomeUnknown(thrown);
+    return Errors.unwrapped(thrown, null) instanceof Failure f && !(f instanceof Expired || f instanceof RejectedEvents) && !outcomeUnknown(thrown);
   }
 
   /**

@@ -134,18 +134,18 @@ public final class Question<T> {
 
   /** Decodes the value that a wait received. A value that does not decode as its type is the error of that result. */
   static <T> Result<T> resultOf(Question<? extends T> q) {
-    if (q.received.has("error")) return new Result<>(q.name, null, Errors.failure(q.received.get("error"), q.callee));
+    if (q.received.has("error")) return new Result<>(q.name, null, FormerHandlers.checked(Errors.failure(q.received.get("error"), q.callee)));
     if (q.received.has("guess")) return new Result<>(q.name, Placeholders.<T>of(q.run, q.received, q.answer), null);
     try {
       return new Result<>(q.name, q.<T>decoded(), null);
-    } catch (PawlError e) {
+    } catch (PawlError | RejectedEvents e) {
       q.reportRejection(e);
-      return new Result<>(q.name, null, e);
+      return new Result<>(q.name, null, FormerHandlers.checked(e));
     }
   }
 
   /** Lets the sender of a request learn why its event does not decode. */
-  private void reportRejection(PawlError e) {
+  private void reportRejection(PawlException e) {
     Run reading = Context.get().workflow();
     if (isDelegate() || reading == null || reading.over || !e.code().equals("bad_payload")) return;
     reading.effect(Message.of("reject").with("inv", id).with("text", e.getMessage()));

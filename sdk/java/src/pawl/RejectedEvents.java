@@ -7,12 +7,12 @@ import java.util.List;
  * {@code bad_payload}. The run has consumed the whole batch, so take the valid events from {@link #accepted}, or they are lost.
  */
 @SuppressWarnings("serial")
-public final class RejectedEvents extends PawlError {
+public final class RejectedEvents extends Failure {
   private final transient List<Object> accepted;
   private final transient List<String> reasons;
 
   RejectedEvents(List<Object> accepted, List<String> reasons) {
-    super("bad_payload", reasons.get(0));
+    super(PawlError.problemOf("bad_payload", reasons.get(0)));
     this.accepted = accepted;
     this.reasons = List.copyOf(reasons);
   }

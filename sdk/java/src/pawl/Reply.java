@@ -18,7 +18,7 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
   /** Waits for the answer, and throws its error with a class that the callee declares. */
   Message await(ActorMethod callee) {
     Message answer = answer();
-    if (answer.has("error")) throw Unchecked.rethrow(Errors.forCode(Errors.exception(answer.get("error"), callee), callee));
+    if (answer.has("error")) throw Unchecked.rethrow(FormerHandlers.checked(Errors.forCode(Errors.exception(answer.get("error"), callee), callee)));
     return answer;
   }
 

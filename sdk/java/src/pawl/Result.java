@@ -7,7 +7,7 @@ package pawl;
  * @param value the event, or the child's result
  * @param error why there is no value; null if there is a value
  */
-public record Result<T>(String name, T value, Failure error) {
+public record Result<T>(String name, T value, PawlException error) {
   /** Returns the value, or throws the error if there is one. */
   @Override
   public T value() {

@@ -276,7 +276,7 @@ final class Run implements Runnable {
   private void logBug(Throwable e) {
     Runnable ofAction = actionExceptions.get(e);
     if (ofAction != null) ofAction.run();
-    else if (!(e instanceof Failure)) Log.error(this + " has thrown, in invocation " + message.text("inv") + " of " + actor(), e);
+    else if (!(e instanceof PawlException)) Log.error(this + " has thrown, in invocation " + message.text("inv") + " of " + actor(), e);
   }
 
   /** Sends the changes so far, as soon as the method waits: a call is about to come back to the actor. */

@@ -28,7 +28,7 @@ enum SqlState {
 
   /** Returns the SQLSTATE of an error or of one of its causes, or "". Libraries wrap an SQLException in their own classes. */
   static String of(Throwable e) {
-    return Stream.iterate(e, cause -> cause != null && !(cause instanceof Failure || cause instanceof Retry), Throwable::getCause).limit(8)
+    return Stream.iterate(e, cause -> cause != null && !(cause instanceof PawlException || cause instanceof Retry), Throwable::getCause).limit(8)
         .map(SqlState::ownState).filter(Objects::nonNull).findFirst().orElse("");
   }
 

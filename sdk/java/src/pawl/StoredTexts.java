@@ -19,6 +19,14 @@ final class StoredTexts {
     return lostField(type + path);
   }
 
+  static String narrowFailures(Object since) {
+    return "only declared errors are failures since " + since;
+  }
+
+  static String formerHandler() {
+    return "a handler of an earlier Pawl";
+  }
+
   static String stepInTransaction() {
     return "a step in a transaction";
   }

@@ -3,12 +3,13 @@ package pawl;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** The differences that this package finds itself, and for which an operator has let a workflow's run continue. The engine records them. */
 final class Waivers {
   private static final int LONGEST_CAUSE = 400; // characters
 
-  private final Set<Object> causes = ConcurrentHashMap.newKeySet();
+  final Set<Object> causes = ConcurrentHashMap.newKeySet();
   private final boolean accepts;
 
   Waivers(Message run) {
@@ -25,6 +26,11 @@ final class Waivers {
 
   static void waive(Run run, String cause) {
     if (run.replay.waivers.causes.add(shortened(cause))) run.report(Message.of("waive").with("name", shortened(cause)));
+  }
+
+  /** Returns the rest of each cause that begins with a text. */
+  Stream<String> behind(String prefix) {
+    return causes.stream().map(String::valueOf).filter(cause -> cause.startsWith(prefix)).map(cause -> cause.substring(prefix.length()));
   }
 
   private static String shortened(String cause) {

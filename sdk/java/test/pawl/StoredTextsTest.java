@@ -16,6 +16,8 @@ class StoredTextsTest {
         "missingClass", "class <0>",
         "lostField", "member <0>",
         "lostFieldOfCallee", "member <0><1>",
+        "narrowFailures", "only declared errors are failures since <0>",
+        "formerHandler", "a handler of an earlier Pawl",
         "stepInTransaction", "a step in a transaction",
         "rolledBack", "rolled back <0>");
     assertEquals(golden, Stream.of(StoredTexts.class.getDeclaredMethods()).collect(Collectors.toMap(m -> m.getName(),

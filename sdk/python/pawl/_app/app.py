@@ -16,6 +16,7 @@ from .._calls.sending import wait_for_answers
 from .._calls.shutdown import watch_signals_of_gunicorn
 from .._calls.undo import UndoFunction
 from .._calls.workflow import Workflow
+from .._running.former_handlers import keep_former_handlers
 from .._running.run import log
 from .._running.state import Type
 from .._running.waiting import Done, running_loop
@@ -149,3 +150,4 @@ async def _closed(own: Link) -> None:
 atexit.register(close)
 watch_forks()
 watch_transactions()
+keep_former_handlers()

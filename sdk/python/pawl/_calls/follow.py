@@ -12,7 +12,7 @@ from .._running.context import maybe_running
 from .._running.log import Log
 from .._running.waiting import Work, block
 from .._values.codec import at
-from .._wire.errors import Failure, PawlError
+from .._wire.errors import PawlError, PawlException
 from .._wire.marks import restore
 from .._wire.messages import Message, dumps
 from .actor import RemoteLog
@@ -159,7 +159,7 @@ def _event(update: Message) -> str:
     return f"id: {update['cursor']}\ndata: {dumps({k: v for k, v in update.items() if k != 'marks'})}\n\n"
 
 
-def _end(e: Failure) -> str:
+def _end(e: PawlException) -> str:
     logging.getLogger("pawl").warning("a stream of events ends: %s", e)
     return f"event: end\ndata: {dumps({'code': e.code})}\n\n"
 
@@ -200,7 +200,7 @@ class Events:
             yield from self._texts
         except ShutDown:
             return
-        except Failure as e:
+        except PawlException as e:
             yield _end(e)
 
     async def __aiter__(self) -> AsyncGenerator[str]:
@@ -211,7 +211,7 @@ class Events:
                 yield text
         except ShutDown:
             return
-        except Failure as e:
+        except PawlException as e:
             yield _end(e)
         finally:
             await texts.aclose()

@@ -11,7 +11,7 @@ from .._running.run import Run
 from .._running.waiting import Done, Work, block, running_loop, tracked
 from .._values.data import codec
 from .._values.models import Adapter
-from .._wire.errors import Failure
+from .._wire.errors import PawlException
 from .._wire.messages import Duration, Message, moment, text
 from .calls import request
 from .flow import Question, answer_of, ask_members, parts_of
@@ -125,7 +125,7 @@ class First(Done, Generic[T]):
         return self._answer().value
 
     @property
-    def error(self) -> Failure | None:
+    def error(self) -> PawlException | None:
         """The error of the wait that finished first, or None."""
         return self._answer().error
 

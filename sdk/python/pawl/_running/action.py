@@ -11,7 +11,7 @@ from .._values import stored_texts
 from .._values.data import Codec, Mismatch, at
 from .._values.ending import ending
 from .._values.thrown import thrown_of
-from .._wire.errors import ActionFault, Failure, PawlError, Retry, meaning_of, set_doubt
+from .._wire.errors import ActionFault, PawlError, PawlException, Retry, meaning_of, set_doubt
 from .._wire.messages import Message
 from .._wire.transport import running_loop
 from .backoff import Backoff
@@ -281,10 +281,10 @@ class Action:
                 log_exception(run, cause, self._name)
         set_doubt(e, False)
         problem = ending(e)["error"]
-        is_recorded = run.is_workflow or isinstance(e, Failure)
+        is_recorded = run.is_workflow or isinstance(e, PawlException)
         if is_recorded and "pawl" not in problem and not isinstance(e, Retry):
             problem |= thrown_of(e, run.is_workflow)
-        if "attempts" in self._policy.members and not isinstance(e, (Failure, Retry)):
+        if "attempts" in self._policy.members and not isinstance(e, (PawlException, Retry)):
             # This attempt may be the last.
             described |= {"thrown": problem["thrown"]} if "thrown" in problem else thrown_of(e)
         return {"error": problem, "ending": described}

@@ -11,7 +11,7 @@ from typing import Any
 from .._values.data import at
 from .._values.ending import ending
 from .._values.quoted import without_values
-from .._wire.errors import Failure, InDoubt, PawlError, Retry, meaning_of, outcome_unknown
+from .._wire.errors import InDoubt, PawlError, PawlException, Retry, meaning_of, outcome_unknown
 from .._wire.messages import Message
 from .._wire.sources import steps_of
 from .._wire.transport import Writer
@@ -131,6 +131,8 @@ class Execution(Run):
         if "from_newer" in m:
             park_if_input_is_lossy(self, method, arguments)
         report_reading(self, "", method.parameter_codec, [(m.get("input"), value) for value in arguments])
+        if self.replay:
+            self.replay.has_input = True
         return arguments
 
     async def _stop_actions(self, e: BaseException) -> None:
@@ -245,7 +247,7 @@ class Execution(Run):
             e = Retry(f"the method was interrupted by {type(e).__name__}")  # the end of a program is no outcome
         elif self._selects(e):
             where = where | {"retry": True}
-        elif not (self.over or where or "dry" in self.message or isinstance(e, (Failure, InDoubt, Retry))):
+        elif not (self.over or where or "dry" in self.message or isinstance(e, (PawlException, InDoubt, Retry))):
             log_exception(self, e)
         end = ending(e)
         if "replays" in self.message and end["error"].get("code") == "bad_payload":

@@ -14,7 +14,7 @@ from .._values.data import Codec, at, codec, hints_of
 from .._values.decoders import decoder_of
 from .._values.hints import earlier_parsers_of, parser_of
 from .._values.shape import shape_of
-from .._wire.errors import Failure, Mismatch, PawlError
+from .._wire.errors import Mismatch, PawlError, PawlException
 from .._wire.marks import restored
 from .._wire.messages import Message
 from .raised import exception_of
@@ -32,7 +32,7 @@ class Answer(Generic[T]):
     method of `on_all` a list.
     """
 
-    def __init__(self, value: T | None = None, error: Failure | None = None, name: str = "") -> None:
+    def __init__(self, value: T | None = None, error: PawlException | None = None, name: str = "") -> None:
         self._value = value
         self.name = name
         """After `on_all` and `on_any`: the name of the wait or the child that this answer belongs to."""
@@ -50,9 +50,9 @@ class Answer(Generic[T]):
         raise TypeError("an Answer has no truth value: test answer.value, which raises the error if there is one")
 
 
-def _error_of(problem: Message) -> Failure:
-    """An InDoubt has the attribute `code` of a Failure, so code that reads `Answer.error` can treat both alike."""
-    return cast(Failure, exception_of(problem, None, is_of_action=False))
+def _error_of(problem: Message) -> PawlException:
+    """An InDoubt has the attribute `code` of a PawlException, so code that reads `Answer.error` can treat both alike."""
+    return cast(PawlException, exception_of(problem, None, is_of_action=False))
 
 
 def _is_answer(hint: object) -> bool:

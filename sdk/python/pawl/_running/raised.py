@@ -10,9 +10,9 @@ from .._wire.errors import (
     PROBLEM,
     UNCONFIRMED,
     UNDECLARED,
-    Failure,
     InDoubt,
     PawlError,
+    PawlException,
     error_of,
     set_doubt,
 )
@@ -62,8 +62,8 @@ def exception_of(problem: Message, run: _Run | None, is_of_action: bool) -> Exce
 
 
 def _without_doubtful_failure(e: Exception, problem: Message) -> Exception:
-    """Hides a Failure whose action may have happened from `except Failure`."""
-    is_refusal = isinstance(e, Failure) and not isinstance(e, PawlError)
+    """Keeps an error whose action may have happened from the handlers of other errors."""
+    is_refusal = isinstance(e, PawlException) and not isinstance(e, PawlError)
     if not (problem.get("unknown") and is_refusal):
         return e
     doubtful = InDoubt(problem["message"])

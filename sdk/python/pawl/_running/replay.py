@@ -22,6 +22,8 @@ class Replay(Steady):
         self.wakers: dict[object, Callable[[], bool]] = {}
         self.losers: dict[Any, list[str]] = {}  # by task of losers.py: the waits whose events it received
         self.timers = Timers()
+        self.has_input = False  # until then the run records nothing, so that a start with a valid input can replace it
+        self.caught_all_at = 0  # see former_handlers.py
 
     def advance(self, m: Message) -> None:
         """Takes the clock from the message with which a step ends."""

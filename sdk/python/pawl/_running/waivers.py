@@ -22,15 +22,20 @@ class Waivers:
     def passes(self, cause: str) -> bool:
         """Reports whether the run continues, and waives a cause that an operator has just accepted."""
         if self._accepts:
-            self._waive(cause)
+            self.note(cause)
         return self.has(cause)
 
     def note_default(self, cause: str) -> None:
         """Records that a field had its default value, for a later release that lacks the field."""
         if len(self._causes) < _ROOM_FOR_DEFAULTS and len(cause) < _LONGEST_CAUSE:
-            self._waive(cause)
+            self.note(cause)
 
-    def _waive(self, cause: str) -> None:
+    def behind(self, prefix: str) -> list[str]:
+        """Returns the rest of each cause that begins with a text."""
+        return [cause.removeprefix(prefix) for cause in self._causes.copy() if cause.startswith(prefix)]
+
+    def note(self, cause: str) -> None:
+        """Keeps a fact for the later attempts."""
         if not self.has(cause):
             self._causes.add(cause[:_LONGEST_CAUSE])
             self._send({"op": "waive", "name": cause[:_LONGEST_CAUSE]})

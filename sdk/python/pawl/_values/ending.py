@@ -3,7 +3,7 @@
 import contextlib
 import traceback
 
-from .._wire.errors import DOUBT, PROBLEM, UNCONFIRMED, UNDECLARED, Failure, Mismatch, PawlError, Retry
+from .._wire.errors import DOUBT, PROBLEM, UNCONFIRMED, UNDECLARED, Mismatch, PawlError, PawlException, Retry
 from .._wire.messages import Message
 from .data import loose
 
@@ -36,7 +36,7 @@ def _describe(e: BaseException) -> Message:
         return m if e.after is None else m | {"after": e.after}
     if isinstance(e, (PawlError, Mismatch)):
         return {"error": {"code": e.code, "message": str(e), "pawl": True}}
-    if not isinstance(e, Failure):
+    if not isinstance(e, PawlException):
         return {"error": {"message": f"{type(e).__name__}: {e}", "stack": "".join(traceback.format_exception(e))}}
     problem: Message = {"code": str(e.code), "message": str(e)}
     if not e.code and e.__cause__:

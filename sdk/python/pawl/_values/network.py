@@ -5,7 +5,7 @@ import errno
 import time
 from typing import Any
 
-from .._wire.errors import Failure, members_of
+from .._wire.errors import PawlException, members_of
 from .sqlstate import causes, class_of
 
 # By package and name, since the clients need not be installed. Subclasses count too.
@@ -35,7 +35,7 @@ def _package(cls: type) -> str:
 
 def of_network(e: BaseException | None, depth: int = 0) -> bool:
     """Reports whether an error or one of its causes is of the network. Clients wrap these in their own classes."""
-    if e is None or isinstance(e, Failure) or depth > 8:
+    if e is None or isinstance(e, PawlException) or depth > 8:
         return False
     if any(c.__name__ in _CLASSES.get(_package(c), ()) for c in type(e).__mro__):
         return True

@@ -3,7 +3,7 @@
 from collections.abc import Iterator
 from typing import Literal
 
-from .._wire.errors import Failure
+from .._wire.errors import PawlException
 
 Class = Literal["final", "conflict", "outage", "overload"]
 
@@ -21,7 +21,7 @@ _PREFIXES: dict[Class, tuple[str, ...]] = {  # the first match counts
 def causes(e: BaseException | None) -> Iterator[BaseException]:
     """Yields an error and those from which it was raised. The causes of a Failure do not count."""
     for _ in range(8):
-        if e is None or isinstance(e, Failure):
+        if e is None or isinstance(e, PawlException):
             return
         yield e
         e = e.__cause__

@@ -24,6 +24,10 @@ def missing_class(name: str) -> str:
     return f"class {name}"
 
 
+def narrow_failures(since: int | str) -> str:
+    return f"only declared errors are failures since {since}"
+
+
 def field_with_default(name: str, plain: Any) -> str:
     return f"default {name} {json.dumps(plain, sort_keys=True, default=str)}"
 

@@ -6,7 +6,7 @@ import types
 from collections.abc import Callable, Mapping
 from typing import Any
 
-from .._wire.errors import PROBLEM, Failure, RemoteTraceback, error_of, set_doubt
+from .._wire.errors import PROBLEM, Failure, PawlException, RemoteTraceback, Unexpected, error_of, set_doubt
 from .._wire.messages import Message
 from .classes import MAIN_MODULES, class_name, class_named, copies_of, main_name, present_name
 from .codec import FAULTS
@@ -70,7 +70,7 @@ def _attributes(e: Exception) -> Message:
     """Includes the slots, such as errno, but not the object of an AttributeError."""
     slots = [n for c in type(e).__mro__ for n, slot in vars(c).items() if isinstance(slot, types.MemberDescriptorType)]
     found = {n: v for n in slots if n[:2] != "__" and n != "obj" and (v := getattr(e, n, None)) is not None}
-    private = "_" if isinstance(e, Failure) else "_pawl"
+    private = "_" if isinstance(e, PawlException) else "_pawl"
     return {name: value for name, value in (found | vars(e)).items() if not name.startswith(private)}
 
 
@@ -80,7 +80,7 @@ def thrown_of(e: Exception, in_workflow: bool = False) -> Message:
     The code of a Failure names its class. A workflow must also notice that the class is gone, and a handler of one of
     its bases needs the module.
     """
-    if isinstance(e, Failure) and not e.__cause__ and e.args in ((), (str(e),)):
+    if isinstance(e, PawlException) and not e.__cause__ and e.args in ((), (str(e),)):
         scalars = (str, int, bool, types.NoneType)
         if all(value.__class__ in scalars for value in _attributes(e).values()):
             kind = type(e)
@@ -139,7 +139,7 @@ def located(problem: Message, home: str, lose: Callable[[str], None]) -> Message
 def raised_by(problem: Message, exact: bool) -> Exception:
     """Returns the exception of an action's recorded error.
 
-    Unless it is exact, an unexpected exception is also a Failure, whose text begins with the name of the class.
+    Unless it is exact, an unexpected exception is also a PawlException, whose text begins with the name of the class.
     """
     failure = error_of(problem)
     try:
@@ -160,7 +160,7 @@ def raised_by(problem: Message, exact: bool) -> Exception:
     return e
 
 
-def _class_of(failure: Failure, thrown: Message) -> Any:
+def _class_of(failure: PawlException, thrown: Message) -> Any:
     """Of several classes with one code, returns the recorded one. Older records have always had the last one imported."""
     copies = copies_of(thrown["classes"][0]) if "main" in thrown else []
     fitting: list[type] = [cls for cls in copies if issubclass(cls, Failure) and cls.code == failure.code]
@@ -173,7 +173,7 @@ def with_last_try(given_up: Exception, thrown: Message) -> Exception:
     """
     with contextlib.suppress(Exception):  # another language has recorded the attempt, or the two classes do not combine
         last = _exception(thrown["python"], None)
-        if isinstance(last, Failure):  # its class is gone, and `except Failure` must not catch the error
+        if isinstance(last, PawlException):  # its class is gone
             return given_up
         classes: tuple[Any, Any] = type(last), type(given_up)
         both = _also(*classes)
@@ -186,8 +186,6 @@ def with_last_try(given_up: Exception, thrown: Message) -> Exception:
 
 @functools.cache
 def _also(cls: type, kind: type) -> Any:
-    if kind is Failure:
-        return _with_recorded_text(cls, True)
     bases = (kind,) if cls is Exception else (cls, kind)
 
     def text(e: BaseException) -> str:
@@ -246,18 +244,10 @@ def _filled(e: Exception, thrown: Message) -> Exception:
     return e
 
 
-class _Unexpected(Failure):
-    def __init_subclass__(cls) -> None:
-        """A subclass has no code by which other errors could find it."""
-
-
-_Unexpected.code = ""
-
-
 @functools.cache
-def _with_recorded_text(cls: type, is_failure: bool) -> Any:
+def _with_recorded_text(cls: type, is_unexpected: bool) -> Any:
     def text(e: Exception) -> str:
         return str(vars(e).get(_TEXT, ""))
 
-    bases = (cls,) if not is_failure else (_Unexpected,) if issubclass(_Unexpected, cls) else (cls, _Unexpected)
+    bases = (cls,) if not is_unexpected else (Unexpected,) if issubclass(Unexpected, cls) else (cls, Unexpected)
     return type(cls.__name__, bases, {"__str__": text, "__module__": cls.__module__, "__qualname__": cls.__qualname__})

@@ -1,5 +1,7 @@
 import asyncio
-from typing import Any, ClassVar, cast
+import functools
+from collections.abc import Callable
+from typing import Any, ClassVar, Self, cast
 
 from .messages import Duration, Message, seconds
 
@@ -13,13 +15,26 @@ UNCONFIRMED = "_pawl_unconfirmed"  # the attribute of the error of an at-most-on
 KEY_IN_DOUBT = "_pawl_key"  # the attribute with the key of an agent's step that may have happened
 
 
-class Failure(Exception):
+class PawlException(Exception):
+    """The base class of `Failure`, of `PawlError`, and of the unexpected exception of a method that you have called.
+
+    `code` is empty for such an exception. Catch this class to report any of them, but not to try an alternative.
+    """
+
+    code: str = ""
+
+
+class Unexpected(PawlException):
+    """An error without a code: a bug in a callee, or the end of an action's attempts."""
+
+
+class Failure(PawlException):
     """The base class of declared (non-retryable) errors, which are business outcomes: `class SoldOut(Failure): ...`.
 
     Raise one in an action to say that the action had no effect; Pawl does not retry it. If a Failure leaves a workflow,
     the run fails, Pawl runs its undos, and the caller gets the error. Pawl treats other exceptions as bugs: it retries
-    an action, and parks a run. If a method of an actor raises another exception and is not parked for it, the caller
-    gets a Failure with an empty `code`.
+    an action, and parks a run. `except Failure` also catches `Expired` and `RejectedEvents`, but no cancellation,
+    no bug of a callee, and no other error of Pawl.
 
     Callers in any language can catch the error by its class, and its attributes travel with it as JSON. `code` is the
     name of the class, unless the class sets it.
@@ -38,19 +53,38 @@ class Failure(Exception):
         _classes[cls.code] = cls
 
 
-class PawlError(Failure):
-    """An error from Pawl itself. `code` says which, such as `canceled`, `expired`, `no_method` or `deadlock`.
+class _FormerFailure(Failure):
+    def __init_subclass__(cls) -> None:
+        """A subclass has no code by which other errors could find it."""
 
-    It is a subclass of Failure, so `except Failure` also catches it. To handle only business outcomes, catch your own
-    classes, or test `is_refusal(e)`.
-    """
+
+@functools.cache
+def _also_failure(cls: type) -> Any:
+    return type(cls.__name__, (cls, _FormerFailure), {"__module__": cls.__module__})
+
+
+class Handlers:
+    """Until Pawl 0.10, `except Failure` caught every PawlException. A replay must reach the handler that ran then."""
+
+    caught_all: ClassVar[Callable[[], bool]] = bool  # for the calling code; former_handlers.py sets it
+
+    @staticmethod
+    def class_for(cls: type) -> Any:
+        return _also_failure(cls) if not issubclass(cls, Failure) and Handlers.caught_all() else cls
+
+
+class PawlError(PawlException):
+    """An error from Pawl itself. `code` says which, such as `canceled`, `parked`, `no_method` or `deadlock`."""
+
+    def __new__(cls, *args: Any, **_: Any) -> Self:
+        return cast(Self, super().__new__(Handlers.class_for(cls), *args))
 
     def __init__(self, code: str, message: str) -> None:
         super().__init__(message)
         self.code = code
 
 
-class Expired(PawlError):
+class Expired(PawlError, Failure):
     """Raised when a wait times out, as when no event reaches `receive(..., within="3d")`. Its code is `expired`.
 
     A cancellation does not raise it.
@@ -60,7 +94,7 @@ class Expired(PawlError):
         super().__init__("expired", message)
 
 
-class RejectedEvents(PawlError):
+class RejectedEvents(PawlError, Failure):
     """Raised by `receive_batch` if a validator of the expected type rejects some events. Its code is `bad_payload`.
 
     The run has consumed the whole batch, so handle the events here: `accepted` has the valid events in order, and
@@ -72,7 +106,7 @@ class RejectedEvents(PawlError):
         self.accepted, self.rejected = accepted, rejected
 
 
-del _classes["Expired"], _classes["RejectedEvents"]  # the names are free for the failures of applications
+del _classes["_FormerFailure"], _classes["Expired"], _classes["RejectedEvents"]  # the names are free for the failures of applications
 
 
 class InDoubt(Exception):
@@ -109,7 +143,7 @@ class NotDone(Retry):
 
 
 class RemoteTraceback(Exception):
-    """The cause of a Failure that stands for an exception in another method."""
+    """The cause of an error that stands for an exception in another method."""
 
 
 class Mismatch(TypeError):
@@ -122,8 +156,7 @@ def outcome_unknown(e: BaseException) -> bool:
     """Returns whether the action or request that raised this exception may still have taken effect.
 
     For example, a charge timed out, and its attempts are used up. Do not fall back to another card then, because the
-    customer could pay twice. Such an error of an action is not a Failure, unless it is a PawlError. So catch Exception,
-    and then call this function.
+    customer could pay twice. Such an error is not a Failure. So catch Exception, and then call this function.
     """
     return DOUBT in vars(e) or any(DOUBT in vars(m) or _has_code(m, "outcome_unknown", "fenced") for m in members_of(e))
 
@@ -132,7 +165,7 @@ def is_refusal(e: BaseException) -> bool:
     """Returns whether an action, a call or a run ended with a declared error, so that a fallback is safe.
 
     It is true for your own Failures, such as a declined card. It is false for a bug, for an error from Pawl such as a
-    cancellation, and if the outcome is unknown. `except Failure` alone may catch those too.
+    cancellation, and if the outcome is unknown. Unlike `except Failure`, it is false for `Expired` too.
     """
     is_expected = isinstance(e, Failure) and not isinstance(e, PawlError) and PROBLEM not in vars(e) and bool(e.code)
     return is_expected and not outcome_unknown(e)
@@ -160,7 +193,7 @@ def meaning_of(e: BaseException) -> BaseException:
     members = members_of(e)
     ranked = [m for m in members if _has_code(m, "canceled")]
     ranked += [m for m in members if isinstance(m, (asyncio.CancelledError, Retry))]
-    if all(isinstance(m, (Failure, InDoubt)) for m in members):
+    if all(isinstance(m, (PawlException, InDoubt)) for m in members):
         ranked += sorted(members, key=lambda m: (not isinstance(m, PawlError), not outcome_unknown(m)))
     meant = ranked[0] if ranked else e
     if isinstance(meant, NotDone) and not all(isinstance(m, NotDone) for m in members):
@@ -180,9 +213,13 @@ def set_doubt(e: BaseException, unknown: object) -> None:
         vars(e)[DOUBT] = True
 
 
-def error_of(problem: Message) -> Failure:
+def error_of(problem: Message) -> PawlException:
     code = problem.get("code", "")
-    cls = (Expired if code == "expired" else PawlError) if problem.get("pawl") else _classes.get(code, Failure)
+    cls: type[PawlException]
+    if problem.get("pawl"):
+        cls = Expired if code == "expired" else PawlError
+    else:
+        cls = _classes.get(code, Failure) if code else Handlers.class_for(Unexpected)
     e = cls.__new__(cls, problem["message"])  # its __init__ may have any parameters
     if isinstance(detail := problem.get("detail"), dict):
         vars(e).update(cast(dict[str, Any], detail))

@@ -23,10 +23,10 @@ from .._wire.errors import (
     DOUBT,
     KEY_IN_DOUBT,
     UNDECLARED,
-    Failure,
     InDoubt,
     NotDone,
     PawlError,
+    PawlException,
     Retry,
     meaning_of,
     outcome_unknown,
@@ -162,7 +162,7 @@ class AgentActions:
         name, step = f"model {self.lane.model_calls}", Step(one_try, Shared())
         try:
             result = await self._perform(name, step, self.adapter.model_policy, *self.adapter.limits, hint=Hint.READ)
-        except (Failure, InDoubt) as e:
+        except (PawlException, InDoubt) as e:
             if e.code or self.parent:
                 raise
             raise await self._with_class(name, e, step.error)
@@ -254,7 +254,7 @@ class AgentActions:
             return end | {"temporary": True} if is_temporary else end
 
         async def outermost() -> End:
-            end = await step.record(objects, lambda e: isinstance(meaning_of(e), (Failure, Retry)))
+            end = await step.record(objects, lambda e: isinstance(meaning_of(e), (PawlException, Retry)))
             if step.error and "raised" in end:
                 raised = Raised(step.error, end)
                 vars(raised)[STANDS_FOR] = step.error, self._describe(step.error, step, policy) | {"text": str(raised)}

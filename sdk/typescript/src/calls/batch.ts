@@ -2,7 +2,7 @@
 
 import { runningWorkflow } from '../running/context.js'
 import { incomplete, inputShapeOf, parsed, validatorOf, type Schema } from '../values/shape.js'
-import { PawlError } from '../wire/errors.js'
+import { PawlError, rejections } from '../wire/errors.js'
 import { seconds, type Duration } from '../wire/messages.js'
 import { questionOf, type AskOptions } from './question.js'
 import { countListeners } from './races.js'
@@ -32,6 +32,7 @@ export class RejectedEvents<T = unknown> extends PawlError {
    */
   constructor(message: string, readonly accepted: T[], readonly rejected: unknown[]) {
     super('bad_payload', message)
+    rejections.add(this)
   }
 }
 

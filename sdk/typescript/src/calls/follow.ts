@@ -2,7 +2,7 @@
 
 import { maybeRunning } from '../running/context.js'
 import { received, valueOf } from '../values/data.js'
-import { Failure, PawlError } from '../wire/errors.js'
+import { Failure, hasFailureForm, PawlError } from '../wire/errors.js'
 import { logLine } from '../wire/logging.js'
 import { restore } from '../wire/marks.js'
 import type { Fields, Fn } from '../wire/messages.js'
@@ -153,7 +153,7 @@ async function* events(reader: Reader): AsyncGenerator<string> {
     for (let batch; (batch = await reader.next()); ) yield batch.map(eventOf).join('') || ':\n\n'
   } catch (e) {
     logLine('warn', `a stream of events ends: ${String(e)}`)
-    yield `event: end\ndata: ${JSON.stringify({ code: e instanceof Failure ? e.code : '' })}\n\n`
+    yield `event: end\ndata: ${JSON.stringify({ code: hasFailureForm(e) ? (e as Failure).code : '' })}\n\n`
   }
 }
 

@@ -7,7 +7,7 @@ import { problemOf, withoutValues } from '../values/problem.js'
 import type { Schema } from '../values/shape.js'
 import * as stored from '../values/storedtexts.js'
 import { exceptionOf, knownClass } from '../values/thrown.js'
-import { errorOf, Failure, InDoubt, inDoubt, inherits, madeFrom, meaningOf, PawlError } from '../wire/errors.js'
+import { errorOf, Failure, hasFailureForm, InDoubt, inDoubt, inherits, madeFrom, meaningOf, PawlError } from '../wire/errors.js'
 import { logLine, logOnce } from '../wire/logging.js'
 import type { Fields, Message } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
@@ -86,7 +86,7 @@ export class Action {
   }
 
   #warnOfLostClass(e: unknown): void {
-    if (!(e instanceof Error) || e instanceof Failure || knownClass(e, this.run.type.errors ?? []) === (e as Error).constructor) return
+    if (!(e instanceof Error) || hasFailureForm(e) || knownClass(e, this.run.type.errors ?? []) === (e as Error).constructor) return
     logOnce('warn', `an action of ${this.run.name} has thrown a ${(e as Error).constructor.name}, which loses its class: to catch it with instanceof, list the class in the workflow's option errors`)
   }
 

@@ -5,7 +5,7 @@ import { problemOf } from '../values/problem.js'
 import { classOf, stateOf } from '../values/sqlstate.js'
 import { retryAfterOf, statusOf } from '../values/status.js'
 import { thrownOf } from '../values/thrown.js'
-import { ActionFault, Failure, inDoubt, inherits, isMistake, isRefusal, NotDone, ofParkedRun, PawlError, Retry, ServerRetry, TimedOut } from '../wire/errors.js'
+import { ActionFault, Failure, hasFailureForm, inDoubt, inherits, isMistake, isRefusal, NotDone, ofParkedRun, PawlError, Retry, ServerRetry, TimedOut } from '../wire/errors.js'
 import type { Description, Fields } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import type { Run } from './run.js'
@@ -34,7 +34,7 @@ export function endingOf(run: Run, e: unknown, policy: Backoff, facts: Partial<D
   const description = recordedAs.get(e as object)?.[1] ?? describe(run, e, policy)
   const ending = { ...description, ...facts }
   const error = problemOf(inDoubt(e, false))
-  if (!(e instanceof Retry) && (run.replay || e instanceof Failure)) error.thrown = thrownOf(e, run.type.errors, error.thrown)
+  if (!(e instanceof Retry) && (run.replay || hasFailureForm(e))) error.thrown = thrownOf(e, run.type.errors, error.thrown)
   return { members: { error, ending }, thrown: [e] }
 }
 

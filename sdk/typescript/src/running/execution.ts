@@ -6,7 +6,7 @@ import { context, hooked } from './context.js'
 import type { Conversions } from './conversions.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
-import { errorOf, Failure, InDoubt, isRefusal, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { errorOf, hasFailureForm, InDoubt, isRefusal, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
 import { interceptGlobals } from './globals.js'
 import { Guard } from './guard.js'
 import { timerHook } from './idleness.js'
@@ -225,7 +225,7 @@ export class Execution extends Run {
     if (isRefusal(err) || err instanceof InDoubt) return
     const live = liveExceptions.get(err as object)
     if (live) logException(this, live.action, live.err)
-    else if (!(err instanceof Failure)) logLine('error', `${this.name} has thrown, in invocation ${this.message.inv} of ${this.message.to.join('/')}`, { ...this.details, err })
+    else if (!hasFailureForm(err)) logLine('error', `${this.name} has thrown, in invocation ${this.message.inv} of ${this.message.to.join('/')}`, { ...this.details, err })
   }
 
   /** A parked run may have running actions. Its end waits for them, so that the next attempt does not run beside them. */

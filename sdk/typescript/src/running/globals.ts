@@ -10,6 +10,7 @@ import { getsDraws, getsTime, recordReach, warnOfMachineValue } from './clocks.j
 import { repeatedRun } from './context.js'
 import { useOfDate } from './dateuse.js'
 import { fractionOf, uuidOf } from './draws.js'
+import { keepFormerHandlers } from './formerhandlers.js'
 import type { Run } from './run.js'
 import { stopFetch, warnOfRequest } from './slips.js'
 
@@ -150,6 +151,7 @@ export function interceptGlobals(run: Run): void {
   isUnderTest ??= hasNodeTest()
   if (isUnderTest) attemptsInTest.add(run)
   recordReach(run)
+  keepFormerHandlers()
   interceptDate()
   interceptFunctions()
   interceptRequests()

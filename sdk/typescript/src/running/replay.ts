@@ -29,6 +29,8 @@ export class Replay {
   validating?: Promise<unknown>
   /** @internal Is set by the first race. */
   losers?: Losers
+  /** See formerhandlers.ts. */
+  caughtAllAt?: number
   readonly ahead = new Ahead()
   readonly #seed: string
   #draws?: Draws

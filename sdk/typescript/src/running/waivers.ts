@@ -22,6 +22,11 @@ export class Waivers {
     return this.#causes.has(shortened(cause))
   }
 
+  /** Returns the rest of each cause that begins with a text. */
+  behind(prefix: string): string[] {
+    return [...this.#causes].filter(cause => cause.startsWith(prefix)).map(cause => cause.slice(prefix.length))
+  }
+
   /** Reports whether the run continues, and waives a cause that an operator has just accepted. */
   passes(cause: string): boolean {
     if (this.#accepts) this.note(cause)

@@ -1,6 +1,6 @@
 // Recognizes the errors of requests that have had no answer.
 
-import { Failure } from '../wire/errors.js'
+import { hasFailureForm } from '../wire/errors.js'
 import type { Fields } from '../wire/messages.js'
 import { classOf } from './sqlstate.js'
 
@@ -14,7 +14,7 @@ const messages = /^(stream has been aborted|Connection terminated unexpectedly)$
 
 /** Returns the error of the network among an error and its causes, if there is one. */
 export function ofNetwork(e: unknown, depth = 0): object | undefined {
-  if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return undefined
+  if (typeof e !== 'object' || !e || hasFailureForm(e) || depth > 8) return undefined
   const { name, type, code, message, cause } = e as Fields
   if (codes.test(String(code)) || [name, type, e.constructor?.name].some(text => typeof text === 'string' && classes.test(text)) || messages.test(String(message))) return e
   if (['conflict', 'outage'].includes(classOf(e))) return e
@@ -27,7 +27,7 @@ const aborts = /^(AbortError|APIUserAbortError|ABORT_ERR|ERR_CANCELED|ERR_ABORTE
 
 /** Reports whether a client has given its request up, or could not read the answer. The errors of axios and got have their request. */
 export function isAborted(e: unknown, depth = 0): boolean {
-  if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return false
+  if (typeof e !== 'object' || !e || hasFailureForm(e) || depth > 8) return false
   const { name, code, isAxiosError, timings, request, response, cause } = e as Fields
   const { status, statusCode = status } = Object(response)
   const isUnread = request && (isAxiosError || timings) && !(statusCode >= 300)

@@ -1,6 +1,6 @@
 // The errors of a database by their SQLSTATE, as in the table of docs/reference/database.md.
 
-import { Failure } from '../wire/errors.js'
+import { hasFailureForm } from '../wire/errors.js'
 import type { Fields } from '../wire/messages.js'
 
 type Class = 'final' | 'conflict' | 'outage' | 'overload'
@@ -19,7 +19,7 @@ const table: [Class, string[]][] = [
 
 /** Returns the SQLSTATE of an error or of one of its causes, or '' if the server has not sent it. */
 export function stateOf(e: unknown, depth = 0): string {
-  if (typeof e !== 'object' || !e || e instanceof Failure || depth > 8) return ''
+  if (typeof e !== 'object' || !e || hasFailureForm(e) || depth > 8) return ''
   const { severity, code, originalCode, meta, cause = Object(meta).driverAdapterError } = e as Fields
   if (code === protocolViolation && severity === 'FATAL') return '08006' // PgBouncer reports each lost connection in this way
   if (typeof originalCode === 'string' && originalCode.length === 5) return originalCode // of Prisma

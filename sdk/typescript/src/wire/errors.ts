@@ -26,11 +26,23 @@ export function basesOf(e: Failure): string[] {
 export const inherits = (e: unknown, c: Function): boolean => Function.prototype[Symbol.hasInstance].call(c, e)
 export const hidden = (value: unknown): PropertyDescriptor => ({ value, writable: true, configurable: true })
 
-/** The recorded exceptions of actions that were no Failure, whatever their class and code are now. A handler of Failure matches them too. */
+/** The recorded exceptions of actions that were no Failure, whatever their class and code are now. */
 export const rebuilt = new WeakSet<object>()
 
 /** The code of each recorded exception that is a declared error, since its workflow lists its class. */
 export const listedRefusals = new WeakMap<object, string>()
+
+/** @internal The instances of RejectedEvents. */
+export const rejections = new WeakSet<object>()
+
+/** @internal Until Pawl 0.10, `instanceof Failure` was hasFailureForm. formerhandlers.ts says whether the calling code replays such a test. */
+export const formerHandlers = { caughtAll: (): boolean => false }
+
+/** @internal Reports whether an error is recorded with a code, which may be empty. Pawl's own code uses it in place of `instanceof Failure`. */
+export const hasFailureForm = (e: unknown): boolean => inherits(e, Failure) || rebuilt.has(e as object)
+
+const isDeclared = (e: unknown): boolean =>
+  listedRefusals.has(e as object) || (inherits(e, Failure) && !inherits(e, PawlError) && !rebuilt.has(e as object) && !!(e as Failure).code)
 
 /** The classes that this process has thrown, by code. */
 const classes = new Map<string, Function>()
@@ -44,9 +56,8 @@ export const thrownCodes = (): Iterable<string> => classes.keys()
  * - Thrown in an action, it says that nothing happened. Pawl does not retry, and your workflow or method can catch it.
  * - Thrown in a workflow, it fails the run: Pawl runs the undos, and the caller gets the error. A plain `Error` parks the run instead.
  *
- * Callers in any process or language can catch it by its class, and its fields travel with it. To recognize a business outcome, use your
- * subclass or `isRefusal`. `instanceof Failure` is too wide: it also matches a `PawlError`, and an unexpected exception of a method, which
- * reaches the caller as a `Failure` with an empty `code`.
+ * Callers in any process or language can catch it by its class, and its fields travel with it. `instanceof Failure` also matches
+ * `Expired` and `RejectedEvents`, but no cancellation, no bug of a callee, and no other error of Pawl.
  *
  * Suppose an action's response is lost, and the retry throws a `Failure`. The first attempt may have succeeded, so your
  * code gets an error for which `outcomeUnknown` is true instead. Set `static holdsForKey = true` on the class to get the `Failure` itself.
@@ -65,7 +76,8 @@ export class Failure extends Error {
 
   /** A failure from another process becomes an instance of the class with its code, or with that of one of its bases. */
   static override [Symbol.hasInstance](e: unknown): boolean {
-    if (inherits(e, this) || (this === Failure && rebuilt.has(e as object))) return true
+    if (this === Failure) return hasFailureForm(e) && (isDeclared(e) || hasCode(e, 'expired') || rejections.has(e as object) || formerHandlers.caughtAll())
+    if (inherits(e, this)) return true
     if (!inherits(e, Failure) || inherits(e, PawlError) || rebuilt.has(e as object)) return false
     const codes = [(e as Failure).code, ...problems.get(e as object)?.thrown?.bases ?? []]
     const place = codes.indexOf(codeOf(this))
@@ -78,7 +90,7 @@ export class Failure extends Error {
 
 /**
  * An error from Pawl itself, and not from your code. Check its `code`, such as `canceled`, `expired` or `no_method`;
- * docs/reference/errors.md lists them all.
+ * docs/reference/errors.md lists them all. It has the fields of a `Failure`, but `instanceof Failure` does not match it.
  */
 export class PawlError extends Failure {
   constructor(code: string, message: string) {
@@ -188,11 +200,10 @@ export const outcomeUnknown = (e: unknown): boolean =>
  * if (!isRefusal(e)) throw e // the first line of your catch block
  * ```
  *
- * It is false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Prefer it to `instanceof Failure`,
- * which can match those too.
+ * It is false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Unlike `instanceof Failure`,
+ * it is false for `Expired` too.
  */
-export const isRefusal = (e: unknown): e is Failure =>
-  (listedRefusals.has(e as object) || (inherits(e, Failure) && !inherits(e, PawlError) && !rebuilt.has(e as object) && !!(e as Failure).code)) && !outcomeUnknown(e)
+export const isRefusal = (e: unknown): e is Failure => isDeclared(e) && !outcomeUnknown(e)
 
 /** @internal Reports whether an error is one of Pawl that only a change of the code ends. */
 export const isMistake = (e: unknown): boolean =>

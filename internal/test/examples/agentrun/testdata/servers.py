@@ -58,7 +58,7 @@ class Servers(unittest.TestCase):
         streams[:] = replies
         try:
             pawl.start(self.chat.send, prompt, within=120).result()
-        except pawl.Failure:
+        except pawl.PawlException:
             pass  # the turn ends with a note
         messages = []
         for update in self.updates:
