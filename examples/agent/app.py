@@ -55,6 +55,6 @@ async def events(
     return StreamingResponse(body, headers=pawl.Events.HEADERS)
 
 
-@app.exception_handler(pawl.Failure)
-async def failure(_: Request, e: pawl.Failure) -> JSONResponse:
+@app.exception_handler(pawl.PawlException)
+async def failure(_: Request, e: pawl.PawlException) -> JSONResponse:
     return JSONResponse(str(e), 503 if e.code in ("unavailable", "overloaded") else 409)

@@ -110,7 +110,7 @@ class EngineTest {
   @Test
   void aCheckedExceptionKeepsClassAndFields() {
     assertEquals(LocalDate.EPOCH, assertThrows(Full.class, () -> box("a").call(Box::forward)).until);
-    var unexpected = assertThrows(Failure.class, inside("a", box -> Files.size(Path.of("nowhere")))::call);
+    var unexpected = assertThrows(PawlException.class, inside("a", box -> Files.size(Path.of("nowhere")))::call);
     assertEquals("", unexpected.code());
     assertTrue(unexpected.getCause().getMessage().contains("EngineTest.java"));
   }

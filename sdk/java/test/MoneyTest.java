@@ -36,7 +36,7 @@ class MoneyTest {
   }
 
   record Ended(RuntimeException error, int refunds) {
-    String code() { return assertInstanceOf(Failure.class, error).code(); }
+    String code() { return assertInstanceOf(PawlException.class, error).code(); }
   }
 
   /** Runs a script, which gets the undo of its charge. */

@@ -154,7 +154,7 @@ class OwnRunsTest {
   static String resultOfParcel(int hours) {
     try {
       return startParcel(hours, "").result().toString();
-    } catch (PawlError e) {
+    } catch (PawlException e) {
       return e.code();
     }
   }

@@ -75,7 +75,7 @@ class Answers(unittest.TestCase):
         self.play(scenario)
 
     def test_an_answer_has_no_truth_value(self):
-        self.play(lambda: self.assertRaisesRegex(pawl.Failure, "no truth value", expense.submit, "tested"))
+        self.play(lambda: self.assertRaisesRegex(pawl.PawlException, "no truth value", expense.submit, "tested"))
 
     def test_an_answer_that_a_validator_refuses_leaves_the_question_open(self):
         def scenario():

@@ -200,7 +200,7 @@ class Engine(unittest.TestCase):
             (lambda _: b.items, "add a method that returns it"),
             (lambda _: pawl.later(datetime(2030, 1, 1), b.swap), "has no time zone"),
         ]:
-            with self.subTest(says), self.assertRaisesRegex(pawl.Failure, says):
+            with self.subTest(says), self.assertRaisesRegex(pawl.PawlException, says):
                 inside(f"wrong {len(scripts)}", script)  # a mistake after an effect holds its actor
 
         class Db(pawl.Actor):

@@ -43,7 +43,7 @@ class Money(unittest.TestCase):
         """Returns the error of a script, and the number of refunds after it."""
         scripts.append(script)
         actor = Payment.ref(str(len(scripts)))
-        with self.assertRaises((pawl.Failure, InDoubt)) as raised:
+        with self.assertRaises((pawl.PawlException, InDoubt)) as raised:
             actor.run(len(scripts) - 1)
         return raised.exception, actor.count()
 

@@ -54,7 +54,7 @@ def inside(script, id="a"):
     method = order.arun if inspect.iscoroutinefunction(script) else order.run
     try:
         return asyncio.run(call(method, len(scripts) - 1))
-    except (pawl.Failure, InDoubt) as e:
+    except (pawl.PawlException, InDoubt) as e:
         return e
     finally:
         order.ping()

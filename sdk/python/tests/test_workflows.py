@@ -110,7 +110,7 @@ class Workflows(unittest.TestCase):
             advance("30d")
             try:
                 outcomes.append(run.result())
-            except pawl.Failure as e:
+            except pawl.PawlException as e:
                 outcomes.append(f"{e.code}: {e}")
 
         self.play(flow, scenario, failures)

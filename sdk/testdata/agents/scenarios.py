@@ -208,7 +208,7 @@ class Scenarios(unittest.TestCase):
     @unittest.skipUnless("openai_worker.py" in WORKER, "it is about the OpenAI Agents SDK")
     def test_the_runner_refuses_what_would_not_be_durable(self):
         for way, advice in {"session": "to_input_list", "shell": "plain_tools", "foreign state": "load_state"}.items():
-            with self.subTest(way), self.assertRaisesRegex(pawl.Failure, advice):
+            with self.subTest(way), self.assertRaisesRegex(pawl.PawlException, advice):
                 self.use(way)
                 self.send().result()
 
@@ -264,7 +264,7 @@ class Scenarios(unittest.TestCase):
     def test_a_method_refuses_runs_whose_order_may_change(self):
         self.use("late")
         server.play(Reply("One."), Reply("Two."))
-        with self.assertRaisesRegex(pawl.Failure, "its own name"):
+        with self.assertRaisesRegex(pawl.PawlException, "its own name"):
             self.send(UNANSWERED).result()
 
     @unittest.skipUnless("openai_worker.py" in WORKER, "it is about the OpenAI Agents SDK")

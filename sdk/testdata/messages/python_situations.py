@@ -35,7 +35,7 @@ def logged(text: str) -> str:
 def message_of(situation: str, cause: Callable[[], object]) -> str:
     try:
         message = asyncio.run(cause()) if inspect.iscoroutinefunction(cause) else cause()
-    except (pawl.Failure, TypeError, ValueError, RuntimeError, AttributeError, AssertionError) as e:
+    except (pawl.PawlException, TypeError, ValueError, RuntimeError, AttributeError, AssertionError) as e:
         message = f"{type(e).__name__}: {e}"
     if not isinstance(message, str):
         raise SystemExit(f"{situation}: there is no message")
