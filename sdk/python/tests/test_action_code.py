@@ -128,7 +128,7 @@ class KeyParameter(Program):
             return await pawl.act_on("pay", Bank().pay, 1)
 
         self.assertEqual([self.result_of(pay, 1), self.result_of(functools.partial(pay, 1))], ["EUR", "EUR"])
-        self.assertEqual((self.release("v1", order).ref("async")(), self.lines()), ("EUR", []))
+        self.assertEqual((pawl.start(self.release("v1", order).ref("async")).result(), self.lines()), ("EUR", []))
 
     def test_an_action_need_not_take_a_key(self) -> None:
         self.assertEqual([self.result_of(lambda job: job.split(), "a b"), self.result_of(lambda: 7)], [["a", "b"], 7])
