@@ -1,5 +1,3 @@
-package pawl;
-
 import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Pawl.*;
 
@@ -9,6 +7,7 @@ import java.util.List;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.*;
 import org.junit.jupiter.api.io.TempDir;
+import pawl.*;
 
 /** What a handler of Failure catches, in new runs and in those that an earlier release of Pawl has begun. */
 @Timeout(300)
@@ -24,7 +23,7 @@ class FailureHandlersTest {
     static volatile boolean isOfEarlierPawl;
 
     public String run(String step) {
-      if (isOfEarlierPawl) Context.get().run().replay.waivers.causes.add(StoredTexts.narrowFailures(0)); // so it records nothing about its errors
+      if (isOfEarlierPawl) EarlierPawl.recordNothingAboutErrors();
       String handler = handlerOf(step.equals("crash") ? () -> ref(Till.class, "t").call(Till::crash) : () -> receive("never", String.class, Duration.ofMillis(1)));
       receive("go", Boolean.class, Duration.ofDays(1));
       return handler;
