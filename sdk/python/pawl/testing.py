@@ -23,7 +23,7 @@ from ._app.isolation import isolate_test_cases, new_engine
 from ._app.slips.search import Search
 from ._calls.actor import Actor
 from ._calls.link import Link
-from ._calls.process import Process, engine_of_tests
+from ._calls.process import Process
 from ._calls.process import link as own_link
 from ._calls.undo import UndoFunction
 from ._calls.workflow import Workflow

@@ -19,4 +19,4 @@ writeFileSync(file, `
   export const send = url => Promise.resolve().then(() => fetch(url))`)
 
 export const library = await import(pathToFileURL(file))
-rmSync(dir, { recursive: true })
+process.on('exit', () => rmSync(dir, { recursive: true })) // Pawl reads the source to see a comparison with Date
