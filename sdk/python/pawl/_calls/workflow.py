@@ -10,7 +10,6 @@ from .._running.default_policy import Default
 from .._running.limit import Limit, limit_members
 from .._running.method import WORKFLOW, method_of
 from .._running.misuse import misuse
-from .._running.sessions import watch_sessions
 from .._running.waiting import Work, block, tracked
 from .._values.annotations import parameters_of
 from .._wire.messages import Duration, Message, seconds, text
@@ -32,7 +31,6 @@ class Workflow(RunQueries, Generic[P, R]):
         self._function = function
         self.name = function.__name__ if name is None else text("the name of a workflow", name)
         Default.use(f"the workflow {self.name}")
-        watch_sessions()
         members = {"__pawl_type__": self.name, "__pawl_options__": options, WORKFLOW: function}
         self._class = type(self.name, (), members)
 
