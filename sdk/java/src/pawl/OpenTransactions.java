@@ -15,7 +15,7 @@ final class OpenTransactions {
   private static final String ADVICE = "remove @Transactional from the code around it, and put the statements into Database.transact";
 
   /** The words for the requests that change something, by their op, or for the op operate by their name. Target checks its calls. */
-  private static final Map<String, String> WORK = Map.ofEntries(entry("start", "start"), entry("offer", "offer"), entry("answer", "answer"), entry("stop", "cancel"),
+  private static final Map<String, String> WORK = Map.ofEntries(entry("start", "start"), entry("offer", "offer"), entry("answer", "answer"), entry("stop", "cancel"), entry("holders", "cancel"),
       entry("publish", "publication"), entry("subscribe", "subscription"), entry("unsubscribe", "unsubscription"), entry("schedule", "schedule"),
       entry("unschedule", "removal"), entry("pause_schedule", "pause"), entry("trigger_schedule", "trigger"), entry("backfill_schedule", "backfill"), entry("redo", "redo"));
 
