@@ -89,7 +89,7 @@ test-all: test-release cross ## test-release, and what takes further hours: data
 	$(MAKE) soak demo evaluation ENGINE=kafka KILLS=100
 
 mutants: ## the faults built into the runtime on purpose: the check of traces, and the simulation, catch each
-	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./internal/engine/leader ./internal/engine/local ./internal/engine/remote ./internal/test/sim/program ./internal/test/sim/unattended ./internal/test/sim/unkind ./internal/test/sim/wallets ./internal/test/sim/evolution ./internal/test/sim/careless ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
+	GOGC=400 $(GO) test -vet=off -count=1 -tags mutants ./internal/engine/leader ./internal/engine/local ./internal/engine/remote ./internal/test/sim/program ./internal/test/sim/unattended ./internal/test/sim/unkind ./internal/test/sim/wallets ./internal/test/sim/evolution ./internal/test/sim/careless ./internal/test/doubts ./pawltest -run 'TestMutants|TestScenes|TestFaultsOfPawl'
 
 plainfiles: ## the queue and the engine suite without mapped files, as on Windows
 	$(GO) test -vet=off -tags plainfiles ./queue ./queue/memfs

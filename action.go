@@ -71,6 +71,9 @@ import (
 // [HoldsForKey] ends the doubt, so does the declared error of a [ReadStep], and an error marked [NotDone] causes no
 // doubt.
 //
+// The undo of an action in doubt runs however the invocation ends, unless the action is a [KeepStep]. If the action has
+// neither an undo nor a mark, Pawl parks the invocation before its next effect, unless your code calls [OutcomeUnknown].
+//
 // # Cancellation
 //
 // If the action has an [Undo] and a Timeout, and no ProgressTimeout, only that timeout ends the context of f, so that
@@ -150,7 +153,7 @@ const (
 	// action, or give it a [Finally].
 	RepeatStep = Declaration(dispatch.RepeatStep)
 	// KeepStep marks a step that must not happen twice, such as an email or a payout. After a rewind it returns its
-	// recorded result.
+	// recorded result. If such an action is in doubt, only a failure of the invocation runs its undo.
 	KeepStep = Declaration(dispatch.KeepStep)
 )
 
@@ -229,6 +232,9 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 	if err = cmp.Or(err, a.app.placed(cmp.Or(a.attempt.CheckLimits(a.limits), a.attempt.CheckWaits(&a.backoff)))); err != nil {
 		return nil, err
 	}
+	if err := a.attempt.BeforeEffect(a.declared, dispatch.InCleanUp(ctx)); err != nil {
+		return nil, err
+	}
 	ctx, scope, err := a.attempt.OpenAction(ctx)
 	if err != nil {
 		return nil, a.app.logged(err)
@@ -282,7 +288,8 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 // failed takes the error of an attempt. It returns the end of the action, or nothing when the next attempt may run.
 func (a *action) failed(ctx context.Context, name string, err error) (*engine.Outcome, error) {
 	ending, err := a.describe(err)
-	givenUp := Final(fmt.Errorf(wording.ActionGivenUp+"%w", name, a.AttemptNumber(), unanswered{err}))
+	lastError := &unanswered{err}
+	givenUp := Final(fmt.Errorf(wording.ActionGivenUp+"%w", name, a.AttemptNumber(), lastError))
 	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a declared error
 		return a.giveUp(ctx, givenUp)
 	}
@@ -299,6 +306,7 @@ func (a *action) failed(ctx context.Context, name string, err error) (*engine.Ou
 	case stop != nil:
 		return a.giveUp(ctx, stop)
 	case last != nil && a.run() == nil && f.Doubt:
+		errcodec.NoteSource(lastError, last.Failure.Source)
 		return nil, givenUp
 	}
 	return last, nil
@@ -329,7 +337,7 @@ func (a *action) end(ctx context.Context, v any) (*engine.Outcome, error) {
 // unanswered is the error of an attempt that may have happened.
 type unanswered struct{ error }
 
-func (e unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown} }
+func (e *unanswered) Unwrap() []error { return []error{e.error, ErrOutcomeUnknown} }
 
 // refuse returns the error for something that the code of an action must not do. A replay skips that code, so its effect would be lost.
 func (a *action) refuse(did, fix string) error {

@@ -228,11 +228,11 @@ func errorOf(f *engine.Failure) error {
 	err := errorCodec.ErrorOf(f)
 	switch e := err.(type) { //nolint:errorlint // the code gets the outermost error
 	case *AppError:
-		errcodec.NoteSteps(e, f.Steps())
+		errcodec.NoteSource(e, f.Source)
 	case *PanicError:
-		errcodec.NoteSteps(e, f.Steps())
+		errcodec.NoteSource(e, f.Source)
 	case *Error:
-		errcodec.NoteSteps(e, f.Steps())
+		errcodec.NoteSource(e, f.Source)
 	}
 	return err
 }

@@ -428,7 +428,7 @@ func requestAsStep[Reply any](ctx context.Context, o origin, to engine.Actor, na
 	}
 	defer scope.Close()
 	var outcome *engine.Outcome
-	step, err := o.run().NewRequest(offer, call, within)
+	step, err := o.run().NewRequest(ctx, offer, call, within)
 	if err == nil {
 		outcome, err = step.Outcome(ctx)
 	}

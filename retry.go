@@ -95,13 +95,19 @@ func Temporary(err error) bool {
 	return v == again || v == asked
 }
 
-// OutcomeUnknown reports whether the action or request that failed with err may still have taken effect. Check it
-// before you try an alternative, such as a second card, or the customer may pay twice.
+// OutcomeUnknown reports whether the action or request that failed with err may still have taken effect. If such an
+// action has neither an undo nor a mark such as [RepeatStep], Pawl parks a workflow or a method that continues to
+// another effect, until an operator has settled the action. A call of OutcomeUnknown tells Pawl that your code handles
+// the doubt itself, so the code then continues.
 //
 // For the error of a whole invocation, it is true exactly if an action of that invocation, or of a callee or child, is
 // in doubt, however the invocation ended.
 func OutcomeUnknown(err error) bool {
-	return errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, ErrFenced)
+	isUnknown := errors.Is(err, ErrOutcomeUnknown) || errors.Is(err, ErrFenced)
+	if isUnknown {
+		errcodec.NoteTested(err)
+	}
+	return isUnknown
 }
 
 // Backoff is a retry policy: how many attempts to make, how long each may take, and how long to wait in between.

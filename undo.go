@@ -39,7 +39,9 @@ type UndoOption struct {
 // If the invocation fails, or is canceled or skipped, each undo runs once, the last one first. A panic parks the
 // invocation and runs no undo. So does an undeclared error of a workflow (see [RegisterError]).
 //
-// An undo is dropped if the invocation succeeds, if its own call fails, or if its own action ends with a declared error
+// The undo of an action in doubt also runs if the invocation succeeds (see [Act]).
+//
+// Any other undo is dropped if the invocation succeeds, if its own call fails, or if its own action ends with a declared error
 // and no earlier attempt may have taken effect.
 //
 // An undo also runs at once if the invocation continues without the step's effect. Examples are a child that succeeds

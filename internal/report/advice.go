@@ -75,6 +75,8 @@ func Advise(r *engine.Request, status engine.Status, f *engine.Failure) *Advice 
 		return adviseRejected()
 	case differs:
 		return differing(step, f)
+	case f.IsFor(engine.ReasonOpenDoubt):
+		return adviseOpenDoubt(f)
 	case engine.FlagUnconfirmed.IsOn(f) && f.RenewsNothing():
 		return adviseUnconfirmed()
 	case calleeWithoutResult(f) != "" || engine.FlagUnrecorded.IsOn(f):
@@ -109,6 +111,9 @@ func AdviseOn(in *engine.Info) *Advice {
 	if HoldOf(in.Status, in.Outcome.Failure) != nil {
 		return adviseHeld(in.Request, in.Outcome.Failure)
 	}
+	if isStoppedInDoubt(in.Request, in.Status, in.Outcome.Failure, in.Passed) {
+		return adviseOpenDoubt(in.Outcome.Failure)
+	}
 	if in.Passed != "" {
 		return advisePassed(in.Passed)
 	}
@@ -131,6 +136,9 @@ func AdviseOn(in *engine.Info) *Advice {
 func (x *Call) adviseGroup(isOutage bool) *Advice {
 	if HoldOf(x.Status, x.Error) != nil {
 		return adviseHeld(x.Request, x.Error)
+	}
+	if isStoppedInDoubt(x.Request, x.Status, x.Error, x.Passed) {
+		return adviseOpenDoubt(x.Error)
 	}
 	if x.Passed != "" {
 		return advisePassed(x.Passed)
@@ -174,6 +182,25 @@ func adviseUnconfirmed() *Advice {
 	return &Advice{
 		Act: Settle, Cause: "An action that must run at most once may or may not have taken effect.",
 		Text: "Ask its provider whether it took effect, and record the answer: settle the action. A resume does not retry it.",
+	}
+}
+
+// isStoppedInDoubt reports whether adviseOpenDoubt holds. A client that was answered has learned of the doubt, and so still expects the work.
+func isStoppedInDoubt(r *engine.Request, status engine.Status, f *engine.Failure, passed engine.Passed) bool {
+	isWanted := passed == "" || passed == engine.CallerGone && !r.Nested()
+	return status == engine.StatusParked && f.IsFor(engine.ReasonOpenDoubt) && isWanted
+}
+
+func adviseOpenDoubt(f *engine.Failure) *Advice {
+	if f.AwaitsSettlement() {
+		return &Advice{
+			Act: Settle, Cause: "An action may or may not have taken effect, and the code was about to continue as if it had not.",
+			Text: "Ask its provider whether it took effect, and record the answer: settle the action.",
+		}
+	}
+	return &Advice{
+		Act: Resume, Cause: "A call or a child failed with an action that may have taken effect, and the code was about to continue as if it had not.",
+		Text: "Resume to retry it with the same idempotency keys. Or ask the provider, undo by hand what took effect, and resume with --accept recorded.",
 	}
 }
 

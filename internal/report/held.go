@@ -29,6 +29,8 @@ func adviseHeld(r *engine.Request, f *engine.Failure) *Advice {
 		a = &Advice{Act: Settle, Callee: callee, Cause: "A method that it called has an action in doubt.", Text: "Settle the call " + callee + ", or resume the method if that call has ended."}
 	case f.RejectionOf(nil) != "":
 		a = adviseRejected()
+	case f.IsFor(engine.ReasonOpenDoubt):
+		a = adviseOpenDoubt(f)
 	case engine.FlagUnconfirmed.IsOn(f):
 		a = adviseUnconfirmed()
 	case engine.FlagUnrecorded.IsOn(f):

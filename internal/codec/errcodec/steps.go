@@ -16,38 +16,45 @@ import (
 var sources sync.Map
 
 type source struct {
-	steps   []engine.ID
+	*engine.Source
 	isAlive func() bool // if not, another value may have the address by now
 }
 
-// NoteSteps lets StepsOf find the steps of a newly allocated error.
-func NoteSteps[E any](err *E, steps []engine.ID) {
-	if len(steps) == 0 {
+// NoteSource lets StepsOf and NoteTested find the source of a newly allocated error. The source may be nil.
+func NoteSource[E any](err *E, from *engine.Source) {
+	if from == nil || len(from.Steps) == 0 {
 		return
 	}
 	address, pointer := reflect.ValueOf(err).Pointer(), weak.Make(err)
-	s := &source{steps, func() bool { return pointer.Value() != nil }}
+	s := &source{from, func() bool { return pointer.Value() != nil }}
 	sources.Store(address, s)
 	runtime.AddCleanup(err, func(s *source) { sources.CompareAndDelete(address, s) }, s)
 }
 
 // StepsOf returns the steps whose errors err, which may be nil, is, wraps or joins.
 func StepsOf(err error) (steps []engine.ID) {
+	eachSource(err, func(s *engine.Source) { steps = append(steps, s.Steps...) })
+	return steps
+}
+
+// NoteTested calls engine.Source.Tested for those errors.
+func NoteTested(err error) { eachSource(err, (*engine.Source).Tested) }
+
+func eachSource(err error, visit func(*engine.Source)) {
 	seen := 0
 	for open := []error{err}; len(open) > 0 && seen < mostErrors; open, seen = open[1:], seen+1 {
-		if own := notedSteps(open[0]); own != nil {
-			steps = append(steps, own...)
+		if own := notedSource(open[0]); own != nil {
+			visit(own)
 		} else {
 			open = append(open, Unwrap(open[0])...)
 		}
 	}
-	return steps
 }
 
 // mostErrors ends a cycle of Unwrap. A depth would not do, since a loop that joins its errors one by one nests them.
 const mostErrors = 100_000
 
-func notedSteps(err error) []engine.ID {
+func notedSource(err error) *engine.Source {
 	v := reflect.ValueOf(err)
 	if v.Kind() != reflect.Pointer {
 		return nil
@@ -55,7 +62,7 @@ func notedSteps(err error) []engine.ID {
 	defer runtime.KeepAlive(err)
 	found, _ := sources.Load(v.Pointer())
 	if s, ok := found.(*source); ok && s.isAlive() {
-		return s.steps
+		return s.Source
 	}
 	return nil
 }

@@ -12,7 +12,7 @@ import (
 
 func errorOfStep(n uint64) error {
 	err := &engine.Error{Code: engine.ErrExpired}
-	NoteSteps(err, []engine.ID{{Lo: n}})
+	NoteSource(err, &engine.Source{Steps: []engine.ID{{Lo: n}}})
 	return err
 }
 

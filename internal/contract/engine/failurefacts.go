@@ -39,6 +39,8 @@ const (
 	FlagMayNeedResume
 	// FlagWritesKept is on the error of a method whose writes an operator has kept. A repetition of that call runs no code, and gets this error.
 	FlagWritesKept
+	// FlagUnsettled is on the error of a callee or of an agent's tool, if an action in doubt has neither an undo nor a mark. A wrapper does not inherit it.
+	FlagUnsettled
 )
 
 // Put returns a copy of f with the flags.
@@ -99,6 +101,7 @@ const (
 
 	ReasonOrphaned   // the caller of a request has died before the request has begun
 	ReasonUnreadable // the code has not run on a value that it would misread
+	ReasonOpenDoubt  // the code was about to act on the error of a step in doubt, which is the source. For a callee, Detail has the id of the note that accepts it
 )
 
 // For returns a copy of f with a reason.

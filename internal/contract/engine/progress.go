@@ -113,8 +113,8 @@ type Result struct {
 	NotDone bool `cbor:",omitempty"`
 	// AtMostOnce is true in the announcement of such an action. The step keeps that mark, whatever a later release declares.
 	AtMostOnce bool `cbor:",omitempty"`
-	// Unreplied is set while an attempt of an action in doubt has received no reply, if its undo could overtake that request. It is the end of that
-	// attempt, or of its time-out. The engine reports such an action when it sends the undo.
+	// Unreplied is set if an attempt of an action in doubt has received no reply. It is the end of that attempt, or of its time-out. The engine
+	// reports such an action when it sends the undo, or when a cancel ends the run. Only an action with an undo has it while the attempt runs.
 	Unreplied time.Time `cbor:",omitzero"`
 	// KeyLife is the time for which the provider remembers the key, or -1 for the usual time. Zero keeps the recorded life, if there is one.
 	KeyLife time.Duration `cbor:"L,omitempty"` // a short name, since each announcement has the field

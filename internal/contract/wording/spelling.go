@@ -17,6 +17,8 @@ type Spelling struct {
 	Now, Random string
 	// HoldsForKey names the mark of an error that the provider returns for each attempt with one key.
 	HoldsForKey string
+	// OutcomeUnknown names the test for an error in doubt.
+	OutcomeUnknown string
 	// Ignored completes "add NAME to ...", for a finding that the check should accept.
 	Ignored string
 
@@ -31,7 +33,7 @@ var spellings = map[string]*Spelling{
 		Patched: "pawl.Patched", ReadStep: "pawl.ReadStep", RepeatStep: "pawl.RepeatStep", KeepStep: "pawl.KeepStep", CleanUp: "pawl.CleanUp", Offer: "Offer", UnlessEnded: "UnlessEnded",
 		Declare:     "register it with pawl.RegisterError",
 		ObeyTimeout: "pass the action's ctx to the call",
-		Now:         "pawl.Now", Random: "pawl.Random", HoldsForKey: "pawl.HoldsForKey",
+		Now:         "pawl.Now", Random: "pawl.Random", HoldsForKey: "pawl.HoldsForKey", OutcomeUnknown: "pawl.OutcomeUnknown",
 		Ignored:      "the arguments of app.Check",
 		formerStep:   "Register the workflow with pawl.FormerStep(%[1]q, %[2]q)",
 		formerField:  "tag the new field `pawl:\"NEW,was=%s\"`",
@@ -42,7 +44,7 @@ var spellings = map[string]*Spelling{
 		Patched: "patched()", ReadStep: "readStep", RepeatStep: "repeatStep", KeepStep: "keepStep", CleanUp: "cleanUp()", Offer: "offer()", UnlessEnded: "unlessEnded",
 		Declare:     "throw a Failure instead",
 		ObeyTimeout: "pass signal() to the call",
-		Now:         "now()", Random: "random()", HoldsForKey: "holdsForKey",
+		Now:         "now()", Random: "random()", HoldsForKey: "holdsForKey", OutcomeUnknown: "outcomeUnknown",
 		Ignored:      "the option ignore of check()",
 		formerStep:   "Give the workflow the option was: { %[2]q: %[1]q }",
 		formerField:  "declare static was = { NEW: %q }",
@@ -53,7 +55,7 @@ var spellings = map[string]*Spelling{
 		Patched: "pawl.patched()", ReadStep: "pawl.READ_STEP", RepeatStep: "pawl.REPEAT_STEP", KeepStep: "pawl.KEEP_STEP", CleanUp: "pawl.clean_up", Offer: "offer()", UnlessEnded: "unless_ended",
 		Declare:     "raise a pawl.Failure instead",
 		ObeyTimeout: "await an async client, or give a blocking client a timeout of its own",
-		Now:         "pawl.now()", Random: "pawl.random()", HoldsForKey: "holds_for_key",
+		Now:         "pawl.now()", Random: "pawl.random()", HoldsForKey: "holds_for_key", OutcomeUnknown: "pawl.outcome_unknown",
 		Ignored:      "the argument ignore of pawl.check()",
 		formerStep:   "Declare it with @pawl.workflow(was={%[2]q: %[1]q})",
 		formerField:  "declare was={\"NEW\": %q} in the class",
@@ -64,7 +66,7 @@ var spellings = map[string]*Spelling{
 		Patched: "Pawl.patched()", ReadStep: "READ_STEP", RepeatStep: "REPEAT_STEP", KeepStep: "KEEP_STEP", CleanUp: "Pawl.cleanUp()", Offer: "offer()", UnlessEnded: "offerUnlessEnded",
 		Declare:     "throw a Failure instead",
 		ObeyTimeout: "use a client that obeys an interrupt, or give the client a timeout of its own",
-		Now:         "Pawl.now()", Random: "Pawl.random()", HoldsForKey: "HoldsForKey",
+		Now:         "Pawl.now()", Random: "Pawl.random()", HoldsForKey: "HoldsForKey", OutcomeUnknown: "Pawl.outcomeUnknown",
 		Ignored:      "the argument ignore of Pawl.check()",
 		formerStep:   "Annotate the workflow with @FormerStep(was = %[1]q, is = %[2]q)",
 		formerField:  "annotate the new field with @Was(%q)",
@@ -78,7 +80,7 @@ var neutral = &Spelling{
 	Patched: "a patch", ReadStep: "a read declaration", RepeatStep: "a repeat declaration", KeepStep: "a keep declaration", CleanUp: "a clean-up block", Offer: "offer", UnlessEnded: "unless_ended",
 	Declare:     "make it a declared error",
 	ObeyTimeout: "give the call a timeout of its own",
-	Now:         "Pawl's clock", Random: "Pawl's random values", HoldsForKey: "holds_for_key",
+	Now:         "Pawl's clock", Random: "Pawl's random values", HoldsForKey: "holds_for_key", OutcomeUnknown: "the test for an unknown outcome",
 	Ignored:      "the names that the check ignores",
 	formerStep:   "Declare %[1]q as the former name of %[2]q",
 	formerField:  "declare %q as a former name",

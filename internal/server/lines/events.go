@@ -105,7 +105,7 @@ func (w *workflowRun) beginRequestStep(ctx context.Context, m *Message) (later, 
 	if err = cmp.Or(err, badUndo); err != nil {
 		return nil, err
 	}
-	step, err := w.steps.NewRequest(o, undo, m.Within.deadline())
+	step, err := w.steps.NewRequest(m.labelled(ctx), o, undo, m.Within.deadline())
 	if err != nil {
 		return nil, err
 	}

@@ -115,6 +115,9 @@ func (r *run) newAction(m *Message) (*action, error) {
 			return nil, err
 		}
 	}
+	if err := r.attempt.BeforeEffect(dispatch.Declaration(m.Declared), m.CleanUp); err != nil {
+		return nil, err
+	}
 	if m.Stay {
 		r.attempt.Stay()
 	}

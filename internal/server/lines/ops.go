@@ -57,6 +57,7 @@ type Body struct {
 	Text      string                     `json:"text,omitempty"`      // of a preview, a log or a reject
 	Rehearsal int64                      `json:"rehearsal,omitempty"` // numbers the code of a check or a rehearse, for its runs
 	Used      bool                       `json:"used,omitempty"`      // of a uses_placeholder or an event
+	Steps     []string                   `json:"steps,omitempty"`     // of a tested: those of Problem
 	Cursor    string                     `json:"cursor,omitempty"`    // of a select, a count, a follow or a watch
 	Types     map[string]*Type           `json:"types,omitempty"`     // of a hello, a check or a rehearse
 

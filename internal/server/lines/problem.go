@@ -87,6 +87,16 @@ func (l *link) withSource(f *engine.Failure, p *Problem) *engine.Failure {
 	return f.From(steps...)
 }
 
+// testedSteps returns the steps of a tested.
+func (m *Message) testedSteps() (steps []engine.ID) {
+	for _, text := range m.Steps {
+		if id, err := engine.ParseID(text); err == nil {
+			steps = append(steps, id)
+		}
+	}
+	return steps
+}
+
 // problemOf returns a failure for the application. An error that Go code has wrapped has the
 // code of its first registered cause.
 func problemOf(f *engine.Failure) *Problem {

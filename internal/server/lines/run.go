@@ -151,6 +151,8 @@ func (r *run) take(m *Message) error {
 		r.inst.clearState(m)
 	case "preview":
 		r.mistake = cmp.Or(r.mistake, r.preview(m))
+	case "tested":
+		r.attempt.Tested(m.testedSteps())
 	case "lacks":
 		_ = r.attempt.RefuseLoss(m.Lacks...) // the application has that error already
 	case "progress":

@@ -144,6 +144,8 @@ const (
 	NoTrial             // a call in another order counts as one with another input
 	ActivationImpatient // the first undeclared error of Activate parks the request
 
+	DoubtForgotten // code continues after an error in doubt, and a success drops the undo. The programs of test/doubts refute it
+
 	LossIgnored // code runs on a value with a field that it lacks. The programs of sim/evolution refute it
 
 	// StepsRunLate lets a replay begin new steps, and end, before it has come to its records. The programs of sim/careless refute it.
@@ -184,6 +186,8 @@ var names = [end]string{
 
 	"calls-forgotten", "never-held", "cancel-after-effect", "cancel-stops-chain", "reads-forgotten", "no-trial",
 	"activation-impatient",
+
+	"doubt-forgotten",
 
 	"loss-ignored",
 

@@ -22,7 +22,9 @@ type bank struct {
 	isUp    bool
 }
 
-var errNoFunds = pawl.Final(errors.New("insufficient funds"))
+var errNoFunds = errors.New("insufficient funds")
+
+func init() { pawl.RegisterError("bank.no_funds", errNoFunds) }
 
 func (b *bank) charge(ctx context.Context, card string) (string, error) {
 	b.mu.Lock()

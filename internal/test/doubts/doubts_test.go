@@ -64,7 +64,7 @@ func TestTheNextEffectWaitsForASettlement(t *testing.T) {
 	t.Run("it was declined", func(t *testing.T) {
 		eachPayment(t, stoppedPayments, func(w *pawltest.World, b *bank, payment *pawl.Future[string]) {
 			clear(b.charged)
-			settleCard(w, payment, &engine.Outcome{Failure: &engine.Failure{Code: "Failure", Message: "declined"}})
+			settleCard(w, payment, &engine.Outcome{Failure: &engine.Failure{Code: "bank.no_funds", Message: "declined"}})
 			b.want(w, "amex")
 			wantProblems(w)
 		})
@@ -87,6 +87,7 @@ func TestAnOperatorAcceptsTheDoubtOfACallee(t *testing.T) {
 		wantNoError(w, w.Admin().Resume(w.Context(), payment.ID()))
 		b.want(w, "visa")
 		clear(b.charged)
+		b.recover() // a repetition would get the receipt of the refunded charge
 		wantNoError(w, w.Admin().ResumeAccepting(w.Context(), payment.ID(), pawl.AcceptRecorded))
 		b.want(w, "amex")
 	})

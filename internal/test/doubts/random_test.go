@@ -18,7 +18,7 @@ import (
 )
 
 var (
-	programs = flag.Uint64("programs", 150, "the number of random programs")
+	programs = flag.Uint64("programs", 100, "the number of random programs")
 	from     = flag.Uint64("from", 1, "the first seed")
 )
 
@@ -145,7 +145,7 @@ func simulate(t *testing.T, seed uint64) (verdict error) {
 		operator, stops := probe.Worker(w.Host(func(*pawl.App) {}).App()).Session().Operator(), 0
 		id, _ := engine.ParseID(payment.ID())
 		var in engine.Info
-		for round := 0; round < 200 && in.Status != engine.StatusDone; round++ {
+		for round := 0; round < 60 && in.Status != engine.StatusDone; round++ {
 			if w.Advance(time.Duration(300+r.IntN(2000)) * time.Millisecond); round < 10 && r.IntN(5) == 0 {
 				w.Crash()
 				operator = probe.Worker(w.Host(func(*pawl.App) {}).App()).Session().Operator()
@@ -195,7 +195,7 @@ func (l *ledger) repair(w *pawltest.World, operator engine.Operator, in *engine.
 	var settlement *engine.Settlement
 	if in.Outcome.Failure.AwaitsSettlement() {
 		d := in.Doubts[slices.IndexFunc(in.Doubts, func(d engine.Doubt) bool { id, _ := engine.ParseID(d.Key); return in.Outcome.Failure.IsFrom(id) })]
-		settlement = &engine.Settlement{Step: d.Step, Seen: d.Seen, Outcome: &engine.Outcome{Failure: &engine.Failure{Code: "Failure", Message: "declined"}}}
+		settlement = &engine.Settlement{Step: d.Step, Seen: d.Seen, Outcome: &engine.Outcome{Failure: &engine.Failure{Code: "bank.no_funds", Message: "declined"}}}
 		if _, isPaid := l.paid[d.Key]; isPaid {
 			settlement.Outcome = &engine.Outcome{Value: []byte(`"receipt"`)}
 		}

@@ -124,7 +124,9 @@ func TestASuccessWithAnActionInDoubtIsReported(t *testing.T) {
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, _ int) (string, error) {
 				lost := func(context.Context) (string, error) { return "", context.DeadlineExceeded }
 				_, _ = pawl.Act(ctx, "quote", lost, pawl.Backoff{Attempts: 2}, pawl.ReadStep)
-				_, _ = pawl.Act(ctx, "tip", lost, pawl.Backoff{Attempts: 2})
+				if _, err := pawl.Act(ctx, "tip", lost, pawl.Backoff{Attempts: 2}); !pawl.OutcomeUnknown(err) {
+					return "", err
+				}
 				return "done", pawl.Sleep(ctx, "night", time.Hour)
 			})
 		})

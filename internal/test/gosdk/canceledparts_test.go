@@ -48,7 +48,9 @@ func (c *downCarrier) shipThree(ctx context.Context, _ string) (string, error) {
 	var errs []error
 	for _, parcel := range []string{"gift", "book", "lamp"} {
 		_, err := pawl.Call(ctx, pawl.Actor[*downCarrier](parcel), (*downCarrier).Ship, parcel)
-		_, _ = pawl.ActOn(ctx, "log", c.log.request, parcel)
+		if err == nil || pawl.OutcomeUnknown(err) {
+			_, _ = pawl.ActOn(ctx, "log", c.log.request, parcel)
+		}
 		errs = append(errs, err)
 	}
 	return "", errors.Join(errs[1:]...)

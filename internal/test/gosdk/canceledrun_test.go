@@ -151,7 +151,7 @@ func TestAFailedStepOfACleanUpIsReported(t *testing.T) {
 
 func TestAnActionWithoutAnUndoThatACancelCutsOffIsReported(t *testing.T) {
 	hangs := func(ctx context.Context, _ int) (string, error) {
-		return pawl.Act(ctx, "create", func(context.Context) (string, error) { return "", pawl.RetryAfter(errBusy, time.Hour) })
+		return pawl.Act(ctx, "create", func(context.Context) (string, error) { return "", context.DeadlineExceeded })
 	}
 	for name, parent := range map[string]flowCode{
 		"in the run":  hangs,

@@ -63,8 +63,8 @@ func TestAStepEndsAfterItsOpenActions(t *testing.T) {
 		want []string
 	}{
 		"error":   {func() error { return errSoldOut }, []string{"charge", "refund", "next"}},
-		"panic":   {func() error { panic("a bug") }, []string{"charge", "next"}}, // it is parked, and keeps its undo
-		"success": {func() error { return nil }, []string{"charge", "next"}},
+		"panic":   {func() error { panic("a bug") }, []string{"charge", "next"}},       // it is parked, and keeps its undo
+		"success": {func() error { return nil }, []string{"charge", "refund", "next"}}, // the action is in doubt
 	} {
 		t.Run(name, func(t *testing.T) {
 			wantEvents(t, func(ctx context.Context, undo *pawl.UndoOption, events chan<- string) error {

@@ -307,9 +307,7 @@ func TestCancelOfASuspendedRun(t *testing.T) {
 						w.Errorf("the run ends with %v", err)
 					}
 					wantSum(w, 11)
-					if name == "try" {
-						wantReports(w, `the action "down" may have taken effect`)
-					} else if left := w.Pending(); len(left) > 0 {
+					if left := w.Pending(); len(left) > 0 {
 						w.Errorf("%v is left", left)
 					}
 				})

@@ -47,6 +47,8 @@ type Action struct {
 	declaredByCode Declaration    // is Declared without the change for AtMostOnce
 	stands         bool           // its effect would stand in a type with durable fields, so it is committed before it begins
 	ofAgent        bool           // see fate.Agent
+	isKeyUnread    bool           // see fate.Ending.KeyUnread
+	isRequest      bool           // it is a RequestStep, whose doubt ends with the other run
 	doubt          bool           // an earlier attempt may have happened
 	shielded       bool           // see workflow_cleanup.go
 	acting         bool           // it counts in progress.acting
@@ -152,8 +154,13 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 			return err
 		}
 	}
+	a.noteUndoable()
 	if a.isTransaction = isTransaction(ctx); a.Kept == nil {
 		a.inheritDoubt()
+	} else if a.Kept.Failure != nil {
+		attempt.c.mu.Lock()
+		a.watchDoubt(a.Kept, false)
+		attempt.c.mu.Unlock()
 	}
 	defer func() {
 		if !mayRun {

@@ -20,9 +20,9 @@ func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
 	if e.Kind == fate.Unknown && isMistake(cause) {
 		e.Kind = fate.Misuse
 	}
-	a.ofAgent = e.Place.OfAgent()
+	a.ofAgent, a.isKeyUnread = e.Place.OfAgent(), e.KeyUnread
 	f := fate.Decide(e, a.policy(), a.past())
-	if f.Unreplied {
+	if f.Unreplied || f.Next == fate.Park && a.undo == nil { // a cancel must not hide an action that waits for an operator
 		a.noteUnreplied()
 	}
 	return f
@@ -129,6 +129,9 @@ func (a *Action) errorForCode(f fate.Fate, cause *engine.Failure) *engine.Failur
 	if !f.Doubt {
 		return given
 	}
+	if a.OfTool && !a.isKeyUnread {
+		given = engine.FlagUnsettled.Put(given)
+	}
 	if a.ofAgent {
 		given = given.Because(&engine.Failure{Message: "the key of the step in doubt", Reason: engine.ReasonKeyInDoubt, Detail: fmt.Appendf(nil, "%q", a.Key())})
 	}
@@ -213,6 +216,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	delete(g.open, a.id)
 	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o, Doubt: r.Doubt, Attempts: r.Attempts, Since: a.since, KeyLife: r.KeyLife, Unreplied: r.Unreplied, AtMostOnce: a.AtMostOnce, When: r.Ended})
 	attempt.advanceClock(r.Ended)
+	a.watchDoubt(o, true)
 	a.ended, a.outcome = r.Attempts == 0, o
 	return nil
 }

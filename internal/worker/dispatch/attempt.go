@@ -55,6 +55,7 @@ type Attempt struct {
 	}
 	over       atomic.Bool              // mu.err is set
 	repeats    atomic.Bool              // it has recorded something that another attempt would do again
+	hasDoubts  atomic.Bool              // see doubts.go
 	announcing atomic.Uint32            // see announce.go
 	host       atomic.Pointer[any]      // of SetLocal
 	progress   atomic.Pointer[progress] // nil before its first action or question

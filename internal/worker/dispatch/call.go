@@ -37,12 +37,15 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	if err := attempt.c.admitCall(ctx, &call); err != nil {
 		return nil, err
 	}
+	if err := attempt.BeforeEffect(call.Declared, call.shielded); err != nil {
+		return nil, err
+	}
 	step, err := attempt.run.beginCall(&call)
 	if err != nil {
 		return nil, err
 	}
 	c := attempt.c
-	p := &Wait{c: c, attempt: attempt, nested: !call.Detached, inline: inline, step: step}
+	p := &Wait{c: c, attempt: attempt, nested: !call.Detached, inline: inline, step: step, isMarked: call.isMarked()}
 	if err := attempt.request(p, &call); err != nil {
 		return nil, err
 	}
@@ -144,7 +147,7 @@ func (attempt *Attempt) tooDeep(depth int32) error {
 // of the attempt, or now if Call.AtOnce is set. The tell of a run leaves now, and once.
 func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) {
 	call.labels = attempt.labels(ctx)
-	if err := attempt.writable("tell"); err != nil {
+	if err := cmp.Or(attempt.writable("tell"), attempt.BeforeEffect(call.Declared, shielded(ctx))); err != nil {
 		return engine.ID{}, err
 	}
 	if call.NewRun {
@@ -187,7 +190,7 @@ func (attempt *Attempt) Held() []*engine.Request {
 // Remind sets or removes a reminder, recorded with the outcome or at Sync.
 func (attempt *Attempt) Remind(ctx context.Context, ch engine.ReminderChange) error {
 	ch.Labels, ch.Release = attempt.labels(ctx), attempt.c.releaseOf(&ch.Reminder)
-	if err := cmp.Or(attempt.writable("set reminders"), attempt.c.checkReminder(&ch)); err != nil {
+	if err := cmp.Or(attempt.writable("set reminders"), attempt.c.checkReminder(&ch), attempt.BeforeEffect(Undeclared, ch.Remove || shielded(ctx))); err != nil {
 		return err
 	}
 	if attempt.run != nil {
@@ -367,4 +370,9 @@ func (attempt *Attempt) Scan(ctx context.Context, field, from string, limit int)
 		attempt.traceFields(trace.Read, since, engine.TraceFields(fields))
 	}
 	return fields, err
+}
+
+// isMarked reports whether the code has said that the call is no effect that stands.
+func (call *Call) isMarked() bool {
+	return call.Declared.choice() != Undeclared.choice() || call.shielded
 }

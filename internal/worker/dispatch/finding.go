@@ -21,10 +21,10 @@ func (h history) findingOf(m *engine.Made) *engine.ActionFinding {
 	return nil
 }
 
-// isConfirmed reports whether an action that happens at most once has a value or a finding.
+// isConfirmed reports whether an action that happens at most once, or that an operator has settled, has a value or a finding.
 func (h history) isConfirmed(m *made) bool {
 	hasValue := m.Result != nil && !m.Failed
-	return m.AtMostOnce && (hasValue || h.findingOf(&m.Made) != nil)
+	return (m.AtMostOnce || h.find(engine.SettlementOf(m.ID)) != nil) && (hasValue || h.findingOf(&m.Made) != nil)
 }
 
 // takeFinding is the part of NewAction for a finding. A rehearsal has no effects, and so continues with the finding as it is.

@@ -115,6 +115,9 @@ func (c *Worker) succeed(attempt *Attempt, res Result) *entry {
 		return next
 	}
 	if res.Tail != nil {
+		if why := attempt.stopBeforeTail(); why != nil {
+			return c.park(attempt, why)
+		}
 		tail, err := attempt.tail(res.Tail)
 		if err != nil {
 			return c.recordError(attempt, failureOf(err), attempt.ahead(nil))
@@ -142,14 +145,15 @@ func (c *Worker) record(attempt *Attempt, v verdict) *entry {
 			return c.recordError(attempt, f, attempt.ahead(nil))
 		}
 	}
-	if f := attempt.withReleasedKeys(c.shortened(v.Failure)); f != v.Failure {
+	if f := attempt.withUnsettled(attempt.withReleasedKeys(c.shortened(v.Failure))); f != v.Failure {
 		v.Outcome = &engine.Outcome{Failure: f}
 	}
 	unused, unwanted := attempt.unusedValues()
 	if v.Failure == nil {
-		unused = append(unused, attempt.run.actionsInDoubt()...)
+		inDoubt, undone := attempt.actionsInDoubt()
+		unused, unwanted = append(unused, inDoubt...), append(unwanted, undone...)
 	}
-	if attempt.reportCleanUps(); v.discards || unused != nil || attempt.undosNeedResults.Load() || attempt.leavesDoubt(v.Outcome) || attempt.run.owesReceipt() {
+	if attempt.reportCleanUps(); v.discards || unused != nil || attempt.undosNeedResults.Load() || attempt.owesAnnouncements(v.Outcome) || attempt.run.owesReceipt() {
 		attempt.noteProgress()
 	}
 	if v.discards {
@@ -182,9 +186,9 @@ func (c *Worker) record(attempt *Attempt, v verdict) *entry {
 	return c.conclude(attempt, v)
 }
 
-// leavesDoubt reports whether a step that succeeds has an action without an answer, of which its later steps or its
+// owesAnnouncements reports whether a step that succeeds has an action without an answer, of which its later steps or its
 // caller have to know.
-func (attempt *Attempt) leavesDoubt(o *engine.Outcome) bool {
+func (attempt *Attempt) owesAnnouncements(o *engine.Outcome) bool {
 	if o.Tail == nil && !attempt.req.Nested() {
 		return false
 	}

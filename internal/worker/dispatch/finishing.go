@@ -154,9 +154,9 @@ func (a *Action) closeAnnouncement() {
 	}
 }
 
-// noteUnreplied is called for an attempt that has ended without any reply.
+// noteUnreplied is called for an attempt that has ended without any reply. Its request may land after an undo, or after a cancel.
 func (a *Action) noteUnreplied() {
-	if now := time.Now(); fate.GuardsUndo(a.policy()) && now.After(a.unreplied) {
+	if now := time.Now(); (a.undo == nil || fate.GuardsUndo(a.policy())) && now.After(a.unreplied) {
 		a.unreplied = now
 	}
 }

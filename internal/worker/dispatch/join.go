@@ -22,6 +22,9 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 	if err := cmp.Or(attempt.writable("delegate"), c.check(&call), attempt.checkDelegate(name, &call)); err != nil {
 		return nil, err
 	}
+	if err := attempt.BeforeEffect(call.Declared, shielded(ctx)); err != nil {
+		return nil, err
+	}
 	p := &Wait{c: c}
 	c.request(p, &call, engine.KindTell)
 	r := new(p.req) // 10,000 of them do not keep their Waits alive
@@ -34,6 +37,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 			return nil, err
 		}
 		attempt.run.declare(ctx, q.step, call.Declared)
+		q.isMarked = call.isMarked() || r.Shielded
 	}
 	if q.ask.ID = r.ID; r.Shielded {
 		attempt.noteCleanUp(q.asCleanUp())

@@ -104,7 +104,7 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 		return attempt.errorf(engine.ErrBadMethod, "a method cannot send a request directly, because a retry of the method would send it again: send it inside an action, or in a workflow")
 	}
 	e, err := attempt.c.effectsOfOffer(ctx, &o, attempt.labels(ctx))
-	if err = cmp.Or(attempt.writable("send events"), err); err != nil {
+	if err = cmp.Or(attempt.writable("send events"), err, attempt.BeforeEffect(o.Declared, shielded(ctx))); err != nil {
 		return err
 	}
 	if attempt.run != nil {

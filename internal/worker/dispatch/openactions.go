@@ -6,8 +6,6 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/replay"
-	"github.com/pawl-go/pawl/internal/rules/rewind"
 )
 
 // A step ends after its open actions. Otherwise an undo, or the actor's next method, could overtake an
@@ -115,28 +113,4 @@ func (attempt *Attempt) awaitActions() {
 	case <-idle:
 	case <-attempt.c.ended:
 	}
-}
-
-// actionsInDoubt returns the actions that a run, which may be nil, leaves in doubt if its step succeeds. The engine reports them.
-// Code that continues behind an unconfirmed action knows all that a report would say.
-func (r *Run) actionsInDoubt() (ids []engine.ID) {
-	if r == nil || r.attempt.e.canceled() != nil {
-		return nil
-	}
-	r.c.mu.Lock()
-	defer r.c.mu.Unlock()
-	for s := range r.replay.WithoutResult {
-		if s.Kind > replay.ActionWithInput || s.Entry().Declared == rewind.Read {
-			continue
-		}
-		id := s.FirstID(0, r.attempt.req)
-		m := r.attempt.e.history.find(id)
-		if m != nil {
-			id = m.ID
-		}
-		if _, open := r.attempt.progress.Load().open[id]; open || m != nil && !m.unreached && m.mayHaveHappened() && !m.hasError(engine.FlagUnconfirmed) {
-			ids = append(ids, id)
-		}
-	}
-	return ids
 }

@@ -31,6 +31,9 @@ type progress struct {
 	announcements int           // counts the records under way that announce actions
 	allAnnounced  chan struct{} // is closed when that count is 0; nil unless forgetOpen waits
 
+	doubts   []*doubt    // see doubts.go
+	undoable []engine.ID // see noteUndoable
+
 	unused  map[*Action]Unused            // see finishing.go
 	aging   map[engine.ID]engine.AgingKey // see keys.go
 	open    map[engine.ID]openAction

@@ -18,6 +18,7 @@ type Question struct {
 	attempt  *Attempt
 	ask      engine.Ask
 	delegate *engine.Request // nil unless it is one: then ask has only its id and name
+	isMarked bool            // of a delegate: see Call.isMarked
 	unsent   atomic.Bool     // the engine does not have the question yet
 	inRun
 }
@@ -40,6 +41,9 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 	c, r := attempt.c, attempt.req
 	if q := attempt.run.takeLost(name, shielded(ctx), batch); q != nil {
 		return q, cmp.Or(q.send(engine.Progress{}), q.hasten(within))
+	}
+	if err := attempt.run.beforeWait(shielded(ctx)); err != nil {
+		return nil, err
 	}
 	step, unique, err := attempt.run.begin(replay.Question, stepNameOf(name, batch), nil)
 	if err == nil {

@@ -79,9 +79,8 @@ func (r *recall) count(digest uint64) uint32 {
 
 // recallCall is once for a nested call of a method. It settles p if the call needs no request.
 func (attempt *Attempt) recallCall(p *Wait, call *Call) error {
-	r, isMarked := &p.req, call.Declared.choice() != Undeclared.choice()
-	p.lasts, p.hasUndo = !isMarked && !call.shielded, call.Undo != nil
-	r.Lasts = p.lasts && attempt.e.actor.typ.HasFields
+	r := &p.req
+	p.hasUndo, r.Lasts = call.Undo != nil, !p.isMarked && attempt.e.actor.typ.HasFields
 	isRepeatable := call.Undo == nil && (call.Declared == ReadStep || call.Declared == RepeatStep) || mutant.Is(mutant.CallsForgotten)
 	switch {
 	case r.Keyed: // its key finds its outcome
@@ -197,7 +196,7 @@ func (attempt *Attempt) noteCall(p *Wait) {
 		attempt.noteRead(p.readName, resp.Outcome, resp.When)
 	case r.Once || r.Keyed:
 		attempt.e.history.callEnded(resp, &engine.StepFacts{
-			Name: r.Method, Callee: r.Actor, Input: r.Input, Residue: engine.LeftNothing, Lasts: p.lasts, HasUndo: p.hasUndo, Unnamed: r.Unnamed,
+			Name: r.Method, Callee: r.Actor, Input: r.Input, Residue: engine.LeftNothing, Lasts: !p.isMarked, HasUndo: p.hasUndo, Unnamed: r.Unnamed,
 		})
 	}
 }

@@ -15,6 +15,9 @@ func (attempt *Attempt) Start(ctx context.Context, call Call) (engine.ID, error)
 	if call.AtOnce = true; !attempt.remembers() {
 		return attempt.Tell(ctx, call)
 	}
+	if err := attempt.BeforeEffect(call.Declared, shielded(ctx)); err != nil {
+		return engine.ID{}, err
+	}
 	step := engine.ActionID(attempt.req.Keys(), attempt.req.Step, attempt.nameOfCall(&call))
 	if call.Key == "" && call.Method != engine.WorkflowMethod { // the id of a run is its key
 		call.Key = step.String()

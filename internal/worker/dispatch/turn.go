@@ -76,7 +76,7 @@ func (attempt *Attempt) took(p *Wait) (*engine.Outcome, error) {
 	if attempt.c.trace != nil && !p.isLocal {
 		attempt.traceReturn(p)
 	}
-	return ofStep(p.id, p.resp.Outcome), nil
+	return p.outcomeForCode(), nil
 }
 
 // join holds the method at its end until every nested call has ended: the

@@ -30,14 +30,16 @@ type Wait struct {
 	err        error              // the request did not leave
 
 	// These belong to the call of a method: see recall.go.
-	readName       uint64 // under which its result is kept if it has no effect; 0 for none
-	lasts, hasUndo bool
-	isRepeatable   bool // it is marked so, and has no record
-	isLocal        bool // it has its outcome without a request
-	isAnswered     bool // a trial sends it, since the engine has its outcome
+	readName     uint64 // under which its result is kept if it has no effect; 0 for none
+	hasUndo      bool
+	isRepeatable bool // it is marked so, and has no record
+	isLocal      bool // it has its outcome without a request
+	isAnswered   bool // a trial sends it, since the engine has its outcome
 
-	step  *replay.Step // of a run's call
-	ofRun *wait        // for the answer to a run's question
+	isMarked bool         // see Call.isMarked
+	handover *Handover    // of a run's call, once the code waits
+	step     *replay.Step // of a run's call
+	ofRun    *wait        // for the answer to a run's question
 
 	claimed atomic.Pointer[entry] // the entry that the caller is to run itself
 	settled atomic.Bool           // resp is there

@@ -32,7 +32,7 @@ func (r *Run) Sleep(ctx context.Context, name string, until time.Time) (*Questio
 	if name == "" {
 		return nil, r.attempt.errorf(engine.ErrBadMethod, "the sleep has no name")
 	}
-	if err := engine.CheckName("name of the sleep", name, engine.KeyLimit); err != nil {
+	if err := cmp.Or(engine.CheckName("name of the sleep", name, engine.KeyLimit), r.beforeWait(shielded(ctx))); err != nil {
 		return nil, err
 	}
 	n, err := r.beginNote(replay.Sleep, name, nil)
@@ -246,7 +246,9 @@ func (w *Awaiting) leave(got bool) {
 			q.taken, _ = q.outcome()
 			q.step.SetResult(q.taken)
 			q.noteReceipt(true)
-			w.answers = append(w.answers, engine.Answered{Name: q.Name(), Outcome: *q.forCode(q.taken)})
+			o := q.forCode(q.taken)
+			q.watchDoubt(o)
+			w.answers = append(w.answers, engine.Answered{Name: q.Name(), Outcome: *o})
 		case !got && !w.known && w.answers != nil: // the end has crossed the abandonment
 			q.noteReceipt(false)
 			q.taken = nil

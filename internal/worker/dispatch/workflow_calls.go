@@ -62,7 +62,7 @@ func (r *Run) AwaitCall(p *Wait) Pending {
 	h, stored := r.open(p.step, nil), p.settled.Load()
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
-	if r.callTurn == nil {
+	if p.handover = h; r.callTurn == nil {
 		r.callTurn = make(chan struct{}, 1)
 	}
 	if r.host != nil { // the answer then comes while the callee runs
@@ -105,7 +105,7 @@ func (r *Run) awaitCall(ctx context.Context, p *Wait) (*engine.Outcome, error) {
 		select {
 		case r.callTurn <- struct{}{}:
 		case <-p.Settled():
-			return ofStep(p.id, p.resp.Outcome), nil
+			return p.outcomeForCode(), nil
 		case <-ctx.Done():
 			return nil, p.unknown(context.Cause(ctx))
 		}

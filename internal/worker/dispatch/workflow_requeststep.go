@@ -20,13 +20,13 @@ type RequestStep struct {
 }
 
 // NewRequest begins such a step. The undo may be nil. After within, if that is positive, the request is withdrawn. The caller must call Outcome.
-func (r *Run) NewRequest(o Offer, undo *Call, within time.Duration) (*RequestStep, error) {
+func (r *Run) NewRequest(ctx context.Context, o Offer, undo *Call, within time.Duration) (*RequestStep, error) {
 	attempt := r.attempt
 	if o.Key != "" {
 		return nil, attempt.errorf(engine.ErrBadMethod, "the request of a workflow happens once by itself, and cannot have a key: leave that out")
 	}
 	o.Kind, o.Sender = engine.OfferRequest, attempt.req.ID
-	err := cmp.Or(o.Check(), checkOptions(&o), engine.CheckSize("the request", len(o.Value), r.c.cfg.PayloadLimit))
+	err := cmp.Or(o.Check(), checkOptions(&o), engine.CheckSize("the request", len(o.Value), r.c.cfg.PayloadLimit), attempt.BeforeEffect(o.Declared, shielded(ctx)))
 	if err != nil {
 		return nil, err
 	}
@@ -38,7 +38,7 @@ func (r *Run) NewRequest(o Offer, undo *Call, within time.Duration) (*RequestSte
 	if err != nil {
 		return nil, err
 	}
-	a.Declared, o.Key = o.Declared, a.Key()
+	a.Declared, a.isRequest, o.Key = o.Declared, true, a.Key()
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	a.settles = a.doubt && !a.step.HasRecordedEnd()

@@ -64,7 +64,7 @@ func (r *Run) withResult(next replay.Upcoming) (u Upcoming, known bool) {
 	if m == nil {
 		return u, next.Begins
 	}
-	if u.ID = m.ID; !next.Begins && h.findingOf(&m.Made) == nil {
+	if u.ID = m.ID; !next.Begins && h.findingOf(&m.Made) == nil && !m.Doubt { // the code must not test a doubt before Attempt.watch has it
 		u.Result = ofStep(m.ID, m.Result)
 	}
 	return u, next.Begins || u.Result != nil

@@ -53,6 +53,9 @@ func (r *run) buy(index int, a Act) *dispatch.Result {
 	}
 }
 
+// testForDoubt is called with the error of a step, or nil. No script takes a doubt for a refusal, as the programs of test/doubts do.
+func (r *run) testForDoubt(f *engine.Failure) { r.attempt.Tested(f.Steps()) }
+
 // caught returns the result with which an error of an act ends the method, or nil.
 func (r *run) caught(a Act, f *engine.Failure) *dispatch.Result {
 	switch {
@@ -119,7 +122,7 @@ func (r *run) pay(debt, name, place string, a Act) (*engine.Failure, *dispatch.R
 			return r.interrupted(err)
 		}
 	}
-	if rehearsal.PlaceholderOf(outcome) != rehearsal.NoPlaceholder { // a dry pass or a cancel passes over an added charge
+	if r.testForDoubt(outcome.Failure); rehearsal.PlaceholderOf(outcome) != rehearsal.NoPlaceholder { // a dry pass or a cancel passes over an added charge
 		return nil, nil
 	}
 	if (outcome.Failure != nil || a.Verb == Stretch) && r.w.isBorrowed(r, action.Key(), debt) {

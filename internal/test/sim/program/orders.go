@@ -140,7 +140,7 @@ func (t *trader) effect(ctx context.Context, name string, undo *dispatch.Call, c
 
 // reserveAsStep makes the request as a step, which a third of the orders withdraw after some seconds.
 func (t *trader) reserveAsStep(request dispatch.Offer) (*engine.Outcome, error) {
-	step, err := t.attempt.Run().NewRequest(request, t.undoOf(stepReserve), time.Duration(t.IntN(3)/2)*t.seconds(8))
+	step, err := t.attempt.Run().NewRequest(t.attempt, request, t.undoOf(stepReserve), time.Duration(t.IntN(3)/2)*t.seconds(8))
 	if err != nil {
 		return nil, err
 	}

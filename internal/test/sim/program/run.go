@@ -279,7 +279,7 @@ func (r *run) join() *dispatch.Result {
 // noteAnswer notes how a call has ended. The suffix tells the calls of one act apart.
 func (r *run) noteAnswer(a Act, o *engine.Outcome, suffix string) {
 	c := called{Script: a.Script, Value: string(o.Value)}
-	if o.Failure != nil {
+	if r.testForDoubt(o.Failure); o.Failure != nil {
 		c.Failed, c.InDoubt = failureText(o.Failure), o.Failure.InDoubt()
 		if r.counts() {
 			r.w.expectFailure(a.Script, o.Failure, "a nested call")

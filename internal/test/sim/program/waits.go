@@ -115,6 +115,7 @@ func (r *run) hear() {
 
 // heard notes the answer of a question or a delegate.
 func (r *run) heard(a engine.Answered) {
+	r.testForDoubt(a.Failure)
 	text := a.Name + ": value"
 	if f := a.Failure; f != nil {
 		text = a.Name + ": " + describe(f)

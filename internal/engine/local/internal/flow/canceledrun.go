@@ -2,6 +2,7 @@ package flow
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -54,7 +55,7 @@ func (p *Pending) entriesByID(origin engine.Origin) map[engine.ID]rewind.Entry {
 }
 
 // quietRepeats returns the actions of a run that need no report if the code goes without their results: those that are
-// safe to repeat, and have no undo. An action before a cleanup is not among them, since its request may land after that cleanup.
+// safe to repeat, and have no undo. An action is not among them if its request may land after a cleanup that follows it.
 func (p *Pending) quietRepeats(origin engine.Origin) map[engine.ID]bool {
 	if !p.hasTrail() || mutant.Is(mutant.RepeatsReported) {
 		return nil
@@ -62,7 +63,7 @@ func (p *Pending) quietRepeats(origin engine.Origin) map[engine.ID]bool {
 	quiet := map[engine.ID]bool{}
 	for _, s := range p.Steps(origin, p.Trail()) {
 		if e := s.Step.Entry(); e.CleanUp {
-			clear(quiet)
+			maps.DeleteFunc(quiet, func(id engine.ID, _ bool) bool { k := p.keptAs(id); return !k.doubt || p.mayStillLand(k) })
 		} else if e.Declared == rewind.Repeat && s.Kept != nil && s.Kept.kind == keptAction && !s.Kept.atMostOnce && p.undoOf(s.ID) == nil {
 			quiet[s.ID] = true
 		}
@@ -87,7 +88,7 @@ func (f *Flow) leftByCancel(p *Pending, x *record.Ending, obstacle *engine.Failu
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		switch e := entries[k.ID]; {
-		case k.final || p.undoOf(k.ID) != nil || e.Declared == rewind.Read, k.isInterrupted() && quiet[k.ID]:
+		case k.final || p.undoOf(k.ID) != nil || e.Declared == rewind.Read, k.isInterrupted() && quiet[k.ID], p.isQuietlyCanceled(k, x):
 		case e.CleanUp && (x.Ran != 0 || k.succeeded()): // the attempt reports a clean-up that has failed
 		case k.kind == keptAction && k.doubt && k.Outcome == nil:
 			cutOff(k.ID, k.name)

@@ -18,6 +18,22 @@ func (k *Kept) isInterrupted() bool {
 	return k.Outcome == nil || k.failed() && engine.FlagAbandoned.IsOn(k.Outcome.Failure)
 }
 
+// mayStillLand reports whether a request of an action in doubt may be on its way: an attempt has had no reply, or a failure may have cut one off.
+func (p *Pending) mayStillLand(k *Kept) bool {
+	ended := p.Attempts
+	if p.Begun {
+		ended--
+	}
+	return k.doubt && (k.unreplied != 0 || p.cut || ended > p.rests || k.failing == nil && k.Outcome == nil && k.failedAttempts == 0)
+}
+
+// isQuietlyCanceled reports whether the cancel that x obeys has met an action between its attempts, all of which have had replies.
+// Like an action that has succeeded, it has left at most an effect without an undo, and the run's error says that it is in doubt.
+func (p *Pending) isQuietlyCanceled(k *Kept, x *record.Ending) bool {
+	isObeyed := x.Ran != 0 && x.Flags&record.FlagForced == 0 && (x.Outcome.Failure == nil || x.Outcome.Failure.Is(engine.ErrCanceled))
+	return isObeyed && k.kind == keptAction && k.Outcome == nil && !k.atMostOnce && k.saved == nil && !p.mayStillLand(k)
+}
+
 // leftInDoubt returns the reports for a run that ends with x: one for each action that may have happened, and that no undo
 // takes back. That includes the actions of its failed calls. After a success, the attempt lists the run's own actions (see unused).
 func (f *Flow) leftInDoubt(p *Pending, x *record.Ending) (reports []*engine.Request) {
@@ -36,7 +52,7 @@ func (f *Flow) leftInDoubt(p *Pending, x *record.Ending) (reports []*engine.Requ
 	for i := range p.Keeps {
 		k := &p.Keeps[i]
 		switch e := entries[k.ID]; {
-		case p.undoOf(k.ID) != nil, e.Declared == rewind.Read, k.isInterrupted() && quiet[k.ID]:
+		case p.undoOf(k.ID) != nil, e.Declared == rewind.Read, quiet[k.ID], p.isQuietlyCanceled(k, x):
 		case e.CleanUp && x.Ran != 0: // the attempt reports a failed clean-up
 		case fails && k.kind == keptAction && k.mayHaveHappened():
 			report(k.ID, k.name)
@@ -51,7 +67,7 @@ func (f *Flow) leftInDoubt(p *Pending, x *record.Ending) (reports []*engine.Requ
 func (f *Flow) leftBehindUndos(p *Pending, undos []*engine.Request) (reports []*engine.Request) {
 	for _, u := range undos {
 		k := p.KeptOf(u.Undo.Of)
-		if k == nil || !k.doubt || k.unreplied == 0 && !k.isUnconfirmed() || f.Requests[reportID(p.Request, k.ID)] != nil {
+		if k == nil || u.IsReport() || !k.doubt || k.unreplied == 0 && !k.isUnconfirmed() || f.Requests[reportID(p.Request, k.ID)] != nil {
 			continue
 		}
 		why := "an attempt of the action received no reply, so its request may still reach the provider after that undo"

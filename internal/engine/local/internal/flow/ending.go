@@ -57,7 +57,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	case by.Attempt.Unreached != nil || p.Request.KeyScope != 0:
 		leftovers = p.unused(f.Origin, by.Attempt.Unreached, by.Attempt.Unwanted, x.Outcome)
 	}
-	reports := f.leftBehindUndos(p, x.Undos)
+	reports := f.leftBehindUndos(p, slices.Concat(x.Undos, leftovers))
 	if p.Request.IsRun() {
 		reports = slices.Concat(reports, f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x), f.leftUnseen(p, x.Outcome), f.leftByFiring(p, x), f.leftBySkip(p, x))
 	} else {

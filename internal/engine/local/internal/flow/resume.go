@@ -49,6 +49,10 @@ func (f *Flow) WriteResume(w *record.Encoder, p *Pending, a engine.Acceptance, d
 		}
 		a = p.acceptance()
 	}
+	if note, is := p.noteOfAcceptedDoubt(); is && a == engine.AcceptRecorded {
+		f.writeNotes(w, p, engine.Result{ID: note})
+		return &repair.Plan{Record: p.Facts(), Stay: p.AllEntries()}, nil // a repetition could return the value of what the operator has undone
+	}
 	if err := f.writeAcceptance(w, p, a); err != nil {
 		return nil, err
 	}

@@ -29,12 +29,24 @@ func (p *Pending) settleable() (list []*Kept) {
 	hasNotes := p.hasSettlement()
 	for i := range p.Keeps {
 		switch k := &p.Keeps[i]; {
-		case k.kind != keptAction, final[k.ID] && !k.isUnconfirmed():
+		case k.kind != keptAction, final[k.ID] && !k.isUnconfirmed() && !p.isStoppedFor(k):
 		case k.doubt, hasNotes && k.succeeded() && cmp.Or(p.settlementOf(k.ID), &Kept{}).name == settledKey+k.ID.String():
 			list = append(list, k)
 		}
 	}
 	return list
+}
+
+// isStoppedFor reports whether p is parked because its code was about to act on the error of an action in doubt.
+func (p *Pending) isStoppedFor(k *Kept) bool {
+	return p.parkedFor().IsFor(engine.ReasonOpenDoubt) && p.parkedFor().IsFrom(k.ID)
+}
+
+// noteOfAcceptedDoubt returns the id of the note that lets p continue, if it is parked in that way for a call or a delegate.
+func (p *Pending) noteOfAcceptedDoubt() (note engine.ID, is bool) {
+	why := p.parkedFor()
+	note, err := engine.ParseID(strings.Trim(string(why.Detail), `"`))
+	return note, why.IsFor(engine.ReasonOpenDoubt) && err == nil
 }
 
 func (p *Pending) hasSettlement() bool {

@@ -111,7 +111,7 @@ func (f *Flow) writeSettledInputs(w *record.Encoder, p *Pending, list []settling
 	for _, x := range list {
 		switch s, isStep := steps[x.ID]; {
 		case !isStep:
-		case x.outcome == nil && x.isUnconfirmed() && final[x.ID]: // the steps behind it keep their results
+		case x.outcome == nil && final[x.ID]: // the steps behind it keep their results
 			trail.Repeat(s.Step)
 		case x.outcome == nil:
 			trail.Spend(s.Step)

@@ -96,6 +96,9 @@ func (p *Pending) RoomForUndos(more ...*engine.Request) error {
 // effect leaves with this record. The row is touched already.
 func (p *Pending) addUndo(u *engine.Request) {
 	if u.Undo.When == engine.UndoUnused {
+		if k := p.KeptOf(u.Undo.Of); k != nil && k.mayHaveHappened() { // its request may still land after the undo
+			p.learn(doubtBelow)
+		}
 		p.dropUndo(u.Undo.Of)
 		p.spend(u.Undo.Of)
 		return

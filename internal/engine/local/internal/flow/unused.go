@@ -33,8 +33,10 @@ func (p *Pending) unused(origin engine.Origin, unreached, unwanted []engine.ID, 
 		case sentAt(undo, o), quiet[k.ID] && (k.isInterrupted() || isUnwanted[k.ID]):
 		case undo != nil && (isUnwanted[k.ID] || k.fallback && replaced && !k.isUnconfirmed()):
 			undos = append(undos, SentAs(undo, engine.UndoUnused))
-		case isUnwanted[k.ID], p.Request.IsRun():
+		case p.Request.IsRun():
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), "the run continued without using its result"))
+		case isUnwanted[k.ID]:
+			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(), "the method continued without using its result"))
 		default:
 			reports = append(reports, newReport(p.Request, undo, k.ID, k.describe(),
 				"the method ran again, and ended without reaching that step"))
