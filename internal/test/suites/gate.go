@@ -35,7 +35,7 @@ var gate = []part{
 		folders: "sdk internal/test/ordinary internal/test/endings",
 		names: `TestTypeScript/default TestPython/default TestJava/default TestEndings TestPatientEndings TestLives/go/together TestLives/go/back
 			TestLives/go/unversioned TestLives/typescript/unversioned TestLives/python/unversioned TestLives/java/unversioned
-			TestMessagesInTypeScript TestMessagesInPython TestMessagesInJava TestMethodsCannotCreateMoney TestValuesThatCodeCannotRead`,
+			TestMessagesInTypeScript TestMessagesInPython TestMessagesInJava TestMethodsCannotCreateMoney TestADoubtIsNotForgotten TestValuesThatCodeCannotRead`,
 	}}},
 	{name: "console", tests: []selection{{folders: "internal/server/httpapi/console", names: "TestABadReleaseIsFoundAndRepaired"}}},
 }

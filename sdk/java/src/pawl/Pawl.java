@@ -503,10 +503,21 @@ public final class Pawl {
   }
 
   /**
-   * Returns true if the action or request that threw this exception may still have taken effect, as after a timeout. In that case do not fall
-   * back to an alternative, such as a second card, because the customer could pay twice.
+   * Returns true if the action or request that threw this exception may still have taken effect, as after a timeout.
+   *
+   * <p>If the action has neither an undo nor a mark such as {@link Declaration#REPEAT_STEP}, Pawl parks a workflow or a method that continues to
+   * another effect, until an operator has settled the action. A call of this method tells Pawl that your code handles the doubt itself, so the
+   * code then continues.
    */
   public static boolean outcomeUnknown(Throwable thrown) {
+    if (!isInDoubt(thrown)) return false;
+    Run run = Context.get().run();
+    if (run != null && !run.over && Sources.stepsOf(thrown) instanceof List<?> steps) run.report(Message.of("tested").with("steps", steps));
+    return true;
+  }
+
+  /** Is {@link #outcomeUnknown} for Pawl's own code, whose tests are not those of the application. */
+  static boolean isInDoubt(Throwable thrown) {
     Throwable e = Errors.unwrapped(thrown, null);
     return Errors.doubted(thrown) || Errors.doubted(e) || e instanceof PawlError error && (error.code().equals("outcome_unknown") || error.code().equals("fenced"));
   }
@@ -541,7 +552,7 @@ public final class Pawl {
    * {@code catch (Failure e)}, it is false for {@link Expired} too.
    */
   public static boolean isRefusal(Throwable thrown) {
-    return Errors.unwrapped(thrown, null) instanceof Failure f && !(f instanceof Expired || f instanceof RejectedEvents) && !outcomeUnknown(thrown);
+    return Errors.unwrapped(thrown, null) instanceof Failure f && !(f instanceof Expired || f instanceof RejectedEvents) && !isInDoubt(thrown);
   }
 
   /**

@@ -267,7 +267,7 @@ final class Run implements Runnable {
     if (message.has("replays") && "bad_payload".equals(error.text("code"))) error.with("message", Mismatch.withoutValues(error.text("message")));
     ending.with("error", error);
     Backoff policy = method == null ? null : Layout.policy(method.reflected());
-    if (policy != null && !Pawl.outcomeUnknown(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own attempts
+    if (policy != null && !Pawl.isInDoubt(e) && policy.selects(e)) ending.with("retry", true); // an action in doubt has had its own attempts
     String where = link.where(e);
     if (where == null && !message.has("dry") && !message.has("rehearsal") && !ending.has("retry") && ending.<Message>get("error").has("stack")) logBug(e);
     return Message.of("end").with("run", number).with("in_activate", failedInActivate ? true : null).with(ending).with("where", where);

@@ -11,7 +11,7 @@ from typing import Any
 from .._values.data import at
 from .._values.ending import ending
 from .._values.quoted import without_values
-from .._wire.errors import InDoubt, PawlError, PawlException, Retry, meaning_of, outcome_unknown
+from .._wire.errors import InDoubt, PawlError, PawlException, Retry, is_in_doubt, meaning_of
 from .._wire.messages import Message
 from .._wire.sources import steps_of
 from .._wire.transport import Writer
@@ -260,7 +260,7 @@ class Execution(Run):
         """Reports whether the method's policy tries an exception again. An action in doubt has had its own attempts."""
         method = self.type.methods.get(self.message["method"])
         policy = policy_of(method and method.function)
-        return bool(policy and isinstance(e, Exception) and not outcome_unknown(e) and policy.selects(e))
+        return bool(policy and isinstance(e, Exception) and not is_in_doubt(e) and policy.selects(e))
 
     def flush(self) -> None:
         """Sends the changes so far: a call is about to come back to the actor."""

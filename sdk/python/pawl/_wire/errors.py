@@ -152,12 +152,8 @@ class Mismatch(TypeError):
     code = "bad_payload"
 
 
-def outcome_unknown(e: BaseException) -> bool:
-    """Returns whether the action or request that raised this exception may still have taken effect.
-
-    For example, a charge timed out, and its attempts are used up. Do not fall back to another card then, because the
-    customer could pay twice. Such an error is not a Failure. So catch Exception, and then call this function.
-    """
+def is_in_doubt(e: BaseException) -> bool:
+    """Is `outcome_unknown` for Pawl's own code, whose tests are not those of the application."""
     return DOUBT in vars(e) or any(DOUBT in vars(m) or _has_code(m, "outcome_unknown", "fenced") for m in members_of(e))
 
 
@@ -168,7 +164,7 @@ def is_refusal(e: BaseException) -> bool:
     cancellation, and if the outcome is unknown. Unlike `except Failure`, it is false for `Expired` too.
     """
     is_expected = isinstance(e, Failure) and not isinstance(e, PawlError) and PROBLEM not in vars(e) and bool(e.code)
-    return is_expected and not outcome_unknown(e)
+    return is_expected and not is_in_doubt(e)
 
 
 def _has_code(e: BaseException, *codes: str) -> bool:
@@ -194,7 +190,7 @@ def meaning_of(e: BaseException) -> BaseException:
     ranked = [m for m in members if _has_code(m, "canceled")]
     ranked += [m for m in members if isinstance(m, (asyncio.CancelledError, Retry))]
     if all(isinstance(m, (PawlException, InDoubt)) for m in members):
-        ranked += sorted(members, key=lambda m: (not isinstance(m, PawlError), not outcome_unknown(m)))
+        ranked += sorted(members, key=lambda m: (not isinstance(m, PawlError), not is_in_doubt(m)))
     meant = ranked[0] if ranked else e
     if isinstance(meant, NotDone) and not all(isinstance(m, NotDone) for m in members):
         return Retry(meant, meant.after)

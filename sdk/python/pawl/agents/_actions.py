@@ -8,6 +8,7 @@ from contextvars import ContextVar
 from typing import Any, NamedTuple
 
 from .._calls.declaration import AT_MOST_ONCE, Hint
+from .._calls.doubt import note_tested
 from .._calls.flow import Option, act, act_on
 from .._running.backoff import Backoff, merged
 from .._running.context import cancelled, context, within
@@ -28,8 +29,8 @@ from .._wire.errors import (
     PawlError,
     PawlException,
     Retry,
+    is_in_doubt,
     meaning_of,
-    outcome_unknown,
     set_doubt,
 )
 from .._wire.messages import Message
@@ -67,6 +68,7 @@ class _CallInDoubt(NamedTuple):
     turn: int  # counts the answers of the model
     key: str
     call: tuple[str, str]  # the tool and its arguments
+    steps: list[str]  # from which its error comes
 
 
 async def _marking(result: Awaitable[Any], marks: Message) -> Any:
@@ -188,7 +190,7 @@ class AgentActions:
             await self._act(f"{name} error", record, Hint.READ)
         except Raised as recorded:
             if form := recorded.step_end().get("raised"):
-                set_doubt(error := error_in(form), outcome_unknown(given_up))
+                set_doubt(error := error_in(form), is_in_doubt(given_up))
                 vars(error)[STEPS] = steps_of(given_up)
                 return error
         except InDoubt:  # a crash has cut the step off
@@ -208,11 +210,12 @@ class AgentActions:
         if earlier := min((x for x in self._in_doubt if x.call == call and x.turn < turn), default=None):
             self._in_doubt.remove(earlier)
             step.open_key = earlier.key
+            note_tested(earlier.steps)
         try:
             return await self._perform(name, step, self.adapter.tool_policy, hint=Hint.TOOL)
         except Exception as e:
             if earlier or KEY_IN_DOUBT in vars(e):
-                self._in_doubt.append(_CallInDoubt(turn, step.key or vars(e)[KEY_IN_DOUBT], call))
+                self._in_doubt.append(_CallInDoubt(turn, step.key or vars(e)[KEY_IN_DOUBT], call, steps_of(e)))
             raise
 
     def _is_at_most_once(self, tool: str) -> bool:

@@ -15,7 +15,7 @@ import { needsResult } from '../running/placeholder.js'
 import type { Run } from '../running/run.js'
 import { isData } from '../values/data.js'
 import * as stored from '../values/storedtexts.js'
-import { Failure, InDoubt, inDoubt, inherits, meaningOf, outcomeUnknown, PawlError, problems, Retry, undeclaredOfAgents } from '../wire/errors.js'
+import { Failure, InDoubt, inDoubt, inherits, isInDoubt, meaningOf, PawlError, problems, Retry, undeclaredOfAgents } from '../wire/errors.js'
 import type { Description } from '../wire/messages.js'
 import { fromSteps, stepsOf } from '../wire/sources.js'
 import { clearImmediate, setImmediate } from '../wire/timers.js'
@@ -87,7 +87,7 @@ function checkAtMostOnce(tools: readonly string[], plainTools: readonly string[]
 /** Gives the exception of a step what the engine has said of its record. */
 function withMarksOf(failure: Raised | undefined, e: unknown): unknown {
   if (failure && problems.get(failure)?.undeclared) undeclaredOfAgents.add(Object(e))
-  return inDoubt(fromSteps(stepsOf(failure), e), outcomeUnknown(failure))
+  return inDoubt(fromSteps(stepsOf(failure), e), isInDoubt(failure))
 }
 
 /** Says how the journal keeps the exception of a nested step, which is no action of its own. */
@@ -245,7 +245,7 @@ export class AgentActions {
     try {
       return restored(await this.#perform({ name, code: async takeSignal => recorded(await execute(nextInput(), takeSignal)), policy: this.options.toolPolicy, hint, call, caller, shared }))
     } catch (e) {
-      this.#inDoubt.add(call)
+      this.#inDoubt.add(call, e)
       throw inherits(e, Stopped) ? new Stopped('The user stopped the turn before this tool had finished. It may or may not have taken effect.') : e
     }
   }

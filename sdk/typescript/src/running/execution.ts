@@ -6,7 +6,7 @@ import { context, hooked } from './context.js'
 import type { Conversions } from './conversions.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
-import { errorOf, hasFailureForm, InDoubt, isRefusal, meaningOf, outcomeUnknown, PawlError, Retry } from '../wire/errors.js'
+import { errorOf, hasFailureForm, InDoubt, isInDoubt, isRefusal, meaningOf, PawlError, Retry } from '../wire/errors.js'
 import { interceptGlobals } from './globals.js'
 import { Guard } from './guard.js'
 import { timerHook } from './idleness.js'
@@ -200,7 +200,7 @@ export class Execution extends Run {
     this.reach('failed')
     if (this.#waitsFor(work => work.action, () => this.#fail(thrown))) return this.interrupt(new PawlError('ended', `${this.name} has failed`))
     const e = meaningOf(thrown)
-    const selected = !outcomeUnknown(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own attempts
+    const selected = !isInDoubt(e) && this.type.of.retried?.[this.message.method]?.selects?.(e) // an action in doubt has had its own attempts
     const again = e instanceof Retry ? { retry: true, after: e.after } : selected && { retry: true }
     noteFailure(this, e)
     if (!again) this.#reportUnread()

@@ -185,11 +185,8 @@ export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
   return e
 }
 
-/**
- * Returns true if the action or request that threw this error may still have taken effect, for example because its response was lost. Do
- * not fall back to an alternative, such as another card, because both could succeed. Rethrow the error instead.
- */
-export const outcomeUnknown = (e: unknown): boolean =>
+/** @internal Is `outcomeUnknown` for Pawl's own code, whose tests are not those of the application. */
+export const isInDoubt = (e: unknown): boolean =>
   doubted.has(e as object) || membersOf(e).some(member => doubted.has(member as object) || hasCode(member, 'outcome_unknown', 'fenced'))
 
 /**
@@ -203,7 +200,7 @@ export const outcomeUnknown = (e: unknown): boolean =>
  * It is false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Unlike `instanceof Failure`,
  * it is false for `Expired` too.
  */
-export const isRefusal = (e: unknown): e is Failure => isDeclared(e) && !outcomeUnknown(e)
+export const isRefusal = (e: unknown): e is Failure => isDeclared(e) && !isInDoubt(e)
 
 /** @internal Reports whether an error is one of Pawl that only a change of the code ends. */
 export const isMistake = (e: unknown): boolean =>
@@ -225,7 +222,7 @@ export function meaningOf(e: unknown): unknown {
   const urgent = members.find(m => hasCode(m, 'canceled')) ?? members.find(m => m instanceof Retry)
   if (urgent instanceof NotDone && !members.every(m => m instanceof NotDone)) return new ServerRetry(urgent.reason, urgent.after) // another part may have happened
   if (urgent || !members.every(m => inherits(m, Failure) || m instanceof InDoubt || isRefusal(m))) return urgent ?? e
-  return members.find(m => inherits(m, PawlError)) ?? members.find(outcomeUnknown) ?? members[0]
+  return members.find(m => inherits(m, PawlError)) ?? members.find(isInDoubt) ?? members[0]
 }
 
 export function errorOf(p: Problem): Failure {

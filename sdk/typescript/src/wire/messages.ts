@@ -62,6 +62,7 @@ export interface Message extends Target {
   run: number
   inv: string
   root?: string
+  steps?: string[]
   owner?: string
   prefix?: string
   committed?: boolean

@@ -1,0 +1,25 @@
+"""The test for an error in doubt, of which the engine learns."""
+
+from .._running.context import context
+from .._wire.errors import is_in_doubt
+from .._wire.sources import steps_of
+
+
+def outcome_unknown(e: BaseException) -> bool:
+    """Returns whether the action or request that raised this exception may still have taken effect.
+
+    For example, a charge timed out, and its attempts are used up. Such an error is not a Failure, so catch Exception.
+
+    If the action has neither an undo nor a mark such as `REPEAT_STEP`, Pawl parks a workflow or a method that continues
+    to another effect, until an operator has settled the action. A call of this function tells Pawl that your code
+    handles the doubt itself, so the code then continues.
+    """
+    if is_unknown := is_in_doubt(e):
+        note_tested(steps_of(e))
+    return is_unknown
+
+
+def note_tested(steps: list[str]) -> None:
+    """Lets the calling code continue behind the doubts of some steps."""
+    if steps and (run := context.get().run):
+        run.link.notify(run, {"op": "tested", "steps": steps})
