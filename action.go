@@ -8,7 +8,6 @@ import (
 	"reflect"
 	"strings"
 	"sync/atomic"
-	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/errcodec"
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
@@ -55,6 +54,9 @@ import (
 //     effect;
 //   - after any other error, Pawl parks the invocation and runs no undo. Your code never sees that error.
 //
+// If f panics before it has called [StepID], a retry could repeat its effect. So Pawl parks the invocation until the
+// next release, unless the action is a [ReadStep] or a [RepeatStep].
+//
 // A permanent error of a database, such as a violated constraint, is not retried. Act returns it at once and the action
 // is in doubt. If your code returns that error, Pawl treats it like a panic.
 //
@@ -76,10 +78,10 @@ import (
 //
 // # Cancellation
 //
-// If the action has an [Undo] and a Timeout, and no ProgressTimeout, only that timeout ends the context of f, so that
-// the undo cannot overtake the action. After a cancellation, a failed branch or a lost race, Act waits for f, records
-// its value for the undo, and then returns the cancellation error. Pawl also lets the attempt of an [AtMostOnce] action
-// finish, if that action has a Timeout and no ProgressTimeout.
+// If the action has an [Undo] or is [AtMostOnce], only its timeout ends the context of f, so that the undo cannot
+// overtake the action. After a cancellation, a failed branch or a lost race, Act waits for f, records its value for the
+// undo, and then returns the cancellation error. That does not hold for long work, which has a ProgressTimeout, or has
+// saved progress and has no Timeout.
 //
 // For other actions, a cancellation ([Future.Cancel]) ends the context of f. Act then returns [ErrCanceled], unless f
 // still returns a value or has a recorded result. See also [CleanUp]. Once ctx has ended, as it does in an errgroup, no
@@ -160,7 +162,7 @@ const (
 // AtMostOnce is an option for an action whose provider takes no idempotency key, such as an email or an SMS. Pawl does
 // not retry such an action if it may have taken effect, because the retry could send it twice:
 //
-//	id, err := pawl.ActOn(ctx, "post", network.Post, text, pawl.AtMostOnce)
+//	id, err := pawl.ActOn(ctx, "post", network.Post, text, pawl.AtMostOnce, pawl.Backoff{Timeout: time.Minute})
 //	if pawl.OutcomeUnknown(err) {
 //		return "unconfirmed", nil
 //	}
@@ -168,6 +170,9 @@ const (
 // Pawl commits each attempt before it starts. After a crash, or any error that is neither declared nor marked
 // [NotDone], your code gets an error for which [OutcomeUnknown] is true. If a workflow returns that error, it is parked
 // until an operator settles the action (says whether it took effect).
+//
+// The action needs a timeout, in its [Backoff] or in the [DefaultPolicy]. Without one, Pawl parks the invocation before
+// the action starts.
 //
 // No [Retry], resume, redo or rollback repeats the action, unless it was undone. AtMostOnce implies [KeepStep].
 const AtMostOnce = atMostOnce(true)
@@ -219,8 +224,8 @@ type action struct {
 	atMostOnce bool
 	inputType  reflect.Type
 	resultType reflect.Type
-	noticed    atomic.Bool                // see watchedContext
-	stall      atomic.Pointer[time.Timer] // see watchProgress
+	noticed    atomic.Bool                    // see watchedContext
+	watched    atomic.Pointer[watchedContext] // of the newest attempt
 }
 
 // outcome returns the recorded outcome of the action, after running f if there is none.
@@ -267,7 +272,8 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 			return nil, err
 		}
 		inCode = true
-		v, err := a.once(&attemptContext{inner, a, a.Turn(), a.NewAttemptToken()}, f)
+		own := &attemptContext{Context: inner, action: a, turn: a.Turn(), token: a.NewAttemptToken()}
+		v, err := a.once(own, f)
 		if inCode = false; err != nil {
 			if stop := a.Interrupted(); stop != nil {
 				return nil, stop
@@ -279,15 +285,16 @@ func (a *action) outcome(ctx context.Context, name string, f func(context.Contex
 		if err == nil {
 			return a.end(ctx, v)
 		}
-		if o, err := a.failed(ctx, name, err); o != nil || err != nil {
+		if o, err := a.failed(ctx, name, err, own.isKeyRead.Load()); o != nil || err != nil {
 			return o, err
 		}
 	}
 }
 
 // failed takes the error of an attempt. It returns the end of the action, or nothing when the next attempt may run.
-func (a *action) failed(ctx context.Context, name string, err error) (*engine.Outcome, error) {
+func (a *action) failed(ctx context.Context, name string, err error, isKeyRead bool) (*engine.Outcome, error) {
 	ending, err := a.describe(err)
+	ending.KeyUnread = ending.Bug && !isKeyRead
 	lastError := &unanswered{err}
 	givenUp := Final(fmt.Errorf(wording.ActionGivenUp+"%w", name, a.AttemptNumber(), lastError))
 	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a declared error

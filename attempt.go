@@ -50,8 +50,9 @@ func InvocationID(ctx context.Context) string {
 // Outside of an action, StepID returns the id of the current step, in the form "<invocation>/<step>". It panics outside
 // of workflows and methods.
 func StepID(ctx context.Context) string {
-	if a := actionOf(ctx); a != nil {
-		return a.Key()
+	if c := attemptOf(ctx); c != nil {
+		c.isKeyRead.Store(true)
+		return c.action.Key()
 	}
 	attempt := misuse.InMethod(ctx, "StepID")
 	return attempt.ID().String() + "/" + strconv.FormatUint(uint64(attempt.Step()), 10)
@@ -179,8 +180,8 @@ func saveProgress(ctx context.Context, what string, progress any, commit bool) e
 		return valuecodec.BadPayload("encode", "progress", progress, err)
 	}
 	turn := attemptOf(ctx).turn
-	if stall := a.stall.Load(); stall != nil && turn == a.Turn() {
-		stall.Reset(a.backoff.ProgressTimeout)
+	if watched := a.watched.Load(); watched != nil && turn == a.Turn() {
+		watched.progressed()
 	}
 	return cmp.Or(a.Save(context.WithoutCancel(ctx), turn, value, commit), context.Cause(ctx))
 }
@@ -193,28 +194,14 @@ func runningAction(ctx context.Context, what string) (*action, error) {
 	return nil, misuse.New(ErrNotInMethod, fmt.Errorf("%s needs the context of an action: call it inside Act", what))
 }
 
-// watchProgress returns f with the ProgressTimeout of the action's policy.
-func (a *action) watchProgress(f func(context.Context) (any, error)) func(context.Context) (any, error) {
-	return func(ctx context.Context) (any, error) {
-		stalled := fmt.Errorf("the attempt saved no progress for %v: %w", a.backoff.ProgressTimeout, context.DeadlineExceeded)
-		ctx, cancel := context.WithCancelCause(ctx)
-		defer cancel(nil)
-		a.stall.Store(time.AfterFunc(a.backoff.ProgressTimeout, func() { cancel(stalled) }))
-		defer func() { a.stall.Swap(nil).Stop() }()
-		v, err := f(ctx)
-		if errors.Is(context.Cause(ctx), stalled) && a.noticed.Load() {
-			return nil, stalled
-		}
-		return v, err
-	}
-}
-
 // attemptContext is the context of one attempt of an action. Code that outlives its attempt still finds that attempt here, and not the present one.
 type attemptContext struct {
 	context.Context
 	action *action
 	turn   int // see dispatch.Action.Turn
 	token  dispatch.AttemptToken
+
+	isKeyRead atomic.Bool // the code has called StepID
 }
 
 func (c *attemptContext) Value(key any) any {
@@ -251,10 +238,8 @@ func actionOf(ctx context.Context) *action {
 
 // once makes one attempt.
 func (a *action) once(ctx context.Context, f func(context.Context) (any, error)) (any, error) {
-	if a.noticed.Store(false); a.backoff.Timeout+a.backoff.ProgressTimeout > 0 {
-		f = a.watched(f)
-	}
-	f = a.withoutPanics(f)
+	a.noticed.Store(false)
+	f = a.guarded(f)
 	if a.ClosesKey() {
 		ctx = dispatch.WithClosing(ctx, isDeclared)
 	}
@@ -265,9 +250,6 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 	}
 	if a.app.probe != nil {
 		f = a.probed(f)
-	}
-	if a.backoff.ProgressTimeout > 0 {
-		f = a.watchProgress(f)
 	}
 	var op Op
 	if len(a.app.hooks) > 0 {
@@ -285,34 +267,6 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 		return nil, late
 	}
 	return v, err
-}
-
-// watchedContext notes whether the code of an attempt may know of its time-out.
-type watchedContext struct {
-	context.Context
-	noticed *atomic.Bool
-}
-
-func (c watchedContext) Done() <-chan struct{} {
-	c.noticed.Store(true)
-	return c.Context.Done()
-}
-
-func (c watchedContext) Deadline() (time.Time, bool) {
-	c.noticed.Store(true)
-	return c.Context.Deadline()
-}
-
-func (c watchedContext) Err() error {
-	err := c.Context.Err()
-	if err != nil {
-		c.noticed.Store(true)
-	}
-	return err
-}
-
-func (a *action) watched(f func(context.Context) (any, error)) func(context.Context) (any, error) {
-	return func(ctx context.Context) (any, error) { return f(watchedContext{ctx, &a.noticed}) }
 }
 
 // withOwnInput returns the code of an action whose attempts each get a copy of the input. The copies share unexported
@@ -341,6 +295,7 @@ func (a *action) describe(err error) (e fate.Ending, _ error) {
 			err = t.Err
 		}
 	}
+	e.Expired, e.Bug = errors.As(err, new(stallError)), errors.As(err, new(panicError))
 	v, after := judge(err, errcodec.MaxCauses)
 	if e.Selected = v == undecided && selects(&a.Backoff, err); v == undecided || e.Place == fate.Transaction {
 		e.SQLState = sqlstate.Of(err)
@@ -375,22 +330,34 @@ func holdsForKey(err error) bool {
 
 func isDeclared(err error) bool { return isFinal(err) || isRegistered(err) }
 
-// withoutPanics wraps f so that a panic becomes an undeclared error, like an exception in the other languages.
-func (a *action) withoutPanics(f func(context.Context) (any, error)) func(context.Context) (any, error) {
+// panicError has the value of a panic.
+type panicError string
+
+func (e panicError) Error() string { return "panic: " + string(e) }
+
+// guarded wraps f so that it gets a watchedContext, and a panic becomes an undeclared error, like an exception in the other languages.
+func (a *action) guarded(f func(context.Context) (any, error)) func(context.Context) (any, error) {
 	return func(ctx context.Context) (v any, err error) {
+		watched := &watchedContext{Context: ctx, noticed: &a.noticed, limit: max(a.backoff.ProgressTimeout, a.DefaultTimeout()), began: time.Now()}
+		a.watched.Store(watched)
+		defer func() {
+			if stalled := watched.close(); stalled != nil {
+				v, err = nil, stalled
+			}
+		}()
 		defer func() {
 			switch cause := recover().(type) {
 			case nil:
 			case *Error:
 				err = cause
 			default:
-				if err = fmt.Errorf("panic: %v", cause); a.AttemptNumber()&(a.AttemptNumber()-1) == 0 { // attempts 1, 2, 4, 8 and so on are enough in a log
+				if err = panicError(fmt.Sprint(cause)); a.AttemptNumber()&(a.AttemptNumber()-1) == 0 { // attempts 1, 2, 4, 8 and so on are enough in a log
 					a.app.cfg.Logger.Error("an action has panicked", "actor", a.attempt.Request().Actor.String(), "action", a.Name(),
 						"invocation", a.attempt.ID(), "panic", cause, "stack", string(debug.Stack()))
 				}
 			}
 		}()
-		return f(ctx)
+		return f(watched)
 	}
 }
 

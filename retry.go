@@ -126,13 +126,16 @@ type Backoff struct {
 	// limit. If the last error of an action is neither declared nor known to be temporary, Pawl parks the invocation
 	// instead (see [Act]). For a method, temporary errors of Pawl itself, such as [ErrUnavailable], do not count.
 	Attempts int
-	// Timeout limits one attempt, by ending its context. 0 means no limit. The attempt then counts as failed whatever
+	// Timeout limits one attempt, by ending its context. The attempt then counts as failed whatever
 	// its code returns, and the next attempt waits until that code has returned. As an exception, the late result of an
 	// action counts if its code never looked at the context. A method whose last attempt times out ends with
 	// [ErrExpired].
+	//
+	// A method has no limit by default. An action without a Timeout and a ProgressTimeout gets 5 minutes, which double
+	// after each expiry. Each [SaveProgress] restarts that time, and its expiries use no Attempts.
 	Timeout time.Duration
 	// ProgressTimeout is a heartbeat timeout: it ends an attempt of an action that has not called [SaveProgress] or
-	// [CommitProgress] for this long. 0 means no limit. It is only for actions.
+	// [CommitProgress] for this long. It is only for actions.
 	ProgressTimeout time.Duration
 
 	// KeyLife is how long the provider remembers an idempotency key. A later retry could charge twice. So if an action
@@ -167,16 +170,16 @@ func Retried[A, In, Out any](m func(A, context.Context, In) (Out, error), b Back
 }
 
 // DefaultPolicy sets the retry policy for all actions of the app, including database transactions and undo functions.
-// Use it at least for a Timeout, or a hanging request blocks its run forever. Call it in the function that registers
-// your workflows and actors, so that tests, [App.Check] and production have the same policy:
+// Call it in the function that registers your workflows and actors, so that tests, [App.Check] and production have the
+// same policy:
 //
 //	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 //
 // The nonzero fields of an action's own [Backoff] override the default, so give a long action a larger Timeout. An
 // action with its own ProgressTimeout does not get the default Timeout.
 //
-// Without Attempts, Pawl retries an action until it returns a value or a declared error, and treats any other error or
-// a panic like a network error. If the provider takes no idempotency key, mark the action [AtMostOnce].
+// Without Attempts, Pawl retries an action until it returns a value or a declared error, and treats any other error
+// like a network error. If the provider takes no idempotency key, mark the action [AtMostOnce].
 func DefaultPolicy(app *App, b Backoff) {
 	g, place := &app.reg, misuse.CallerPlace()
 	switch {

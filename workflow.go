@@ -265,8 +265,8 @@ func OrWait() CancelOption { return CancelOption{waits: true} }
 //
 //   - An invocation that has not started ends at once. So does a method that is parked, or that waits for a retry that
 //     it asked for. A [Workflow] in that state is replayed first, so that its [CleanUp] runs.
-//   - The context of a running action ends. If the action still returns a value, Pawl records it. An action that has a
-//     Timeout, and has an undo or is [AtMostOnce], usually finishes its attempt instead; see [Act].
+//   - The context of a running action ends. If the action still returns a value, Pawl records it. An action that has
+//     an undo or is [AtMostOnce], usually finishes its attempt instead; see [Act].
 //   - Otherwise [Act] returns ErrCanceled, unless the action has a recorded result.
 //   - [Question.Wait], or the method that follows [OnAnswer], gets ErrCanceled.
 //

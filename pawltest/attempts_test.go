@@ -52,7 +52,7 @@ func TestADeathEndsTheContextOfAnAction(t *testing.T) {
 
 func TestHintForAnUnconfirmedAction(t *testing.T) {
 	scenario := func(w *pawltest.World) {
-		hostAction(w, func(context.Context) (int, error) { return 1, nil }, pawl.AtMostOnce)
+		hostAction(w, func(context.Context) (int, error) { return 1, nil }, pawl.AtMostOnce, pawl.Backoff{Timeout: time.Minute})
 		if _, err := oneAction.Start(w.Context(), "ann", 0).Wait(w.Context()); err != nil {
 			w.Error(err)
 		}
@@ -76,7 +76,7 @@ func TestAnExplorationOutlastsAttemptsThatAreNotDone(t *testing.T) {
 				return 0, pawl.NotDone(errors.New("429"))
 			}
 			return 1, nil
-		}, pawl.AtMostOnce)
+		}, pawl.AtMostOnce, pawl.Backoff{Timeout: time.Minute})
 		oneAction.Start(w.Context(), "ann", 0)
 		if w.Advance(time.Hour); attempts > 13 {
 			w.Errorf("%d tries", attempts)
@@ -84,7 +84,7 @@ func TestAnExplorationOutlastsAttemptsThatAreNotDone(t *testing.T) {
 	}, pawltest.Failures(1), pawltest.LostAnswers(1))
 }
 
-func TestOnlyATimeOutKeepsAnUndoBehindItsAction(t *testing.T) {
+func TestAnUndoOvertakesOnlyLongWork(t *testing.T) {
 	explore := func(opts ...pawl.ActOption) (string, bool) {
 		return pawltest.Summary(t, func(w *pawltest.World) {
 			hostAction(w, func(ctx context.Context) (int, error) {
@@ -97,10 +97,10 @@ func TestOnlyATimeOutKeepsAnUndoBehindItsAction(t *testing.T) {
 			w.Advance(time.Hour)
 		}, pawltest.Failures(0), pawltest.Cancels(1))
 	}
-	if text, _ := explore(takeBack.Undo()); !strings.Contains(text, "hint: Pawl has left a report") {
+	if text, _ := explore(takeBack.Undo(), pawl.Backoff{ProgressTimeout: time.Minute}); !strings.Contains(text, "hint: Pawl has left a report") {
 		t.Error(text)
 	}
-	if text, failed := explore(takeBack.Undo(), tenSeconds); failed {
+	if text, failed := explore(takeBack.Undo()); failed {
 		t.Error(text)
 	}
 }

@@ -16,7 +16,6 @@ var t *testing.T
 func ExampleExplore() {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		w.Host(func(app *pawl.App) {
-			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.Register[Account](app)
 			pawl.Register[Transfer](app)
 		})
@@ -49,7 +48,6 @@ func ExampleExplore_workflow() {
 			return pawl.ActOn(ctx, "charge", charge, cents)
 		}
 		w.Host(func(app *pawl.App) {
-			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.RegisterWorkflow(app, Trial, trial)
 		})
 
@@ -75,7 +73,6 @@ func TestExampleOfWorkflow(running *testing.T) {
 func ExampleRun() {
 	pawltest.Run(t, func(w *pawltest.World) {
 		register := func(app *pawl.App) {
-			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.Register[Clock](app)
 		}
 		one := w.Host(register)

@@ -59,7 +59,7 @@ func (c linerCode) sail(ctx context.Context, run string) (result string, err err
 			return seaChart(run), c.send(ctx, run+" chart")
 		})
 	case "unconfirmed":
-		result, err = c.payToll(ctx, run, pawl.AtMostOnce)
+		result, err = c.payToll(ctx, run, pawl.AtMostOnce, pawl.Backoff{Timeout: century})
 	case "not-done":
 		result, err = pawl.ActOn(ctx, "toll", func(ctx context.Context, effect string) (string, error) {
 			if err := c.send(ctx, effect); err != nil {

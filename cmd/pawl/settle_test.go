@@ -55,7 +55,7 @@ func TestSettle(t *testing.T) {
 }
 
 func postOnce(ctx context.Context, _ int) (string, error) {
-	return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errors.New("the network answers 500") }, pawl.AtMostOnce)
+	return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errors.New("the network answers 500") }, pawl.AtMostOnce, pawl.Backoff{Timeout: time.Minute})
 }
 
 type Wall struct{}

@@ -7,7 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// A method is *held* if it has stopped after an effect, or if its code cannot read a value. It is parked, but keeps its actor and its caller, so no later request has passed it.
+// A method is *held* if it has stopped after an effect or at an action that needs a fix, or if its code cannot read a value. It is parked, but keeps its actor and its caller, so no later request has passed it.
 
 // HoldOf returns nil unless an invocation with a status and an error, which may be nil, is a held method.
 func HoldOf(status engine.Status, f *engine.Failure) *engine.Hold {
@@ -22,6 +22,12 @@ const causeOfHold = "The method stopped after an effect, so it holds its actor: 
 func adviseHeld(r *engine.Request, f *engine.Failure) *Advice {
 	if h := f.Hold(); h.IsUnreadable {
 		return adviseUnreadable(h)
+	}
+	if f.Hold().AwaitsFix {
+		return &Advice{
+			Act: Resume, Cause: "An action of the method needs a change of the code, so the method holds its actor: later requests and its caller wait.",
+			Text: "Deploy a fix, and the method continues by itself. If the action has taken effect and must not run again, settle it first.",
+		}
 	}
 	var a *Advice
 	switch key, callee := f.AgingKey(), f.UnsettledCall(); {

@@ -364,8 +364,9 @@ type Made struct {
 	// Saved is the progress that an action has saved last under this key: see Result.Doubt.
 	Saved []byte `cbor:",omitempty"`
 
-	Streak uint32    `cbor:",omitempty" json:",omitempty"` // see Result.Streak
-	Since  time.Time `cbor:",omitzero" json:",omitzero"`   // see Result.Since; zero if that is unknown
+	Streak  uint32    `cbor:",omitempty" json:",omitempty"` // see Result.Streak
+	Expired uint32    `cbor:",omitempty" json:",omitempty"` // see Result.Expired
+	Since   time.Time `cbor:",omitzero" json:",omitzero"`   // see Result.Since; zero if that is unknown
 
 	AtMostOnce bool          `cbor:",omitempty" json:",omitempty"` // see Result.AtMostOnce
 	Unreplied  time.Time     `cbor:",omitzero" json:",omitzero"`   // see Result.Unreplied

@@ -94,6 +94,8 @@ type Result struct {
 	NamedWaits uint32
 	// Unexpected is the number of those attempts that have ended with an error that nobody has declared.
 	Unexpected uint32 `cbor:",omitempty"`
+	// Expired is the number of those attempts that the default timeout has ended.
+	Expired uint32 `cbor:",omitempty" json:",omitempty"`
 	// Streak is the number of those attempts since the action's last progress or requested wait.
 	Streak uint32 `cbor:",omitempty"`
 	// OnRelease is true if a new release may bring Next forward.

@@ -62,6 +62,8 @@ type Hold struct {
 	// Differs is true if the last attempt has not come to a recorded effect, or had another input for it. Only then do
 	// AcceptRecorded and AcceptNew change anything.
 	Differs bool `json:"differs,omitempty"`
+	// AwaitsFix is true if an action cannot continue before its code changes. The method then need not have effects.
+	AwaitsFix bool `json:"awaits_fix,omitempty"`
 	// IsUnreadable is true if the code cannot read a value. The method then need not have effects.
 	IsUnreadable bool `json:"unreadable,omitempty"`
 	// Lost names the fields that such code lacks, and that AcceptLoss gives up.

@@ -14,7 +14,7 @@ import (
 type Backoff struct {
 	First, Max time.Duration // of the wait, which doubles; default 100 ms, and LongestWait or First
 	Attempts   int           // 0 for no limit
-	Timeout    time.Duration // of one attempt; default none
+	Timeout    time.Duration // of one attempt; by default none for a method, and DefaultLimit for an action
 
 	// These three are only for actions.
 	ProgressTimeout time.Duration // ends an attempt that saves no progress for so long. The binding enforces it, like Timeout

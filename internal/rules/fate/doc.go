@@ -6,6 +6,6 @@
 //
 // An error that the application has not declared never drops an undo, changes a key or refunds an order.
 // Under a patient policy an action is tried until it has an answer, or until its key is too old ([MayTry]).
-// An attempt runs to its answer ([Finishes]).
+// Each attempt has a time limit ([DefaultLimit]), and one that an undo could overtake runs to its answer ([Finishes]).
 // testdata/endings.txt has each case, and docs/guides/flows.md the table for users. Package internal/test/endings checks the descriptions.
 package fate

@@ -39,6 +39,7 @@ type Ending struct {
 	Place Place
 
 	TimedOut bool // with Retry: a time-out or an error of the network has ended the attempt
+	Expired  bool // the time limit of the attempt has ended it
 	Idle     bool // with Abandoned: the code of the attempt has not begun
 
 	Selected   bool           // the predicate of the action's policy is true for the error
@@ -52,7 +53,8 @@ type Ending struct {
 	KeyClosed  bool // a transaction has found its key closed, so that nothing stands or can commit under it
 	Framework  bool // the framework of an agent has raised the error itself
 	RolledBack bool // the database has rejected the transaction's work, and a second transaction has found that nothing is committed
-	KeyUnread  bool // the code of an agent's step has not asked for its idempotency key
+	Bug        bool // the error is a panic, or has a class by which the language reports programming errors
+	KeyUnread  bool // the code cannot have passed its idempotency key on. Outside of agents, a language says so only with Bug
 }
 
 // isUnreplied reports whether the partner has not replied at all, so that the request may still be on its way. The statuses 502 and 504

@@ -11,6 +11,7 @@ type Counts struct {
 	Attempts   int
 	Named      int // those after which the code has named the wait
 	Unexpected int // the attempts that have ended with an undeclared error
+	Expired    int // those that the default timeout has ended, which the policy does not count
 	Streak     int // those since the last progress, and since the last wait that the code has named
 }
 
@@ -46,6 +47,7 @@ const (
 	Quoted           // only its text, so that the handler of a declined card does not try a second card
 	GivenUp          // the cause of an error which says that the attempts are spent
 	Unconfirmed      // the text in an error which says that an action that happens at most once may have happened
+	Keyless          // only with Park: the cause of an error which says that a retry could repeat the effect
 )
 
 // Fate is the decision on an ending.
@@ -134,14 +136,20 @@ func withoutAnswer(m meaning, e Ending, p Policy, past Past) Fate {
 	if n.Streak++; past.Progressed || e.Wait != nil {
 		n.Streak = 0
 	}
+	isSpent := p.Spent(n.Attempts - n.Expired)
+	if e.Expired && !p.NamesTimeout() {
+		n.Expired, isSpent = n.Expired+1, false
+	}
 	switch {
 	case m == passedOn:
 		f.Next = Give
 	case m == mistaken:
-		f.Next, f.OnRelease = Park, p.Patient && !p.Spent(n.Attempts)
-	case m == unexpected && (p.Spent(n.Attempts) || p.Attempts == 0 && !p.Patient && n.Unexpected >= unexpectedAttempts):
+		f.Next, f.OnRelease = Park, p.Patient && !isSpent
+	case m == unrepeatable:
+		f.Next, f.OnRelease, f.Form = Park, !isSpent, Keyless
+	case m == unexpected && (isSpent || p.Attempts == 0 && !p.Patient && n.Unexpected >= unexpectedAttempts):
 		f.Next = Park
-	case p.Spent(n.Attempts):
+	case isSpent:
 		f.Next, f.Form = Give, GivenUp
 	case e.Wait != nil:
 		f.Wait, n.Named = *e.Wait, n.Named+1

@@ -30,7 +30,7 @@ func (r *row) set(t *testing.T, word string) {
 		"model": &e.Place, "for-key": &e.ForKey, "key-closed": &e.KeyClosed, "framework": &e.Framework,
 		"patient": &p.Patient, "max": &p.Max, "key-life": &p.KeyLife, "reads": &p.Reads, "repeats": &p.Repeats, "commits-key": &p.Transaction,
 		"streak": &past.Streak, "age": &past.KeyAge, "has-progress": &past.HasProgress, "progressed": &past.Progressed, "open-request": &past.OpenRequest,
-		"timed-out": &e.TimedOut, "idle": &e.Idle,
+		"timed-out": &e.TimedOut, "expired": &e.Expired, "expiries": &past.Expired, "long": &p.IsLong, "bug": &e.Bug, "idle": &e.Idle,
 		"at-most-once": &p.AtMostOnce, "tool": &p.OfTool, "undo": &p.HasUndo, "timeout": &p.Timeout, "progress-timeout": &p.ProgressTimeout,
 		"go": Go, "node": TypeScript, "python": Python, "java": Java,
 	}
@@ -58,6 +58,8 @@ func (r *row) fate() string {
 	switch r.ending.Kind {
 	case "cancel":
 		return map[bool]string{true: "finish", false: "interrupt"}[Finishes(r.policy)]
+	case "limit":
+		return DefaultLimit(r.policy, r.past.Counts).String()
 	case "next-try":
 		return map[bool]string{true: "try", false: "park"}[MayTry(r.policy, r.past)]
 	}

@@ -3,12 +3,13 @@ package fate
 import "github.com/pawl-go/pawl/internal/sys/mutant"
 
 // Finishes reports whether only its own time-out interrupts an attempt. An interrupted request may still land: behind its undo, or
-// without a further attempt that could confirm it. An attempt without a bound, and long work, must stay interruptible.
+// without a further attempt that could confirm it. Long work must stay interruptible, unless its policy bounds it.
 func Finishes(p Policy) bool {
 	if mutant.Is(mutant.UndoOvertakes) || mutant.Is(mutant.OvertakesUnseen) {
 		p.HasUndo = false
 	}
-	return p.Timeout > 0 && p.ProgressTimeout <= 0 && (p.AtMostOnce || p.HasUndo)
+	isBounded := p.ProgressTimeout <= 0 && (p.Timeout > 0 || !p.IsLong)
+	return isBounded && (p.AtMostOnce || p.HasUndo)
 }
 
 // GuardsUndo reports whether the record has to show each attempt without a reply, since the undo could overtake its request. The undo of a

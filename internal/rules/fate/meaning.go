@@ -6,16 +6,17 @@ import "github.com/pawl-go/pawl/internal/rules/sqlstate"
 type meaning uint8
 
 const (
-	happened   meaning = iota
-	refused            // the attempt has had no effect
-	rejected           // likewise, but the application has not declared the error
-	notDone            // likewise, and the trouble is known to pass
-	unanswered         // the trouble is known to pass
-	unexpected         // nothing is known
-	catchable          // as unexpected, but the error reaches the code, which may have a handler for it
-	mistaken           // no further attempt would differ
-	passedOn           // the code gets the error, and the action stays in doubt
-	spent              // the key is of no further use
+	happened     meaning = iota
+	refused              // the attempt has had no effect
+	rejected             // likewise, but the application has not declared the error
+	notDone              // likewise, and the trouble is known to pass
+	unanswered           // the trouble is known to pass
+	unexpected           // nothing is known
+	catchable            // as unexpected, but the error reaches the code, which may have a handler for it
+	mistaken             // no further attempt would differ
+	unrepeatable         // a further attempt would repeat the effect, and meet the same bug
+	passedOn             // the code gets the error, and the action stays in doubt
+	spent                // the key is of no further use
 )
 
 // meaningOf is the table of endings. The first row that fits counts.
@@ -57,6 +58,8 @@ func meaningOfUndeclared(e Ending, p Policy) meaning {
 		return refused
 	case !p.Patient && (e.RolledBack || e.Place.OfAgent()), isVerdictForAgent(e):
 		return catchable
+	case e.Bug && e.KeyUnread && e.Kind == Unknown && !p.needsNoMemory():
+		return unrepeatable
 	case e.Kind == Aborted, e.RetryAfter != nil:
 		return unanswered
 	case isFinalSQL && e.Place == Transaction: // such as a refused password

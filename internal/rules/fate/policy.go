@@ -23,6 +23,7 @@ type Policy struct {
 	AtMostOnce     bool // only NotDone leads to another attempt
 	OfTool         bool // the action is the tool of an agent
 	HasUndo        bool
+	IsLong         bool // the action has saved progress, or waits for another run
 }
 
 // longestPatientWait bounds the waits of a patient policy without a Max.

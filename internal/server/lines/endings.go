@@ -22,6 +22,7 @@ type Ending struct {
 	Status     int        `json:"status,omitempty"`
 	SQLState   string     `json:"sqlstate,omitempty"`
 	RolledBack bool       `json:"rolled_back,omitempty"`
+	Bug        bool       `json:"bug,omitempty"`
 	KeyUnread  bool       `json:"key_unread,omitempty"`
 	ForKey     bool       `json:"for_key,omitempty"`
 	KeyClosed  bool       `json:"key_closed,omitempty"`
@@ -43,7 +44,8 @@ func (s *Seconds) optional() *time.Duration {
 func (e *Ending) described() fate.Ending {
 	return fate.Ending{
 		Kind: e.Kind, Place: e.Place, Selected: e.Selected, Wait: e.After.optional(), RetryAfter: e.RetryAfter.optional(), Status: e.Status,
-		SQLState: e.SQLState, RolledBack: e.RolledBack, KeyUnread: e.KeyUnread, ForKey: e.ForKey, KeyClosed: e.KeyClosed, Framework: e.Framework, TimedOut: e.TimedOut, Idle: e.Idle,
+		SQLState: e.SQLState, RolledBack: e.RolledBack, KeyUnread: e.KeyUnread, ForKey: e.ForKey, KeyClosed: e.KeyClosed, Framework: e.Framework,
+		TimedOut: e.TimedOut, Expired: e.TimedOut, Idle: e.Idle, Bug: e.Bug,
 	}
 }
 

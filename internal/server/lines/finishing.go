@@ -15,7 +15,7 @@ func (r *run) finishingTime() (longest time.Duration) {
 	defer r.mu.Unlock()
 	for _, a := range r.mu.actions {
 		if a.Finishes() {
-			longest = max(longest, a.Backoff.Timeout+reportingTime)
+			longest = max(longest, a.TimeToFinish()+reportingTime)
 		}
 	}
 	return longest

@@ -158,6 +158,7 @@ func (r *run) perform(m *Message, a *action) *Message {
 	if permit.Finishes = a.Finishes() && r.l.isFull; a.ClosesKey() {
 		permit.ClosesUnless = sqlstate.SetupClasses
 	}
+	permit.DefaultTimeout = Seconds(a.DefaultTimeout().Seconds())
 	permit.Key = r.awaitActed(m, a)
 	return permit
 }

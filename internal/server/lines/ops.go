@@ -132,6 +132,8 @@ type DoneOp struct {
 	// ClosesUnless is set if a refusal closes the key of this attempt (dispatch.Action.ClosesKey). It has the classes of SQLSTATE that are no refusals.
 	ClosesUnless string `json:"closes_unless,omitempty"`
 	Finishes     bool   `json:"finishes,omitempty"` // only its time-out interrupts this attempt
+	// DefaultTimeout is dispatch.Action.DefaultTimeout. The SDK enforces it as a ProgressTimeout, and Finishes ends with the first save.
+	DefaultTimeout Seconds `json:"default_timeout,omitempty"`
 }
 
 // CancelOp has the members of cancel, from either side.

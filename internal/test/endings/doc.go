@@ -5,7 +5,8 @@
 // bank, whose answer names the ending that the player then produces, such as "declined" or "sql 23505". The input of an order has:
 //
 //	place         where the charge runs: "action", "blocking" (an action that times out before a slow charge ends, and whose client cannot be interrupted),
-//	              "transact", "locked out" (a transaction whose role cannot log in), or the name of a framework
+//	              "keyless" (an action that does not use its key), "transact", "locked out" (a transaction whose role cannot log in),
+//	              or the name of a framework
 //	catches       the code catches each error of the charge, and returns "refused", "failed" or "in doubt"; an agent calls its tool again
 //	attempts      of the charge's policy; 0 for no bound
 //	first         the first wait of that policy, in milliseconds

@@ -20,7 +20,9 @@ var outlasted = fate{13, recorded.escapes, recorded.caught}
 var patientList = []ending{
 	{"action", outage("unknown", "paid"), "", outlasted},
 	{"action", outage("sql 42P01", "paid"), "", outlasted},
-	{"action", outage("panic", "paid"), "go", outlasted},
+	{"action", outage("bug", "paid"), "", outlasted},
+	{"keyless", "bug", "", fate{1, stops, "parked"}},
+	{"keyless", outage("unknown", "paid"), "", outlasted},
 	{"action", outage("unknown", "stored"), "", fate{13, refused.escapes, refused.caught}},
 	{"action", outage("not-done", "declined"), "", fate{13, refused.escapes, refused.caught}},
 	{"action", "unknown, declined", "", refusedInDoubt},

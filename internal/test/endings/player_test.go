@@ -43,8 +43,15 @@ type executor interface {
 	ExecContext(ctx context.Context, query string, args ...any) (sql.Result, error)
 }
 
+// withoutKey marks the context of a request that has no idempotency key.
+type withoutKey struct{}
+
 func post(ctx context.Context, verb, order string) (string, error) {
-	request, _ := http.NewRequestWithContext(ctx, http.MethodPost, fmt.Sprintf("%s/%s?order=%s&key=%s", os.Getenv("BANK"), verb, order, pawl.StepID(ctx)), nil)
+	key := ""
+	if ctx.Value(withoutKey{}) == nil {
+		key = pawl.StepID(ctx)
+	}
+	request, _ := http.NewRequestWithContext(ctx, http.MethodPost, fmt.Sprintf("%s/%s?order=%s&key=%s", os.Getenv("BANK"), verb, order, key), nil)
 	response, err := http.DefaultClient.Do(request)
 	if err != nil {
 		return "", err
@@ -63,7 +70,7 @@ func charge[Tx executor](ctx context.Context, tx Tx, order string) (string, erro
 		err = pawl.HoldsForKey(errDeclined)
 	case "hang":
 		<-ctx.Done()
-	case "panic":
+	case "bug":
 		panic("a bug")
 	case "network":
 		return post(ctx, "drop", order)
@@ -107,12 +114,15 @@ func (p pools) pay(ctx context.Context, in Input) (string, error) {
 		r, err := pawl.ActOn(ctx, "charge", p.chargeForReceipt, pawl.Self(ctx, orders).ID, policy)
 		return r.ID, err
 	}
-	if in.Place != "action" && in.Place != "blocking" {
+	if in.Place == "transact" || in.Place == "locked out" {
 		return database.TransactOn(ctx, database.New(p[in.Place]), "charge", charge, pawl.Self(ctx, orders).ID, options...)
 	}
 	plain := func(ctx context.Context, order string) (string, error) {
 		if in.Place == "blocking" {
 			ctx = context.WithoutCancel(ctx)
+		}
+		if in.Place == "keyless" {
+			ctx = context.WithValue(ctx, withoutKey{}, true)
 		}
 		return charge(ctx, p["action"], order)
 	}

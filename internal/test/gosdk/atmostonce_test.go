@@ -140,7 +140,7 @@ func TestNoAcceptanceRepeatsAPost(t *testing.T) {
 			o := &outside{}
 			posting := func(name, text string) func(*pawl.App) {
 				return withCode(func(ctx context.Context, _ int) (string, error) {
-					_, _ = pawl.ActOn(ctx, name, o.pay, text, pawl.AtMostOnce)
+					_, _ = pawl.ActOn(ctx, name, o.pay, text, pawl.AtMostOnce, pawl.Backoff{Timeout: time.Minute})
 					return "", pawl.Sleep(ctx, "nap", day)
 				})
 			}

@@ -18,7 +18,7 @@ func hangs(ctx context.Context, _ *purse) error {
 		case <-time.After(time.Hour):
 			return 0, nil
 		}
-	}, 0, pawl.ReadStep)
+	}, 0, pawl.ReadStep, pawl.Backoff{Timeout: 2 * time.Hour})
 	return err
 }
 

@@ -61,7 +61,7 @@ func TestAForcedCancelThatOvertakesAParkFreesTheActor(t *testing.T) {
 		host := w.Host(func(app *pawl.App) {
 			pawl.RegisterWorkflow(app, aFlow, func(ctx context.Context, n int) (string, error) {
 				if err := nap(ctx, 1); err == nil && n == 0 {
-					return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errBusy }, pawl.AtMostOnce)
+					return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errBusy }, pawl.AtMostOnce, pawl.Backoff{Timeout: time.Minute})
 				}
 				return "done", nil
 			})

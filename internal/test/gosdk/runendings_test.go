@@ -160,7 +160,7 @@ func withSiblings(o *outside, cause string, mended *atomic.Bool) flowCode {
 			case "insert":
 				return pawl.Act(ctx, cause, failing(&dispatch.TransactionError{Err: errors.New("no partition"), RolledBack: true}))
 			case "post":
-				return pawl.Act(ctx, cause, failing(errSlowDown), pawl.AtMostOnce)
+				return pawl.Act(ctx, cause, failing(errSlowDown), pawl.AtMostOnce, pawl.Backoff{Timeout: time.Minute})
 			}
 			return failing(errSlowDown)(ctx)
 		})

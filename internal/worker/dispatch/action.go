@@ -3,6 +3,7 @@ package dispatch
 import (
 	"cmp"
 	"context"
+	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -68,6 +69,12 @@ type Action struct {
 	isMarked     bool                  // see engine.Made.AtMostOnce
 	finding      *engine.ActionFinding // see finding.go
 
+	// See actiontimeout.go.
+	defaultTimeout atomic.Int64 // of the present attempt, in nanoseconds
+	isLong         atomic.Bool  // see fate.Policy
+	isOnceByCode   bool         // AtMostOnce does not only come from the record
+	onLong         func()       // see AttemptContext
+
 	// Guarded by Worker.mu.
 	claim      *claim      // of the present attempt
 	timer      *time.Timer // while it waits for the next attempt
@@ -116,9 +123,10 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	}
 	a := &Action{
 		Kept: ofStep(m.ID, m.Result), attempt: attempt, id: m.ID, name: unique, undo: undo, input: input, step: step, next: m.Next, outcome: m.Result, closed: true,
-		doubt: m.Doubt, failed: fate.Counts{Attempts: int(m.Attempts), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak)},
+		doubt: m.Doubt, failed: fate.Counts{Attempts: int(m.Attempts), Named: int(m.NamedWaits), Unexpected: int(m.Unexpected), Streak: int(m.Streak), Expired: int(m.Expired)},
 		since: m.Since, recordedLife: m.KeyLife, announced: m.Attempts > 0 && m.Doubt, unreplied: m.Unreplied, isMarked: m.AtMostOnce,
 	}
+	a.isLong.Store(m.Saved != nil && !m.Happened)
 	if m.Doubt || m.Result != nil {
 		a.takeFinding(&m)
 	}
@@ -148,7 +156,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	if a.shielded = shielded(ctx); a.shielded && a.Declared != CallbackStep {
 		attempt.noteCleanUp(a.asCleanUp())
 	}
-	a.declaredByCode = a.Declared
+	a.declaredByCode, a.isOnceByCode = a.Declared, a.AtMostOnce
 	if a.declare(ctx); attempt.remembers() {
 		if err := a.recallAction(); err != nil {
 			return err
@@ -263,6 +271,9 @@ func (a *Action) begin(ctx context.Context, undo *Call, next time.Time) (err err
 	}
 	if attempt.c.rehearsal != nil {
 		return a.neverBegin(ctx)
+	}
+	if err := a.checkTimeoutOfOnce(); err != nil {
+		return err
 	}
 	if a.doubt {
 		a.noteAging(true)

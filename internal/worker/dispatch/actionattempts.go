@@ -51,6 +51,9 @@ func (a *Action) parkAfter(f fate.Fate, cause *engine.Failure) error {
 	if f.Form == fate.Unconfirmed {
 		return a.stop(a.attempt.awaitingSettlement(a.unconfirmed(cause)))
 	}
+	if f.Form == fate.Keyless && f.OnRelease {
+		return a.parkKeyless(cause)
+	}
 	return a.park(cause)
 }
 
@@ -60,7 +63,7 @@ var errOfLastAttempt = &engine.Failure{Message: "see the history of the invocati
 // park ends the attempt, and parks the invocation with the error of the action's last action attempt. engine.ProblemOf reads the message.
 func (a *Action) park(cause *engine.Failure) error {
 	attempt, count := a.attempt, fmt.Sprintf("in attempt %d", a.failed.Attempts)
-	if n := a.Backoff.Attempts; n > 1 && n == a.failed.Attempts {
+	if n := a.Backoff.Attempts; n > 1 && n == a.failed.Attempts-a.failed.Expired {
 		count = fmt.Sprintf("%d of %[1]d attempts", n)
 	}
 	f := a.hintForAction().Put(&engine.Failure{Causes: []*engine.Failure{cause}, Message: fmt.Sprintf(
@@ -98,7 +101,7 @@ func (a *Action) recordAttempt(f fate.Fate, cause *engine.Failure) error {
 	r := engine.Result{
 		ID: a.id, Name: a.name, Outcome: engine.Outcome{Failure: cause}, Ran: now.Sub(a.began), Next: now.Add(f.Wait),
 		Attempts: uint32(a.failed.Attempts), NamedWaits: uint32(a.failed.Named), Unexpected: uint32(a.failed.Unexpected),
-		Streak: uint32(a.failed.Streak), OnRelease: f.OnRelease, NotDone: !f.Doubt,
+		Streak: uint32(a.failed.Streak), Expired: uint32(a.failed.Expired), OnRelease: f.OnRelease, NotDone: !f.Doubt,
 	}
 	if f.Doubt {
 		a.recordedLife = a.keyLife()
@@ -109,7 +112,7 @@ func (a *Action) recordAttempt(f fate.Fate, cause *engine.Failure) error {
 	a.setActing(false)
 	a.progressed = false
 	attempt.e.history.note(engine.Made{
-		ID: a.id, Doubt: f.Doubt, Attempts: r.Attempts, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Streak: r.Streak, Next: r.Next,
+		ID: a.id, Doubt: f.Doubt, Attempts: r.Attempts, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected, Streak: r.Streak, Expired: r.Expired, Next: r.Next,
 		Since: r.Since, KeyLife: r.KeyLife, Unreplied: r.Unreplied,
 	})
 	if sleeps && g.live == len(g.waiters)+1 && attempt.quiet() {

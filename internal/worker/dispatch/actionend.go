@@ -31,7 +31,7 @@ func (a *Action) Decide(e fate.Ending, cause *engine.Failure) fate.Fate {
 func (a *Action) policy() fate.Policy {
 	p := fate.Policy{Language: a.Language, Backoff: a.Backoff}
 	p.Reads, p.Repeats, p.Transaction = a.Declared == ReadStep, a.Declared == RepeatStep, a.isTransaction
-	p.AtMostOnce, p.OfTool, p.HasUndo = a.AtMostOnce, a.OfTool, a.undo != nil
+	p.AtMostOnce, p.OfTool, p.HasUndo, p.IsLong = a.AtMostOnce, a.OfTool, a.undo != nil, a.isLong.Load() || a.isRequest
 	return p
 }
 

@@ -132,16 +132,16 @@ type doubted struct{ error }
 
 func (doubted) Unwrap() error { return engine.ErrOutcomeUnknown }
 
-// OnCancel has f called when a cancel reaches the action before its Close, or now if one has. f is
-// called with locks held: it must not block, or call the worker.
+// OnCancel has f called when a cancel reaches the action before its Close, or now if one has. No cancel reaches an attempt that
+// finishes. f is called with locks held: it must not block, or call the worker.
 func (a *Action) OnCancel(f func()) {
 	c, g := a.attempt.c, a.attempt.progress.Load()
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if a.shielded || a.Finishes() {
+	if a.shielded {
 		return
 	}
-	if a.cancelHolds() {
+	if a.cancelHolds() && !a.Finishes() {
 		f()
 		return
 	}
@@ -160,7 +160,9 @@ func (a *Action) stopListening() {
 func (attempt *Attempt) interruptActions() {
 	if g := attempt.progress.Load(); g != nil {
 		for _, a := range g.listening {
-			a.onCancel()
+			if !a.Finishes() { // else becomeLong may call it
+				a.onCancel()
+			}
 		}
 		g.listening = nil
 	}

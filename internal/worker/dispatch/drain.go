@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/rules/fate"
 )
 
 // A drain begins no action, since the end of its time would cut that off and have it run again. An
@@ -204,6 +205,7 @@ func (a *Action) enter(ctx context.Context) error {
 	halts := c.halts(a.attempt)
 	if !halts {
 		a.setActing(true)
+		a.defaultTimeout.Store(int64(fate.DefaultLimit(a.policy(), a.failed)))
 		g.open[a.id] = a.announcement()
 	}
 	c.mu.Unlock()

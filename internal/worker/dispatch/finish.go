@@ -357,6 +357,8 @@ func (c *Worker) unable(e *entry, f *engine.Failure, behind *past) *entry {
 		c.log.Warn("this release cannot continue a run: Pawl moves the run to another release, or parks it", about...)
 	case f.IsFor(engine.ReasonUnreadable):
 		c.log.Warn("this release cannot read a value: Pawl moves the actor to another release, or holds it", about...)
+	case f.Holds() && f.Hold().AwaitsFix:
+		c.log.Error("a method has stopped at an action that needs a fix, and holds its actor", append(about, "fix", fixInLog(r, f))...)
 	case f.Holds():
 		c.log.Error("a method has stopped after an effect, and holds its actor", append(about, "fix", fixInLog(r, f))...)
 	case r.IsRun():

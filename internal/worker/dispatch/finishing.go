@@ -25,13 +25,22 @@ func (a *Action) AttemptContext(ctx context.Context) (context.Context, context.C
 		a.OnCancel(func() { cancel(attempt.Canceled()) })
 		return ctx, cancel
 	}
-	ctx, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
+	inner, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	stop := attempt.AfterFunc(func() {
 		if !attempt.LetsAttemptsFinish() {
 			cancel(attempt.Check())
 		}
 	})
-	return ctx, func(cause error) { stop(); cancel(cause) }
+	a.OnCancel(func() { cancel(attempt.Canceled()) })
+	a.onLong = func() {
+		follow := func() { cancel(context.Cause(ctx)) }
+		if ctx.Err() != nil { // the save that calls this has to return the error
+			follow()
+		}
+		stopFollowing := context.AfterFunc(ctx, follow)
+		context.AfterFunc(inner, func() { stopFollowing() })
+	}
+	return inner, func(cause error) { stop(); cancel(cause) }
 }
 
 // LetsAttemptsFinish reports whether an attempt that has ended can still record the action attempts that finish: it is about to be parked, or has timed out.
@@ -137,7 +146,7 @@ func (a *Action) announcement() openAction {
 	open.recorded = a.announced && open.keyLife == a.recordedLife
 	if p := a.policy(); fate.GuardsUndo(p) {
 		if open.recorded, open.unreplied = false, time.Now(); fate.Finishes(p) {
-			open.unreplied = open.unreplied.Add(p.Timeout)
+			open.unreplied = open.unreplied.Add(a.TimeToFinish())
 		}
 	}
 	return open

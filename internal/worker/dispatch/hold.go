@@ -168,10 +168,14 @@ func (e *entry) holding(f *engine.Failure, p *past) *engine.Failure {
 		return e.holdingUnreadable(f, p)
 	}
 	differs := slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return c.Is(codeDiffers) })
-	if !differs && (p == nil || !p.isGuarded) {
+	isAtBug := awaitsFix(f) && !e.d.Request.IsRun()
+	if !differs && !isAtBug && (p == nil || !p.isGuarded) {
 		return f
 	}
-	h, reason := &engine.Hold{Differs: differs, HasUndos: e.d.Undos}, "it differs from its record"
+	h, reason := &engine.Hold{Differs: differs, HasUndos: e.d.Undos, AwaitsFix: isAtBug}, "it differs from its record"
+	if isAtBug {
+		reason = "it continues on the next release"
+	}
 	if p != nil {
 		h.Differs, h.Writes, h.Effects = differs || p.unreached != nil, p.own.describe(), e.describeEffects(p)
 		if reason = h.Effects[0]; len(p.standing) > 0 {

@@ -35,6 +35,7 @@ func (a *Action) Save(ctx context.Context, turn int, value []byte, commit bool) 
 	if err != nil {
 		return err
 	}
+	defer a.becomeLong() // the record of the progress precedes any interruption
 	results := a.savedResults(value)
 	if c.poster != nil && !commit {
 		attempt.sendLazily(results)

@@ -51,11 +51,8 @@ func (attempt *Attempt) showSlowAttempt() {
 func (a *Action) whySlow() string {
 	text := fmt.Sprintf("an attempt of the action %q has run for a minute without progress", a.name)
 	remedy := wording.SpellingOf(a.Language).ObeyTimeout
-	limits := slices.DeleteFunc([]time.Duration{a.Backoff.Timeout, a.Backoff.ProgressTimeout}, func(d time.Duration) bool { return d <= 0 })
-	switch {
-	case len(limits) == 0:
-		return fmt.Sprintf("%s. If its call hangs, give the action a timeout, and %s. If it is long work, let it save its progress", text, remedy)
-	case slices.Min(limits) > time.Minute:
+	limits := slices.DeleteFunc([]time.Duration{a.Backoff.Timeout, a.Backoff.ProgressTimeout, a.DefaultTimeout()}, func(d time.Duration) bool { return d <= 0 })
+	if slices.Min(limits) > time.Minute {
 		return fmt.Sprintf("%s. Its timeout of %v ends a hanging call only if you %s. If it is long work, let it save its progress", text, slices.Min(limits), remedy)
 	}
 	return fmt.Sprintf("%s, which exceeds its timeout of %v. The next attempt cannot start until that code returns, so %s", text, slices.Min(limits), remedy)

@@ -255,7 +255,7 @@ func (r *Run) markBug(f *engine.Failure) *engine.Failure {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	isRenewed := engine.FlagUndeclared.IsOn(f) && r.attempt.e.history.hasError(engine.FlagUndeclared)
-	isOfCode := (isPanic(f) || isMistake(f) || r.attempt.returnsPlain) && !r.replaysBug()
+	isOfCode := (isPanic(f) || isMistake(f) || awaitsFix(f) || r.attempt.returnsPlain) && !r.replaysBug()
 	if !isRenewed && !isOfCode || r.asksOperator || r.replay.HasEffectInCleanUp() || len(r.attempt.progress.Load().cleanUps) > 0 {
 		return f
 	}

@@ -354,6 +354,10 @@ public class Suite extends Actor {
   public String perform(String how) {
     return act("work", String.class, key -> {
       if (how.equals("key")) return key;
+      if (how.equals("long")) {
+        saveProgress(1);
+        Thread.sleep(Long.MAX_VALUE);
+      }
       if (how.equals("tell")) ADD.tell();
       else if (how.equals("answer")) B.answer("ok", 1);
       else throw error(how);

@@ -22,6 +22,7 @@ import pawl.*;
 @Timeout(300)
 class TriesTest {
   static final Backoff QUICK = EffectsTest.QUICK;
+  static final Backoff TIMED = QUICK.timeout(Duration.ofHours(1));
   static final Backoff SHORT = QUICK.timeout(Partner.LATENCY.dividedBy(2)).attempts(2);
   static final BlockingQueue<String> REFUNDS = new LinkedBlockingQueue<>();
   static volatile Partner partner;
@@ -123,10 +124,10 @@ class TriesTest {
     return partner.send(String.valueOf(cents[0] -= 30));
   }
 
-  static Callable<String> handling(Action<String> code, ActOption option) {
+  static Callable<String> handling(Action<String> code, ActOption option, ActOption... more) {
     return () -> {
       try {
-        return act("post", String.class, code, null, option);
+        return act("post", String.class, code, null, option, more);
       } catch (TokenExpired e) {
         return "handled";
       } catch (RuntimeException e) {
@@ -169,7 +170,7 @@ class TriesTest {
   static Runs.Step postBesideParking(Action<String> code, int status) {
     partner.open = new CompletableFuture<>();
     var run = start(() -> {
-      Workflow.parallel(() -> act("post", String.class, code, null, AT_MOST_ONCE, QUICK.timeout(Duration.ofHours(1))), TriesTest::parkDuringRequest);
+      Workflow.parallel(() -> act("post", String.class, code, null, AT_MOST_ONCE, TIMED), TriesTest::parkDuringRequest);
       return "done";
     }, status);
     String why = assertThrows(PawlError.class, run::result).getMessage();
@@ -259,7 +260,7 @@ class TriesTest {
 
   @Test
   void noCrashPostsTwice() {
-    body = handling(TriesTest::post, AT_MOST_ONCE);
+    body = handling(TriesTest::post, AT_MOST_ONCE, TIMED);
     var outcomes = new HashSet<String>();
     Exploration.of(Order.class).lostAnswers(1).explore(() -> {
       partner.arrived.clear();
@@ -269,9 +270,30 @@ class TriesTest {
     assertEquals(Set.of("receipt", "unknown"), outcomes);
   }
 
+  static String mail(long cents, String key) throws Exception {
+    return partner.send("mail").substring(1000);
+  }
+
+  @Test
+  void aBugInAnActionThatIgnoresItsKeyParksItsRun() {
+    List<Callable<String>> orders = List.of(() -> actOn("mail", String.class, TriesTest::mail, 5L), () -> {
+      act("mail", key -> mail(5, ""));
+      return "sent";
+    });
+    for (var order : orders) assertTrue(assertThrows(PawlError.class, start(order)::result).getMessage().contains("did not use its idempotency key"));
+    assertEquals(2, partner.arrived.size());
+  }
+
+  @Test
+  void aBugInAnActionThatHasUsedItsKeyIsRetried() {
+    var keys = new ArrayList<String>();
+    Action<String> charge = key -> keys.add(key) && keys.size() % 2 == 0 ? "paid" : key.substring(1000);
+    assertEquals("paidpaid", start(() -> act("takes", String.class, charge) + act("asks", String.class, key -> charge.run(actionKey()))).result());
+  }
+
   @Test
   void anUnconfirmedPostThatEscapesParksItsRun() {
-    var run = start(() -> act("post", String.class, TriesTest::post, null, AT_MOST_ONCE), 401, 503);
+    var run = start(() -> act("post", String.class, TriesTest::post, null, AT_MOST_ONCE, TIMED), 401, 503);
     assertEquals("parked", assertThrows(PawlError.class, run::result).code());
     assertEquals(2, partner.arrived.size());
   }

@@ -4,8 +4,7 @@ A workflow (`@workflow`) is a function that continues where it was after a crash
 outside world in actions (`act_on`), whose results Pawl records. An actor (`Actor`) is an object whose annotated fields
 are stored on disk.
 
-Host your code with `serve`, and start a run with `start`. `default_policy(backoff(timeout="10s"))` gives each attempt
-of an action a time limit.
+Host your code with `serve`, and start a run with `start`.
 """
 
 from ._app.app import close, connect, ready, serve, wait

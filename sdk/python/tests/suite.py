@@ -304,6 +304,11 @@ def work(how, key):
     match how:
         case "key":
             return key
+        case "long":
+            pawl.save_progress(1)
+            while not pawl.cancelled():
+                time.sleep(0.001)
+            raise pawl.Retry("stopped")
         case "tell":
             pawl.tell(b.add, 1)
         case "answer":

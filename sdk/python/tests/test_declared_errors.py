@@ -56,6 +56,40 @@ class Errors(Program):
         run = self.settled(self.pay(*[KeyError("cents")] * 3, policy=pawl.backoff(attempts=2, first="1ms")))
         self.assertEqual((run.status, len(self.effects)), ("parked", 2))
 
+    def test_a_bug_in_an_action_without_a_key_parks_the_run(self):
+        def mail():
+            self.effects.append("mail")
+            len(None)
+
+        def with_unused_key(to, key):
+            mail()
+
+        codes = lambda to: mail(), lambda to, _key: mail(), with_unused_key
+
+        @workflow
+        def order(number: int):
+            act_on("mail", codes[number], "ann")
+
+        self.deploy(order)
+        for number in range(len(codes)):
+            with self.assertRaisesRegex(pawl.PawlError, "did not use its idempotency key"):
+                order.ref(str(number))(number)
+        self.assertEqual(self.effects, ["mail"] * len(codes))
+
+    def test_a_bug_in_an_action_with_a_key_is_tried_again(self):
+        def charge(key):
+            self.effects.append(key)
+            return 1 / (self.effects.count(key) - 1)
+
+        @workflow
+        def order():
+            act("asks", lambda: charge(pawl.action_key()))
+            act("closes over it", lambda key: (lambda: charge(key))())
+
+        self.deploy(order)
+        order.ref("1")()
+        self.assertEqual(len(self.effects), 4)
+
     def test_a_failure_is_a_refusal(self):
         self.assertEqual(self.settled(self.pay(Declined())).status, "done")
         self.assertEqual(self.effects[1:], ["second card"])
@@ -127,7 +161,7 @@ class Errors(Program):
         self.assertEqual(effects, [])
 
     def test_an_undo_function_is_tried_again(self):
-        errors = [KeyError("503")]
+        errors = [RuntimeError("503")]
 
         @undo_function(quick)
         async def refund():
@@ -162,6 +196,6 @@ class Errors(Program):
     def test_a_scenario_may_end_while_an_action_waits_for_its_next_try(self):
         @workflow
         async def order():
-            await asyncio.gather(act("charge", lambda key: {}["cents"]), act_on("mail", self.do, "mail"))
+            await asyncio.gather(act("charge", lambda key: {}[key]), act_on("mail", self.do, "mail"))
 
         self.assertTrue(explore([order], lambda: pawl.start(order.ref("1")), failures=1).complete)

@@ -6,6 +6,8 @@ import pawl
 from pawl.testing import advance, explore
 from program import Program
 
+ONCE = pawl.AT_MOST_ONCE, pawl.backoff(timeout="1m")
+
 
 class SlowRequests(Program):
     def explore_sale(self, policy: pawl.Backoff, **faults: Any) -> None:
@@ -33,12 +35,12 @@ class SlowRequests(Program):
 
         self.assertTrue(explore([sale, refund], scenario, **faults).complete)
 
-    def test_a_refund_overtakes_a_charge_without_a_time_out(self) -> None:
+    def test_a_refund_overtakes_long_work(self) -> None:
         with self.assertRaisesRegex(AssertionError, "(?s)waits in its action for 1s.*hint: Pawl has left a report"):
-            self.explore_sale(pawl.backoff(), failures=0, cancels=1)
+            self.explore_sale(pawl.backoff(progress_timeout="1m"), failures=0, cancels=1)
 
-    def test_a_refund_waits_for_a_charge_with_a_time_out(self) -> None:
-        self.explore_sale(pawl.backoff(timeout="5m"), failures=1, cancels=1)
+    def test_a_refund_waits_for_a_charge_without_a_policy(self) -> None:
+        self.explore_sale(pawl.backoff(), failures=1, cancels=1)
 
 
 class AtMostOnce(Program):
@@ -75,11 +77,11 @@ class AtMostOnce(Program):
     def test_an_unconfirmed_post_fails_no_exploration(self) -> None:
         for catches in False, True:
             with self.subTest(catches=catches):
-                self.explore_post(pawl.AT_MOST_ONCE, catches=catches, failures=1, cancels=1, lost_answers=1)
+                self.explore_post(*ONCE, catches=catches, failures=1, cancels=1, lost_answers=1)
 
     def test_no_refusal_follows_a_lost_answer(self) -> None:
-        self.assertEqual(self.explore_post(pawl.AT_MOST_ONCE, failures=0, lost_answers=1), 2)
+        self.assertEqual(self.explore_post(*ONCE, failures=0, lost_answers=1), 2)
 
     def test_a_wait_for_the_parked_run_gets_a_hint(self) -> None:
         with self.assertRaisesRegex(AssertionError, '(?s)learns that "post" is unconfirmed.*accept one effect or none'):
-            self.explore_post(pawl.AT_MOST_ONCE, waits=True, failures=1)
+            self.explore_post(*ONCE, waits=True, failures=1)

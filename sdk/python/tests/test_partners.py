@@ -16,12 +16,13 @@ import sys, urllib.request, pawl
 
 @pawl.workflow
 def order() -> str:
-    return pawl.act_on("post", lambda what, _: urllib.request.urlopen(sys.argv[2] + what, b"").reason, "post", pawl.AT_MOST_ONCE)
+    return pawl.act_on("post", lambda what, _: urllib.request.urlopen(sys.argv[2] + what, b"").reason, "post", pawl.AT_MOST_ONCE, pawl.backoff(timeout="1h"))
 
 pawl.connect(sys.argv[1], version="v1")
 pawl.serve(order)
 order.ref("1")()
 """
+ONCE = pawl.AT_MOST_ONCE, pawl.backoff(timeout="1h", first="1ms")
 
 
 class TokenExpired(pawl.Failure):
@@ -63,11 +64,11 @@ class AtMostOnce(Posting):
             finally:
                 poster.kill()
         self.partner.open.set()
-        self.assertEqual(self.begin(self.posting(pawl.AT_MOST_ONCE)).result(), "unconfirmed")
+        self.assertEqual(self.begin(self.posting(*ONCE)).result(), "unconfirmed")
         self.assertEqual(self.partner.arrived, ["post"])
 
     def test_no_exploration_posts_twice(self) -> None:
-        order, seen = pawl.workflow(self.posting(pawl.AT_MOST_ONCE)), set()
+        order, seen = pawl.workflow(self.posting(*ONCE)), set()
 
         def scenario() -> None:
             self.partner.arrived.clear()
@@ -79,12 +80,12 @@ class AtMostOnce(Posting):
 
     def test_only_not_done_leads_to_another_try(self) -> None:
         self.partner.statuses = [401, 503]
-        order = self.posting(pawl.AT_MOST_ONCE, pawl.KEEP_STEP, QUICK)
+        order = self.posting(*ONCE, pawl.KEEP_STEP)
         self.assertEqual((self.begin(order).result(), len(self.partner.arrived)), ("unconfirmed", 2))
 
     def test_an_error_that_escapes_waits_for_a_settlement(self) -> None:
         async def order() -> str:
-            return await pawl.act_on("post", self.post, "post", pawl.AT_MOST_ONCE)
+            return await pawl.act_on("post", self.post, "post", *ONCE)
 
         self.partner.statuses = [NO_ANSWER]
         run = self.begin(order)
@@ -98,7 +99,7 @@ class AtMostOnce(Posting):
 
         class Account(pawl.Actor):
             def publish(self) -> str:
-                return pawl.act_on(self, "post", post, "post", pawl.AT_MOST_ONCE)
+                return pawl.act_on(self, "post", post, "post", *ONCE)
 
         self.partner.statuses = [NO_ANSWER]
         self.deploy(Account)
@@ -127,7 +128,7 @@ class NotDone(Posting):
             raise ExceptionGroup("two requests", [pawl.NotDone("429"), ConnectionError()])
 
         self.post = post
-        self.assertEqual(self.begin(self.posting(pawl.AT_MOST_ONCE)).result(), "unconfirmed")
+        self.assertEqual(self.begin(self.posting(*ONCE)).result(), "unconfirmed")
 
     def duration(self, policy: pawl.Backoff, *statuses: int) -> timedelta:
         """Returns the virtual time that a post needs."""

@@ -23,6 +23,7 @@ from scripted_model import PATIENCE, Reply, Server, Status, environment
 server = Server()
 os.environ |= environment(server)
 agents.set_default_openai_api("chat_completions")
+pawl.default_policy(pawl.backoff(timeout="1m"))  # a tool that is at most once needs a timeout
 
 LATENCY = 0.5  # seconds for a post
 

@@ -63,8 +63,33 @@ const failing = (...errors) => () => {
 }
 
 test('an action outlasts a short outage', async () => {
-  assert.equal((await outcome(withSecondCard(failing(answering(503), new TypeError('typo'))))).status, 'done')
+  assert.equal((await outcome(withSecondCard(failing(answering(503), new TypeError('fetch failed', { cause: new Error('no certificate') }))))).status, 'done')
   assert.deepEqual(effects, ['try', 'try', 'try'])
+})
+
+const mail = () => (effects.push('mail'), undefined.id)
+
+for (const [how, action] of Object.entries({
+  'takes no key': () => pawl.actOn('mail', to => mail(to), 'ann'),
+  'ignores its key': () => pawl.actOn('mail', async (to, key) => mail(to), 'ann'),
+  'has no input': () => pawl.act('mail', key => mail()),
+})) {
+  test(`a bug in an action that ${how} waits for the next release`, async () => {
+    assert.match((await outcome(action)).why, /did not use its idempotency key/)
+    assert.deepEqual(effects, ['mail'])
+    await deploy('v2', action)
+    while (effects.length < 2) await pause(10)
+  })
+}
+
+test('a bug in an action that has used its key is retried', async () => {
+  const charge = key => effects.push(key) % 2 === 0 || undefined.id
+  const run = await outcome(async () => {
+    await pawl.act('asks', () => charge(pawl.actionKey()))
+    await pawl.actOn('takes', ({ cents }, key) => charge(key + cents), { cents: 1 })
+    await pawl.actOn('spreads', (...args) => charge(args[1]), 1)
+  })
+  assert.deepEqual([run.status, effects.length], ['done', 6])
 })
 
 test('without patience, ten unexpected errors park the run with its undo, and one of them is logged', async () => {
@@ -316,6 +341,6 @@ test('a redo goes back over a declared tell and offer, and sends neither again',
 })
 
 test('only notDone repeats an action that is at most once', async () => {
-  const { status } = await outcome(() => pawl.act('post', failing(pawl.notDone(answering(429)), pawl.retry('lost')), quick, pawl.atMostOnce))
+  const { status } = await outcome(() => pawl.act('post', failing(pawl.notDone(answering(429)), pawl.retry('lost')), pawl.backoff({ first: '1ms', timeout: '1m' }), pawl.atMostOnce))
   assert.deepEqual([status, effects], ['parked', ['try', 'try']])
 })

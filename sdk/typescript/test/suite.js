@@ -189,6 +189,10 @@ class Suite extends pawl.Actor {
   perform(how) {
     const work = key => {
       if (how === 'key') return key
+      if (how === 'long') {
+        pawl.saveProgress(1)
+        return sleep(600_000, undefined, { signal: pawl.signal() })
+      }
       if (how === 'tell') return pawl.tell(b.add, 1)
       if (how === 'answer') return pawl.answer(b, 'ok', 1)
       throw errors[how]()

@@ -84,7 +84,7 @@ func isPlainProgress(g *engine.Progress) bool {
 	for i := range g.Results {
 		r := &g.Results[i]
 		if r.Ran < 0 || r.KeyLife < -1 || r.Outcome.Failure != nil || r.Outcome.Tail != nil || r.Attempts != 0 || r.NamedWaits != 0 || r.Unexpected != 0 || r.Withdrawn ||
-			r.Streak != 0 || r.OnRelease || !r.Since.IsZero() || r.NotDone || r.AtMostOnce || !r.Unreplied.IsZero() {
+			r.Streak != 0 || r.Expired != 0 || r.OnRelease || !r.Since.IsZero() || r.NotDone || r.AtMostOnce || !r.Unreplied.IsZero() {
 			return false
 		}
 	}

@@ -42,7 +42,7 @@ func TestAStepIsSettled(t *testing.T) {
 }
 
 func announce(ctx context.Context, _ int) (string, error) {
-	return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errors.New("the network answers 500") }, pawl.AtMostOnce)
+	return pawl.Act(ctx, "post", func(context.Context) (string, error) { return "", errors.New("the network answers 500") }, pawl.AtMostOnce, pawl.Backoff{Timeout: time.Minute})
 }
 
 func TestNoDialogPromisesToRepeatAnUnconfirmedAction(t *testing.T) {

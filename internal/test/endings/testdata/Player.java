@@ -78,6 +78,7 @@ public class Player {
     switch (ending[0]) {
       case "declined" -> throw new Declined();
       case "stored" -> throw new Stored();
+      case "bug" -> System.out.println(ending[1]);
       case "hang" -> Thread.sleep(Long.MAX_VALUE);
       case "network" -> post("drop", order, key);
       case "time-out" -> post("hang", order, key);
@@ -155,6 +156,7 @@ public class Player {
       var undo = in.no_undo ? null : undo(Refund.class);
       switch (in.place) {
         case "action" -> actOn("charge", Player::charge, id(), undo, options);
+        case "keyless" -> actOn("charge", (order, key) -> charge(order, ""), id(), undo, options);
         case "receipt" -> actOn("charge", Receipt.class, Player::chargeForReceipt, id(), undo, options);
         case "blocking" -> actOn("charge", Player::chargeBlocking, id(), undo, options);
         case "future" -> actOn("charge", Player::chargeAsync, id(), undo, options);

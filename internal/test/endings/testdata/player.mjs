@@ -27,6 +27,7 @@ async function charge(order, key, sql = pool, signal = pawl.signal()) {
   const [kind, detail] = (await post('charge', order, key, signal)).split(' ')
   if (kind === 'declined') throw new Declined('declined')
   if (kind === 'stored') throw new Stored('declined')
+  if (kind === 'bug') detail.trim()
   if (kind === 'hang') await post('hang', order, key, pawl.signal())
   if (kind === 'network') await post('drop')
   if (kind === 'time-out') await post('hang', order, key, AbortSignal.timeout(10))
@@ -69,6 +70,7 @@ function pay(order, { place, catches, attempts, first, no_undo, key_life, at_mos
   const options = [policy, no_undo ? undefined : pawl.undo(refund), at_most_once ? pawl.atMostOnce : undefined]
   if (place === 'vercel_ai') return agent(order, catches, { toolPolicy: policy, atMostOnce: at_most_once ? ['pay'] : [] })
   if (place === 'receipt') return pawl.actOn('charge', chargeForReceipt, order, policy, Receipt).then(receipt => receipt.id)
+  if (place === 'keyless') return pawl.actOn('charge', (id, key) => charge(id, ''), order, ...options)
   if (place === 'blocking') return pawl.actOn('charge', (_, key) => charge(order, key, pool, null), order, ...options)
   return place === 'action' ? pawl.actOn('charge', charge, order, ...options) : databases[place].transactOn('charge', chargeIn, order, ...options)
 }

@@ -50,6 +50,8 @@ def charge(order, key, tx=None) -> str:
             raise Declined("declined")
         case ["stored"]:
             raise Stored("declined")
+        case ["bug"]:
+            len(None)
         case ["hang"]:
             while not pawl.cancelled():
                 time.sleep(0.05)
@@ -107,6 +109,8 @@ async def pay(place, catches, attempts, first, no_undo, key_life, at_most_once):
         options.append(pawl.AT_MOST_ONCE)
     if place in ("action", "blocking"):
         return await pawl.act_on("charge", charge, order, *options)
+    if place == "keyless":
+        return await pawl.act_on("charge", lambda order, key: charge(order, ""), order, *options)
     if place == "receipt":
         return (await pawl.act_on("charge", charge_for_receipt, order, policy)).id
     if place in databases:

@@ -52,6 +52,7 @@ const (
 	losesAnswer           // it pays, and the answer is lost
 	isDown                // it does nothing, and there is no answer
 	answersLate           // it pays, and answers after lateBy
+	hangs                 // it pays, and never answers
 )
 
 const (
@@ -93,6 +94,9 @@ func (b *bank) treat(name string) treatment {
 	h := fnv.New64a()
 	h.Write([]byte(name))
 	choices := []treatment{pays, pays, pays, refuses, refuses, refuses, losesAnswer, losesAnswer, isDown, answersLate}
+	if b.seed%4 == 3 { // the other programs stay within seconds, where most of their troubles are
+		choices[slices.Index(choices, losesAnswer)] = hangs
+	}
 	return choices[rand.New(rand.NewPCG(b.seed+uint64(b.requests[name]), h.Sum64())).IntN(len(choices))]
 }
 
@@ -129,7 +133,7 @@ func (w *world) charge(ctx context.Context, by *invocation, debt, name, key stri
 		t = refuses
 	}
 	c.paid, c.refused = c.paid || t != refuses && t != isDown, t == refuses
-	w.note("the bank gets %s with the key %s: %s", name, key, [...]string{"pays", "refuses", "loses its answer", "is down", "answers late"}[t])
+	w.note("the bank gets %s with the key %s: %s", name, key, [...]string{"pays", "refuses", "loses its answer", "is down", "answers late", "hangs"}[t])
 	w.mu.Unlock()
 	switch t {
 	case refuses:
@@ -138,8 +142,19 @@ func (w *world) charge(ctx context.Context, by *invocation, debt, name, key stri
 		return errNoAnswer
 	case answersLate:
 		return w.linger(ctx, lateBy)
+	case hangs:
+		return w.hang(ctx, key)
 	}
 	return nil
+}
+
+// hang waits until Pawl ends the attempt. At most mostRequests attempts hang, which bounds the doubling of their timeout.
+func (w *world) hang(ctx context.Context, key string) error {
+	const longestTimeout = fate.DefaultTimeout << mostRequests
+	if w.linger(ctx, longestTimeout) == nil {
+		w.fail("the attempt with the key %s has not ended after %v", key, longestTimeout)
+	}
+	return errNoAnswer
 }
 
 // linger waits as a slow request does. It returns errNoAnswer if ctx ends first.

@@ -161,6 +161,9 @@ func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dis
 	if err == nil {
 		action.Declared, action.Language, action.AtMostOnce = a.Declared, fate.Go, r.isAtMostOnce(debt, a)
 		action.Backoff = dispatch.Backoff{Attempts: a.Attempts, First: a.After, Patient: !r.typ().Impatient && !r.typ().Opaque}
+		if action.AtMostOnce {
+			action.Backoff.Timeout = 2 * lateBy
+		}
 		err = action.Begin(r.scope(a), limits...)
 	}
 	return action, err
@@ -168,9 +171,8 @@ func (r *run) beginCharge(debt, name string, a Act, limits []dispatch.Use) (*dis
 
 // tries tries an action until it has an outcome.
 func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcome, error) {
-	ctx, cancel := context.WithCancel(r.attempt)
-	defer cancel()
-	action.OnCancel(cancel)
+	ctx, cancel := action.AttemptContext(r.attempt)
+	defer cancel(nil)
 	for {
 		r.w.actionAttemptBegins(r, action, a)
 		r.w.checkToken(r, action)
@@ -179,7 +181,10 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			return nil, err
 		}
 		r.w.checkAtMostOnce(r, action)
-		answer := r.w.charge(ctx, r.invocation, debt, r.invocation.name+":"+action.Name(), action.Key(), a.Undo)
+		timed, stop := context.WithTimeout(ctx, action.TimeToFinish())
+		answer := r.w.charge(timed, r.invocation, debt, r.invocation.name+":"+action.Name(), action.Key(), a.Undo)
+		hasExpired := errors.Is(timed.Err(), context.DeadlineExceeded) && ctx.Err() == nil
+		stop()
 		r.w.attemptEnded(r, action.Key(), answer)
 		if err := r.inst.c.pass(r.attempt); err != nil {
 			return nil, err
@@ -198,7 +203,9 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 			return o, action.End(o)
 		}
 		ending := fate.Ending{Kind: fate.NotDone}
-		if !errors.Is(answer, errRefused) {
+		if hasExpired {
+			ending = fate.Ending{Kind: fate.Retry, TimedOut: true, Expired: true}
+		} else if !errors.Is(answer, errRefused) {
 			ending = r.w.bank.endingOf(debt, action.AttemptNumber(), r.attempt.Run() != nil)
 		}
 		if ending.SQLState != "" {

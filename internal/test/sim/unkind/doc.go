@@ -10,6 +10,8 @@
 //	TestControls without AtMostOnce or NotDone, a program fails these checks
 //	TestMutants  so does each deliberate fault of Pawl at the end of an attempt; it needs the build tag mutants
 //
+// Every second program sets no default policy.
+//
 // In all three worlds, no child that has lost a wait for any works beside its parent, and an interrupted RepeatStep leaves no report.
 //
 // Run more programs with make sim-unkind, and one with -from SEED -programs 1.

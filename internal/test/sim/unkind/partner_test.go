@@ -35,6 +35,7 @@ type effect struct {
 // partners has the bank and the network.
 type partners struct {
 	world
+	hasPolicy bool // the program sets a timeout for all its actions. Otherwise only its posts have one
 	mu      sync.Mutex
 	random  *rand.Rand
 	effects []*effect
@@ -50,7 +51,7 @@ type partners struct {
 
 func newPartners(w world, seed uint64) *partners {
 	return &partners{
-		world: w, random: rand.New(rand.NewPCG(seed, 2)),
+		world: w, hasPolicy: seed%2 == 0, random: rand.New(rand.NewPCG(seed, 2)),
 		busy: map[string]int{}, sent: map[string]int{}, known: map[string]bool{}, checked: map[string]bool{}, promised: map[string]bool{}, seen: map[string]bool{},
 	}
 }

@@ -44,7 +44,9 @@ type task struct {
 var twice = pawl.Backoff{Attempts: 2}
 
 func (s shop) register(app *pawl.App) {
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: timeout})
+	if s.hasPolicy {
+		pawl.DefaultPolicy(app, pawl.Backoff{Timeout: timeout})
+	}
 	pawl.RegisterWorkflow(app, order, func(ctx context.Context, t task) (string, error) {
 		next, err := s.perform(ctx, t)
 		if next != nil {
@@ -157,7 +159,7 @@ func (s shop) first(ctx context.Context, name string, x step) error {
 }
 
 func (s shop) post(ctx context.Context, name string, x step) error {
-	var opts []pawl.ActOption
+	opts := []pawl.ActOption{pawl.Backoff{Timeout: timeout}}
 	if !s.isOld {
 		opts = append(opts, s.atMostOnce)
 	}

@@ -1,5 +1,6 @@
 package pawl;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -11,7 +12,9 @@ final class ActionTry {
   private final String token;
   private final Json saved; // null unless an earlier attempt has saved progress
   volatile long progressedAt = System.nanoTime();
-  final boolean finishes; // only its timeout and the end of the attempt interrupt it
+  volatile boolean finishes; // only its timeout and the end of the attempt interrupt it
+  final Duration defaultTimeout; // its progressTimeout if the policy names no timeout, or else null
+  volatile boolean hasReadKey; // its code has called actionKey
   volatile boolean late; // its timeout has passed
   volatile boolean knowsOfStop; // its code has learned of that, or of a cancellation
   boolean timedOut; // the engine is told that the timeout has ended it
@@ -28,6 +31,7 @@ final class ActionTry {
     token = permit.text("fence");
     closesUnless = permit.has("closes_unless") ? permit.text("closes_unless") : null;
     finishes = permit.has("finishes");
+    defaultTimeout = permit.duration("default_timeout");
     saved = permit.get("value");
   }
 
@@ -35,6 +39,12 @@ final class ActionTry {
     var c = Context.get();
     if (c.own() == null) throw new PawlError("not_in_method", use + " works only in an action, on its thread: call it inside the code that you pass to act or actOn");
     return c;
+  }
+
+  static String readKey() {
+    var own = running("actionKey").own();
+    own.hasReadKey = true;
+    return own.key;
   }
 
   static String token() {
@@ -47,6 +57,10 @@ final class ActionTry {
     var m = Message.of("progress").with("name", c.action()).with("key", c.own().key).with("turn", c.own().turn).with("value", Codec.loose("the progress", progress));
     c.own().progressedAt = System.nanoTime();
     Run run = c.run();
+    if (c.own().finishes && c.own().defaultTimeout != null) { // that timeout no longer bounds the attempt, so a cancellation must reach it
+      c.own().finishes = false;
+      if (c.takesCancels()) run.beginAction();
+    }
     if (commits && !Pawl.cancelled() && !run.over) {
       Context.request(m, run).await();
     } else {

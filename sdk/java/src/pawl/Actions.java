@@ -15,6 +15,7 @@ final class Actions {
   private final Json input; // null for an action without one
   private final Codec result;
   private boolean transaction; // the code commits the key
+  private Object written; // the code as the application has passed it; null for a transaction
   private Class<?> logged; // the class of the last exception that was logged
 
   private Actions(String name, Json input, Codec result) {
@@ -24,12 +25,33 @@ final class Actions {
   }
 
   static <T> T perform(String name, Codec result, Pawl.Action<T> code, Target<?, ?> undo, ActOption option, ActOption... more) {
-    return named(name, result).perform(code, undo, option, more);
+    return named(name, result).writtenAs(code).perform(code, undo, option, more);
+  }
+
+  static void performVoid(String name, Pawl.VoidAction code, Target<?, ?> undo, ActOption option, ActOption... more) {
+    named(name, Codec.of(Void.class)).writtenAs(code).perform(key -> {
+      if (!DroppedWork.runAndAwait(code, key)) code.run(key);
+      return null;
+    }, undo, option, more);
   }
 
   static <I, T> T performOn(String name, Codec result, Pawl.ActionOn<I, T, ?> code, I input, Target<?, ?> undo, ActOption... options) {
     var eachTry = new TryInput<>(name, input);
-    return on(name, eachTry, result).perform(key -> code.run(eachTry.take(), key), undo, null, options);
+    return on(name, eachTry, result).writtenAs(code).perform(key -> code.run(eachTry.take(), key), undo, null, options);
+  }
+
+  static <I> void performVoidOn(String name, Pawl.VoidActionOn<I, ?> code, I input, Target<?, ?> undo, ActOption... options) {
+    var eachTry = new TryInput<>(name, input);
+    on(name, eachTry, Codec.of(Void.class)).writtenAs(code).perform(key -> {
+      I given = eachTry.take();
+      if (!DroppedWork.runAndAwait(code, given, key)) code.run(given, key);
+      return null;
+    }, undo, null, options);
+  }
+
+  private Actions writtenAs(Object code) {
+    written = code;
+    return this;
   }
 
   static Actions named(String name, Codec result) {
@@ -117,7 +139,8 @@ final class Actions {
     var error = new Message().with(Errors.ending(Errors.inDoubt(e, false), null).<Message>get("error"));
     boolean needed = e instanceof PawlException f ? f.problem == null && (f.getCause() != null || run.isWorkflow() && hasOwnClass(f)) : run.isWorkflow() && !(e instanceof Retry);
     if (needed) error.with("thrown", Thrown.encode(e, run.type().of.getClassLoader()));
-    return acted().with("error", error).with("ending", ending.members().with("thrown", lastThrown(ending, policy)));
+    boolean isKeyless = ending.isBug() && written != null && !ending.own().hasReadKey && !KeyParameter.isUsed(written);
+    return acted().with("error", error).with("ending", ending.members().with("key_unread", isKeyless ? true : null).with("thrown", lastThrown(ending, policy)));
   }
 
   private static boolean hasOwnClass(PawlException f) {

@@ -69,8 +69,11 @@ public final class Backoff implements ActOption {
    * <p>An attempt that timed out counts as failed, whatever it returns. There is one exception: the late result of an action
    * counts if its code never noticed the timeout.
    *
-   * <p>A cancellation does not interrupt an action that has this timeout, no {@link #progressTimeout}, and either an undo or
-   * {@link Declaration#AT_MOST_ONCE}. Pawl lets that attempt finish, to learn whether it took effect.
+   * <p>The default for an action is 5 minutes, which double after each expiry. Each save of progress restarts that time, and its expiries use no
+   * {@link #attempts}.
+   *
+   * <p>A cancellation does not interrupt an action that has an undo or {@link Declaration#AT_MOST_ONCE}. Pawl lets that attempt finish, to learn
+   * whether it took effect. It does interrupt long work, which has a {@link #progressTimeout}, or saves progress and has no timeout.
    */
   public Backoff timeout(Duration limit) {
     return new Backoff(with("timeout", limit), limit, progressTimeout, on);

@@ -29,7 +29,7 @@ public enum Declaration implements ActOption {
    * <p>After a crash or an attempt without a response, your code gets a RuntimeException for which {@link Pawl#outcomeUnknown} is true. If you
    * do not catch it, Pawl parks the invocation until an operator settles the action by stating what happened.
    *
-   * <p>It implies {@link #KEEP_STEP}.
+   * <p>It implies {@link #KEEP_STEP}. The action needs a {@link Backoff#timeout}, of its own or from the {@link DefaultPolicy}.
    */
   AT_MOST_ONCE("at_most_once");
 

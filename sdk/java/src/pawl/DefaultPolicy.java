@@ -6,8 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 
 /**
- * Sets the retry policy of all actions, including transactions and undo functions. Use it above all to give them a timeout, because an attempt
- * otherwise has none: {@code @DefaultPolicy(timeout = "10s")}.
+ * Sets the retry policy of all actions, including transactions and undo functions: {@code @DefaultPolicy(timeout = "10s")}.
  *
  * <p>Put it in the {@code package-info.java} of your application's top package. It then covers the packages below too. On a class, it covers
  * the nested classes and the subclasses. Write durations like {@code 500ms}, {@code 10s}, {@code 1h30m} or {@code 7d}.
@@ -28,7 +27,7 @@ public @interface DefaultPolicy {
   /** The longest wait between two attempts. See {@link Backoff#max}. */
   String max() default "";
 
-  /** How long one attempt may take. By default there is no limit. See {@link Backoff#timeout}. */
+  /** How long one attempt may take. See {@link Backoff#timeout}, which also has the default. */
   String timeout() default "";
 
   /** How long your providers remember an idempotency key. See {@link Backoff#keyLife}. */

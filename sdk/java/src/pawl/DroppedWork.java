@@ -82,7 +82,7 @@ final class DroppedWork {
   }
 
   /** It is empty for a class that implements the interface itself, and in a module that is not open. */
-  private static Optional<SerializedLambda> formOf(Object code) {
+  static Optional<SerializedLambda> formOf(Object code) {
     if (!code.getClass().isSynthetic()) return Optional.empty();
     try {
       var replace = code.getClass().getDeclaredMethod("writeReplace");

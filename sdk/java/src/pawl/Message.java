@@ -70,6 +70,11 @@ record Message(Map<String, Object> members) {
     return (Long) members.getOrDefault(name, 0L);
   }
 
+  /** Returns a field in seconds, or null. */
+  Duration duration(String name) {
+    return members.get(name) instanceof Number seconds ? Duration.ofNanos((long) (seconds.doubleValue() * 1e9)) : null;
+  }
+
   byte[] line() {
     var out = new StringBuilder(160);
     var marks = Marked.marksOf(this);

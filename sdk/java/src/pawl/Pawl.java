@@ -26,7 +26,7 @@ public final class Pawl {
    * The code of an action, for {@link #act}. Pawl may run it several times, and passes the same key in every attempt. Send that key to the
    * other service as the idempotency key, so that a retry does not repeat the effect.
    */
-  public interface Action<T> {
+  public interface Action<T> extends Serializable {
     T run(String key) throws Exception;
   }
 
@@ -42,7 +42,7 @@ public final class Pawl {
    * The code of an action that takes an input, for {@link #actOn}. The key is the same in every attempt: send it to the other service as the
    * idempotency key.
    */
-  public interface ActionOn<I, T, X extends Exception> {
+  public interface ActionOn<I, T, X extends Exception> extends Serializable {
     T run(I input, String key) throws X;
   }
 
@@ -272,6 +272,8 @@ public final class Pawl {
    *   <li>A {@link Failure} is a declared (non-retryable) error, such as a declined card. It says that the action had no effect. Pawl records
    *       it, drops the action's undo, and throws it to your code.
    *   <li>After a network error or a {@link Retry}, Pawl runs the code again.
+   *   <li>After a programming error such as a NullPointerException, in code that has not used its key, a retry could repeat the effect. So Pawl
+   *       parks the invocation until the next release, unless the action is declared as a read or as safe to repeat.
    *   <li>After any other exception, Pawl also runs the code again, and your code does not see the exception.
    * </ul>
    *
@@ -413,10 +415,7 @@ public final class Pawl {
    * keys, retries and errors.
    */
   public static void act(String name, VoidAction code, Target<?, ?> undo, ActOption option, ActOption... more) {
-    act(name, Void.class, key -> {
-      if (!DroppedWork.runAndAwait(code, key)) code.run(key);
-      return null;
-    }, undo, option, more);
+    Actions.performVoid(name, code, undo, option, more);
   }
 
   /**
@@ -488,10 +487,7 @@ public final class Pawl {
    * retries it after any exception except a {@link Failure}. See {@link #actOn(String, Class, ActionOn, Object, Target, ActOption...)}.
    */
   public static <I, X extends Exception> void actOn(String name, VoidActionOn<I, X> code, I input, Target<?, ?> undo, ActOption... options) throws X {
-    Pawl.<I, Void, X>actOn(name, Void.class, (given, key) -> {
-      if (!DroppedWork.runAndAwait(code, given, key)) code.run(given, key);
-      return null;
-    }, input, undo, options);
+    Actions.performVoidOn(name, code, input, undo, options);
   }
 
   /**
@@ -560,7 +556,7 @@ public final class Pawl {
    * since the parameter {@code key} belongs to the original charge.
    */
   public static String actionKey() {
-    return ActionTry.running("actionKey").own().key;
+    return ActionTry.readKey();
   }
 
   /** In a method that runs as an undo, returns the idempotency key of the action that is being undone. Elsewhere it returns "". */

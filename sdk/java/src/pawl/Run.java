@@ -171,12 +171,12 @@ final class Run implements Runnable {
 
   /** Runs the code of an action. A cancellation interrupts the thread only meanwhile. */
   <T> T interruptible(Callable<T> code) throws Exception {
-    if (!Context.get().takesCancels()) return code.call();
-    beginAction();
+    var c = Context.get();
+    if (c.takesCancels()) beginAction();
     try {
       return code.call();
     } finally {
-      endAction();
+      if (c.takesCancels()) endAction(); // a save of progress may have changed that
     }
   }
 
@@ -185,7 +185,7 @@ final class Run implements Runnable {
     if (!over && !(interrupted && acting.contains(Thread.currentThread()))) Thread.interrupted();
   }
 
-  private synchronized void beginAction() {
+  synchronized void beginAction() {
     acting.add(Thread.currentThread());
     if (interrupted) Thread.currentThread().interrupt();
   }

@@ -9,7 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 /**
- * Enforces the timeout and the progressTimeout of a policy on one attempt of an action.
+ * Enforces the timeout and the progressTimeout of a policy, or the default timeout, on one attempt of an action.
  *
  * <p>A late ending counts if the code has not learned of its timeout. A virtual thread does not show
  * that, so each interrupt counts as received, and none is sent during a call that would ignore it.
@@ -20,6 +20,7 @@ final class TimeLimit {
   private final Run run;
   private final ActionTry own;
   private final Backoff policy;
+  private final Duration progressTimeout; // null for none
   private final Thread acting = Thread.currentThread();
   private final CompletableFuture<String> late = new CompletableFuture<>(); // what the attempt has done; null if it is in time
   private boolean interrupted; // guarded by this, as the next one
@@ -29,18 +30,19 @@ final class TimeLimit {
     this.run = run;
     this.own = own;
     this.policy = policy;
+    progressTimeout = own.defaultTimeout != null ? own.defaultTimeout : policy.progressTimeout;
   }
 
   /** Runs the code of an attempt. One that its timeout has ended throws Retry. */
   static <T> T enforce(Run run, ActionTry own, Backoff policy, Callable<T> code) throws Exception {
-    return policy.timeout == null && policy.progressTimeout == null ? code.call() : new TimeLimit(run, own, policy).call(code);
+    return new TimeLimit(run, own, policy).call(code);
   }
 
   private <T> T call(Callable<T> code) throws Exception {
     late.thenRun(this::interrupt);
     Duration timeout = policy.timeout;
     if (timeout != null) late.completeOnTimeout("timed out after " + Scalars.seconds(timeout), NANOSECONDS.convert(timeout), NANOSECONDS);
-    if (policy.progressTimeout != null) watchProgress();
+    if (progressTimeout != null) watchProgress();
     try {
       T value = code.call();
       if (endingCounts()) return value;
@@ -90,9 +92,9 @@ final class TimeLimit {
 
   private void watchProgress() {
     if (late.isDone()) return;
-    long left = NANOSECONDS.convert(policy.progressTimeout) - (System.nanoTime() - own.progressedAt);
+    long left = NANOSECONDS.convert(progressTimeout) - (System.nanoTime() - own.progressedAt);
     if (left <= 0) {
-      late.complete("saved no progress for " + Scalars.seconds(policy.progressTimeout));
+      late.complete("neither ended nor saved progress for " + Scalars.seconds(progressTimeout));
       return;
     }
     late.copy().completeOnTimeout(null, left, NANOSECONDS).thenRun(this::watchProgress); // the end of the attempt cancels the timer

@@ -33,7 +33,7 @@ class Declaration(enum.Enum):
     response, your code gets an error for which `outcome_unknown` is true. If you do not catch that error, the
     invocation is parked until an operator settles the action, that is, records whether it took effect.
 
-    It implies KEEP_STEP.
+    It implies KEEP_STEP. The action needs a timeout, in its own `backoff` or in the default policy.
     """
 
 

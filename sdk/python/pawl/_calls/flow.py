@@ -61,6 +61,7 @@ def action_key() -> str:
             "not_in_method",
             "action_key works only in an action or an undo function. In an agent's tool, use pawl.agents.tool_key",
         )
+    own.has_read_key = True
     return own.key
 
 
@@ -92,6 +93,8 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
       `returns`. A value that does not match its type parks the invocation.
     - It raises a `Failure` (a declared error), which says that nothing happened: Pawl records the error, and `act`
       raises it.
+    - It raises a programming error, such as a TypeError or a KeyError, and has not used its key: a retry could repeat
+      its effect, so Pawl parks the invocation until the next release. A read, or a repeatable action, is retried.
     - It raises anything else: Pawl retries with the same key.
 
     Pawl does not trust a Failure that follows a lost response, because the earlier attempt may have taken effect. It
@@ -108,9 +111,9 @@ def act(name: Any, code: Any, *options: Any, undo: Undo | None = None, limit: Li
     or failed. If the method fails, or you cancel the task that awaits `act`, Pawl stops the running attempt and records
     no value.
 
-    One kind of attempt is never stopped early: it has a `timeout`, no `progress_timeout`, and an undo or
-    `AT_MOST_ONCE`. It runs until it ends or times out, so that the undo cannot overtake it, and its value is recorded
-    for the undo.
+    The attempt of an action with an undo or `AT_MOST_ONCE` is not stopped early. It runs until it ends or times out, so
+    that the undo cannot overtake it, and its value is recorded for the undo. Long work is stopped: it has a
+    `progress_timeout`, or saves progress without a `timeout`.
     """
     if not isinstance(name, Actor):
         _check_needs_no_actor()

@@ -22,6 +22,7 @@ from .finding import verdict_on
 from .guard import Watch
 from .idle import answers_itself
 from .key_parameter import Caller
+from .key_use import uses_key
 from .misuse import misuse
 from .offloop import Outcome, start_in_thread, value_of
 from .placeholder import placeholder
@@ -202,7 +203,7 @@ class Action:
             self._tried, own = True, Try(reply.get("turn", 0), reply["key"], reply.get("value"), reply.get("fence", ""))
             own.closes_unless, own.finishes = reply.get("closes_unless", ""), "finishes" in reply
             try:
-                value = await self._one_try(own)
+                value = await self._one_try(own, reply.get("default_timeout"))
             except ActionFault as fault:
                 error: Exception = PawlError("bad_method", str(fault))
                 await self._acted({"happened": True} | ending(error))
@@ -270,6 +271,8 @@ class Action:
         """
         run, (cause, described) = self._run, vars(e).pop(STANDS_FOR, None) or (e, describe(e, self._policy))
         described |= own.facts
+        if "bug" in described and "key_unread" not in described:
+            described["key_unread"] = not (own.has_read_key or uses_key(self._code, 1 if self._input else 0))
         if described.get("place") == "model":
             described = with_wait_of_server(described)
         if is_unexplained(described):
@@ -329,15 +332,24 @@ class Action:
         self._waiting = True
         self._notice()
 
-    async def _one_try(self, own: Try) -> Any:
+    def _progressed(self, own: Try, limit: TimeLimit) -> None:
+        """Any thread calls it. The default timeout no longer bounds the attempt, so a cancellation must reach it."""
+        limit.put_off()
+        if own.finishes and "timeout" not in self._policy.members:
+            own.finishes = False
+            self._run.finishing.discard(own.key)
+            self._notice()
+
+    async def _one_try(self, own: Try, default_timeout: float | None) -> Any:
         """Runs the code once. The result of stopped code counts only after a cancellation of the invocation."""
-        run, limit = self._run, TimeLimit.of(self._policy, own)
+        run, limit = self._run, TimeLimit.of(self._policy, default_timeout, own)
+        own.progressed = lambda: self._progressed(own, limit)
         self._try, value, error = own, None, None
         if self._must_stop(own):
             self._notice()
         c = context.get()
         outer = context.set(Context(c.run, c.labels, self._name, c.origin, own, cleans_up=c.cleans_up))
-        if limit and self._loop:
+        if self._loop:
             limit.watch(self._loop, lambda: self._time_out(own))
         self._set_acting(True)
         try:
@@ -350,15 +362,12 @@ class Action:
             context.reset(outer)
             self._set_acting(False)
             self._try, own.ended = None, True
-            if limit:
-                limit.close()
+            limit.close()
             while self._task and self._task.uncancel():
                 pass
         if self._must_stop(own) and ((own.stopped and self._unwanted()) or self._abandoned()):
             raise self._error()
-        if (
-            limit and own.stopped and (own.is_late() or not own.stop)
-        ):  # a late result counts unless the code was stopped
+        if own.stopped and (own.is_late() or not own.stop):  # a late result counts unless the code was stopped
             own.facts["timed_out"] = True
             raise limit.error()
         if isinstance(error, asyncio.CancelledError):

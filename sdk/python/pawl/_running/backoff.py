@@ -26,7 +26,8 @@ class Backoff:
     - first, max: the wait between attempts doubles from `first` to `max`, by default from 100 ms to a minute.
     - timeout: the time limit for one attempt. When it passes, Pawl cancels async code; plain code should poll
       `cancelled()`. The attempt has then failed, whatever it returns. An action's late result counts, though, if
-      its code never noticed the timeout.
+      its code never noticed the timeout. The default for an action is 5 minutes, which double after each expiry. Each
+      save of progress restarts that time, and its expiries use no `attempts`. `AT_MOST_ONCE` needs a timeout.
     - progress_timeout: ends an attempt of an action in the same way, if the attempt has not called `save_progress` or
       `commit_progress` for this long.
     - on: further exceptions to retry, as a class, a tuple of classes, or a function that tests the exception.

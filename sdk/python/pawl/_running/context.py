@@ -34,6 +34,7 @@ class Try:
     deadline: float = math.inf  # by time.monotonic
     progressed: Callable[[], None] | None = None  # restarts its progress_timeout
     finishes: bool = False  # only its timeout, or the end of its method's attempt, stops it
+    has_read_key: bool = False  # its code has called action_key
     stop: bool = False  # its code is told to stop
     stopped: bool = False  # its code has learned of that, or of the deadline
     ended: bool = False  # a thread of its code may continue

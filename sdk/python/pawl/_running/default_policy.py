@@ -21,8 +21,8 @@ def default_policy(policy: Backoff) -> None:
 
         pawl.default_policy(pawl.backoff(timeout="10s"))
 
-    Without a `timeout`, an attempt of an action has no time limit. An action's own `backoff` overrides only the options
-    that it sets. The policy applies to the whole process, and several modules may set the same one.
+    An action's own `backoff` overrides only the options that it sets. The policy applies to the whole process, and
+    several modules may set the same one.
 
     Raises ValueError if the policy has `patient=False`. Raises RuntimeError if a different policy is already set, or if
     a workflow is already defined or an actor is in use.

@@ -2,7 +2,7 @@
 
 from .._values.network import of_network, retry_after, status_of
 from .._values.sqlstate import state_of
-from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, NotDone, PawlError, Retry
+from .._wire.errors import OF_PARKED_RUN, Failure, Mismatch, NotDone, PawlError, Retry, members_of
 from .._wire.messages import Message
 from .backoff import Backoff
 
@@ -14,6 +14,17 @@ _MISUSES = (
     *("bad_payload", "too_large", "bad_method", "no_method", "read_only"),
     *("tail_misuse", "not_in_method", "key_reused", "other_group"),
 )
+
+# The classes by which Python reports programming errors.
+_BUGS = (
+    *(TypeError, AttributeError, NameError, LookupError, ArithmeticError),
+    *(AssertionError, ImportError, NotImplementedError, RecursionError),
+)
+
+
+def _is_bug(e: BaseException) -> bool:
+    """A subclass of ValueError may be the JSONDecodeError for the error page of a server."""
+    return any(isinstance(m, _BUGS) or type(m) is ValueError for m in members_of(e))
 
 
 def kind_of(e: BaseException) -> str:
@@ -33,6 +44,7 @@ def describe(e: Exception, policy: Backoff) -> Message:
     answer = e.args[0] if isinstance(e, NotDone) and isinstance(e.args[0], Exception) else e
     facts = {
         "kind": kind_of(e),
+        "bug": _is_bug(e) or None,
         "selected": policy.selects(e) or None,
         "after": e.after if isinstance(e, Retry) else None,
         "retry_after": retry_after(answer),

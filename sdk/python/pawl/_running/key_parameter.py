@@ -38,7 +38,7 @@ def caller_of(run: Run, what: str, code: Callable[..., Any], inputs: int) -> Cal
     positional = [p for p in parameters if p.kind <= Parameter.POSITIONAL_OR_KEYWORD]
     given = code.keywords if isinstance(code, functools.partial) else {}
     free = [p for p in parameters[len(positional[:inputs]) :] if p.name not in given]
-    key = _key_among(free)
+    key = key_among(free)
     is_wrapped = hasattr(function_of(code), "__wrapped__")  # a decorator may supply arguments
     for p in free:
         if p is not key and p.default is p.empty and p.kind not in _VARIADIC and not is_wrapped:
@@ -62,7 +62,7 @@ def _takes_only_input_and_key(code: Any, inputs: int) -> bool:
     return bool(code.__code__.co_argcount == inputs + 1)
 
 
-def _key_among(free: list[Parameter]) -> Parameter | None:
+def key_among(free: list[Parameter]) -> Parameter | None:
     """Returns the parameter after the input, if that is meant for the key, or else a later one that is named for it."""
     first = free[0] if free and free[0].kind <= Parameter.VAR_POSITIONAL else None
     if first and (first.default is first.empty or first.name in _NAMES or first.name[0] == "_"):

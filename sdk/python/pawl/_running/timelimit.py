@@ -1,4 +1,4 @@
-"""Enforces the `timeout` and the `progress_timeout` of a policy on one attempt of an action."""
+"""Enforces the `timeout` and the `progress_timeout` of a policy, or the default timeout, on one attempt of an action."""
 
 import asyncio
 import math
@@ -17,17 +17,14 @@ class TimeLimit:
         self._timeout, self._progress_timeout, self._own = timeout, progress_timeout, own
         self._latest = time.monotonic() + timeout
         self._timer: asyncio.TimerHandle | None = None
-        own.progressed = self._put_off
-        self._put_off()
+        self.put_off()
 
     @classmethod
-    def of(cls, policy: Backoff, own: Try) -> TimeLimit | None:
-        timeout = policy.members.get("timeout")
-        if not timeout and not policy.progress_timeout:
-            return None
-        return cls(timeout or math.inf, policy.progress_timeout or math.inf, own)
+    def of(cls, policy: Backoff, default: float | None, own: Try) -> TimeLimit:
+        """The engine names the default for each attempt of an action whose policy has no timeout."""
+        return cls(policy.members.get("timeout", math.inf), policy.progress_timeout or default or math.inf, own)
 
-    def _put_off(self) -> None:
+    def put_off(self) -> None:
         """Any thread may call it."""
         if not self._own.is_late():
             self._own.deadline = min(self._latest, time.monotonic() + self._progress_timeout)
@@ -50,5 +47,5 @@ class TimeLimit:
 
     def error(self) -> Retry:
         if self._own.deadline < self._latest:
-            return Retry(f"the attempt saved no progress for {self._progress_timeout:g}s")
+            return Retry(f"the attempt neither ended nor saved progress for {self._progress_timeout:g}s")
         return Retry(f"the attempt timed out after {self._timeout:g}s")

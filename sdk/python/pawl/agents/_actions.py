@@ -58,8 +58,8 @@ def digest_of(prompt: str) -> int:
 
 
 def _policy_of_step(policy: Backoff, is_model: bool) -> Backoff:
-    """A model may think for minutes, so it does not get the timeout that is meant for the application's
-    other partners.
+    """A model may think for minutes, so it gets Pawl's default timeout, and not one that is meant for the
+    application's other partners.
     """
     return merged(policy, Default.policy, inherits_time_limits=not is_model)
 

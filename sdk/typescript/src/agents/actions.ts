@@ -65,7 +65,7 @@ export class Stopped<Message = unknown> extends PawlError {
 
 const defaultPolicy = backoff({ first: '500ms' })
 
-/** A model may think for minutes, so it does not get the time-out that is meant for the application's other partners. */
+/** A model may think for minutes, so it gets Pawl's default timeout, and not one that is meant for the application's other partners. */
 const policyOfStep = (policy: Backoff, isModel: boolean): Backoff => withDefaults(policy, !isModel)
 
 /** The error that ends the framework's own retries only stands for those of the provider. */

@@ -90,7 +90,7 @@ export class Journal {
       this.#wake()
     }
     const abort = new AbortController()
-    const first: Try = { signal: abort.signal, leave: this.mayLeave ? leave : undefined, continued: context.getStore() }
+    const first: Try = { limit: { signal: abort.signal, progressed() {} }, leave: this.mayLeave ? leave : undefined, continued: context.getStore() }
     return { first, abort, end: context.run({ ...context.getStore(), try: first }, code) }
   }
 

@@ -1,7 +1,7 @@
 import { Backoff, setDefaults } from '../running/backoff.js'
 
 /**
- * Sets the retry policy of all actions of your program. Without it, an attempt has no timeout.
+ * Sets the retry policy of all actions of your program.
  *
  * ```ts
  * defaultPolicy(backoff({ timeout: '10s' }))

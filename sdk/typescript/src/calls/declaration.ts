@@ -26,7 +26,7 @@ export const keepStep: Declaration = new Declaration('keep')
 
 /**
  * An action option for a provider that takes no idempotency key, where a retry could do the work twice:
- * `actOn('post', post, text, atMostOnce)`.
+ * `actOn('post', post, text, atMostOnce, backoff({ timeout: '10s' }))`. The action needs a timeout, of its own or from the default policy.
  *
  * After a crash or a lost response, Pawl does not retry. The action throws an error for which `outcomeUnknown` is true. If your workflow
  * does not catch it, the run is parked until an operator says what happened, with `pawl runs settle`. Throw `notDone` to allow a retry when

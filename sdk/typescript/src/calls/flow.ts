@@ -12,7 +12,7 @@ import { WorkflowRun } from './workflow.js'
 import { Action } from '../running/action.js'
 import { context, inMethodOf, running } from '../running/context.js'
 import { inputOfTries } from '../running/inputs.js'
-import { checkKeyParameter } from '../running/keyparameter.js'
+import { checkKeyParameter, usesKeyParameter } from '../running/keyparameter.js'
 import { misuse } from '../running/misuse.js'
 import { comparable, present } from '../values/data.js'
 import type { DecimalResult, IfDecimal } from '../values/decimal.js'
@@ -32,9 +32,10 @@ export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
  * In an undo function it returns the undo's own key. Send that key with a refund, so that a retry does not refund twice.
  */
 export function actionKey(): string {
-  const key = context.getStore()?.try?.key
-  if (!key) throw misuse('not_in_method', 'actionKey works only in an action or an undo function. In the tool of an agent, use toolKey')
-  return key
+  const own = context.getStore()?.try
+  if (!own?.key) throw misuse('not_in_method', 'actionKey works only in an action or an undo function. In the tool of an agent, use toolKey')
+  own.hasReadKey = true
+  return own.key
 }
 
 /** An option of `act` and `actOn`: an `undo`, a `backoff`, a `limit`, a schema of the result, or a declaration such as `atMostOnce`. */
@@ -75,13 +76,15 @@ export function act<T>(name: string, code: (key: string) => T, ...options: WithD
  * - It throws a declared error, meaning a `Failure` or a class in the workflow's option `errors`: this says that nothing happened. Pawl
  *   records the error and throws it to you. But if an earlier attempt may have taken effect, you get a plain `Error` for which
  *   `outcomeUnknown` is true, and the undo and the key are kept.
+ * - It throws a programming error, such as a `TypeError`, and has not used its key: a retry could repeat its effect, so Pawl parks the
+ *   invocation until the next release. An action that is declared as a read, or as safe to repeat, is retried.
  * - It throws anything else, including `retry` and `notDone`: Pawl retries it until it has an answer.
  *
  * A cancellation aborts `signal()`. If `code` still returns a value, Pawl records it. Otherwise `act` throws a `PawlError` with the code
  * `canceled`, and so do all later actions.
  *
- * An attempt is not interrupted by a cancellation or a failure if it has a `timeout`, no `progressTimeout`, and either `atMostOnce` or an undo.
- * That way the undo cannot overtake it. After a cancellation the undo gets the value, and `act` throws `canceled`.
+ * Only its timeout interrupts the attempt of an action with an undo or `atMostOnce`, so that the undo cannot overtake it. After a cancellation
+ * the undo gets the value, and `act` throws `canceled`. Long work is interrupted: it has a `progressTimeout`, or saves progress without a `timeout`.
  *
  * Await every action. Once the method has returned or failed, no further attempt starts, and a failure aborts the `signal()` of the running
  * attempts. The method ends only after those attempts.
@@ -138,7 +141,7 @@ export function actOnCopies(args: unknown[], oneTry: (code: Fn, nextInput: () =>
     if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function, and then its input: write actOn(name, (input, key) => ..., input)`)
     const recorded = comparable(`the input of the action "${name}"`, input)
     const nextInput = inputOfTries(input)
-    return begin(bound, [name, (key: string) => oneTry(code as Fn, nextInput, key), ...options], recorded)
+    return begin(bound, [name, (key: string) => oneTry(code as Fn, nextInput, key), ...options], recorded, () => usesKeyParameter(code as Fn, 1))
   })
 }
 
@@ -161,7 +164,7 @@ function withoutOwner<T>(args: unknown[], use: (bound: boolean, rest: unknown[])
 
 const isSchema = (option: ActOption): option is Schema => !!(option as Partial<Schema> | undefined)?.['~standard']
 
-function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknown> {
+function begin(bound: boolean, args: unknown[], input?: unknown, usesKey?: () => boolean): Promise<unknown> {
   const [name, code, ...options] = args as [string, (key: string) => unknown, ...ActOption[]]
   const run = running('act')
   text('the name of an action', name)
@@ -175,7 +178,7 @@ function begin(bound: boolean, args: unknown[], input?: unknown): Promise<unknow
   const policy = policies[0] ? withDefaults(policies[0]) : defaults
   const also = limits.length > 1 ? limits.slice(1) : undefined
   const members = { op: 'act', input, transaction: options.includes(transaction) || undefined, tool: options.includes(ofTool) || undefined, undo: undoOf(run, undos[0], bound), ...declared, under: limits[0], also, backoff: policy?.members, stay: (!run.inWorkflow && hasTimer(run)) || undefined }
-  const action = new Action(run, name, code, policy, schemas[0])
+  const action = new Action(run, name, code, policy, schemas[0], usesKey ?? (() => usesKeyParameter(code as Fn, 0)))
   return run.track(`the action "${name}"`, action.perform(members), true, action.begun)
 }
 

@@ -17,14 +17,15 @@ export function runningTry(what: string): { run: Run; action: string; own: Try; 
 function saving(what: string, progress: unknown): [Fields, Run] {
   const { run, action, own } = runningTry(what)
   const value = present('the progress', progress)
-  own.progressed?.()
+  if (own.finishesUntilProgress) own.finishes = false
+  own.limit.progressed()
   return [{ op: 'progress', name: action, key: own.key, turn: own.turn, value }, run]
 }
 
 /** Throws the reason if the attempt has been told to stop. */
 function stopIfOver(what: string): void {
   const { run, own, cleansUp } = runningTry(what)
-  const stop = [own.signal, interruptionOf(run, own, cleansUp)].find(signal => signal?.aborted)
+  const stop = [own.limit.signal, interruptionOf(run, own, cleansUp)].find(signal => signal.aborted)
   if (!stop) return
   own.listens = true
   throw stop.reason
@@ -42,7 +43,7 @@ function send(message: Fields, run: Run): void {
  * It does not wait, so a crash can lose the latest values. Use `commitProgress` for a value that must not be lost.
  *
  * After a cancellation, a timeout or a lost connection, it still sends the value, and then throws the reason of `signal()`, which ends your
- * loop. An action with an undo and a `timeout` is not interrupted by a cancellation, so give a long one a `progressTimeout`.
+ * loop. An action with an undo and a `timeout` is not interrupted by a cancellation, so give a long one a `progressTimeout` instead.
  *
  * Saved progress shows that the action had an effect. So if it later throws a `Failure`, the action is in doubt (it may or may not have
  * taken effect), and keeps its undo, its key and its progress.

@@ -17,6 +17,7 @@ import { verdictOn } from './finding.js'
 import { parsedRecord, parsedResult } from './parsing.js'
 import { placeholder } from './placeholder.js'
 import type { Run } from './run.js'
+import { TimeLimit } from './timelimit.js'
 
 /** The unexpected exception of an action as it was thrown, by the error that the method has received for it. */
 export const liveExceptions = new WeakMap<object, { action: string; err: unknown }>()
@@ -31,7 +32,7 @@ export class Action {
   readonly begun: Error | undefined // of Places
   #loggedKind: unknown // the class of the last exception that was logged
 
-  constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy: Backoff, readonly schema?: Schema) {
+  constructor(readonly run: Run, readonly name: string, readonly code: (key: string) => unknown, readonly policy: Backoff, readonly schema: Schema | undefined, readonly usesKeyParameter: () => boolean) {
     this.#where = run.link.where?.()
     this.begun = run.places.note()
   }
@@ -144,30 +145,31 @@ export class Action {
     })
   }
 
-  async #try({ key, turn, fence: token, value: saved, closes_unless: closesUnless, finishes }: Message): Promise<Ending> {
+  async #try({ key, turn, fence: token, value: saved, closes_unless: closesUnless, finishes, default_timeout: defaultTimeout }: Message): Promise<Ending> {
     const { run, name, policy } = this
     if (run.onDisk) return abandoned(this.#givenUp(false))
-    const own: Try = { turn, key, token, saved, closesUnless, finishes, progressed: undefined, signal: undefined, listens: false }
-    const once = (signal?: AbortSignal, progressed?: () => void) => {
-      own.signal = signal
-      own.progressed = progressed
-      return hooked('action', run.message.to, name, () => this.code(key!))
-    }
     const { run: outer, origin, labels, cleansUp } = context.getStore() ?? {}
+    const limit = new TimeLimit(policy, defaultTimeout, (): AbortSignal => interruptionOf(run, own, cleansUp))
+    const own: Try = { turn, key, token, saved, closesUnless, finishes, finishesUntilProgress: !!defaultTimeout, limit, listens: false }
     const inAction = { run: outer, origin, labels, cleansUp, action: name, try: own }
     const checkFields = run.guard?.watch(run, name)
     let value: unknown
     let thrown: [unknown] | undefined
     run.tries++
     try {
-      value = await context.run(inAction, () => policy.timed(interruptionOf(run, own, cleansUp), once, () => countsLate(own)))
+      value = await context.run(inAction, () => {
+        limit.start()
+        return hooked('action', run.message.to, name, () => this.code(key!))
+      })
     } catch (e) {
       thrown = [e]
     }
+    limit.close()
+    if (limit.late && !countsLate(own)) thrown = [limit.late]
     if (--run.tries === 0) run.afterTries?.()
     checkFields?.()
     // Code that has obeyed the signal of a failed method has no result: it may return half of one.
-    if (run.failed && own.listens && !finishes) return abandoned(this.#givenUp(true))
+    if (run.failed && own.listens && !own.finishes) return abandoned(this.#givenUp(true))
     if (run.mistake && !run.inWorkflow) return parking(run.mistake)
     if (thrown) return this.#ending(meaningOf(thrown[0]), own)
     try {
@@ -179,11 +181,12 @@ export class Action {
     }
   }
 
-  #ending(e: unknown, { facts }: Try): Ending {
+  #ending(e: unknown, { facts, hasReadKey }: Try): Ending {
     const { run } = this
     const ending = endingOf(run, e, this.policy, facts)
     const kind: unknown = Object(e).constructor
     const described = ending.members.ending
+    if (described?.bug) described.key_unread ??= !hasReadKey && !this.usesKeyParameter()
     if (!described || !isUnexplained(described, e) || kind === this.#loggedKind || run.link.where || run.signal(true).aborted) return ending
     this.#loggedKind = kind
     logException(run, this.name, recordedAs.get(e as object)?.[0] ?? e)

@@ -1,8 +1,7 @@
 // Policies for the retries of actions and methods.
 
-import { membersOf, TimedOut } from '../wire/errors.js'
+import { membersOf } from '../wire/errors.js'
 import { seconds, type Duration, type Fields } from '../wire/messages.js'
-import { clearTimeout, setTimeout } from '../wire/timers.js'
 
 /** The options of `backoff`: how often, after which delays, and for which errors Pawl retries an action or a method. */
 export interface Policy {
@@ -20,6 +19,9 @@ export interface Policy {
   /**
    * The time limit of one attempt. When it passes, Pawl aborts the attempt's `signal()`. JavaScript cannot stop your function, so the retry
    * waits until it ends: pass `signal()` to `fetch`.
+   *
+   * Default for an action: 5 minutes, which double after each expiry. Each save of progress restarts that time, and its expiries use no
+   * `attempts`. An `atMostOnce` action has no default, and needs a timeout.
    *
    * A result that arrives after the timeout still counts, unless the attempt called `signal()` or a save of its progress threw.
    */
@@ -57,29 +59,6 @@ export class Backoff {
     } catch {
       return false
     }
-  }
-
-  /** @internal Runs an attempt, whose signal also follows that of its action. One that is late throws TimedOut, unless `countsLate` is true at its end. */
-  async timed(outer: AbortSignal, code: (signal?: AbortSignal, progressed?: () => void) => unknown, countsLate: () => boolean): Promise<unknown> {
-    const { members: { timeout }, progressTimeout } = this
-    if (timeout === undefined && progressTimeout === undefined) return code()
-    const abort = new AbortController()
-    const follow = () => abort.abort(outer.reason)
-    let late: TimedOut | undefined
-    const abortAfter = (limit: number | undefined, what: string) =>
-      limit === undefined ? undefined : setTimeout(() => abort.abort((late ??= new TimedOut(`the attempt ${what} ${limit}s`))), Math.min(limit * 1000, 2 ** 31 - 1))
-    const timer = abortAfter(timeout, 'timed out after')
-    let stall = abortAfter(progressTimeout, 'saved no progress for')
-    if (outer.aborted) follow()
-    outer.addEventListener('abort', follow)
-    const [end] = await Promise.allSettled([(async () => code(abort.signal, () => stall?.refresh()))()])
-    clearTimeout(timer)
-    clearTimeout(stall)
-    stall = undefined // a later save of progress would start it again
-    outer.removeEventListener('abort', follow)
-    if (late && abort.signal.reason === late && !countsLate()) throw late
-    if (end.status === 'rejected') throw end.reason
-    return end.value
   }
 }
 

@@ -4,6 +4,7 @@ import { AsyncLocalStorage } from 'node:async_hooks'
 import * as stored from '../values/storedtexts.js'
 import { misuse } from './misuse.js'
 import { runsOfActors, type Run } from './run.js'
+import type { TimeLimit } from './timelimit.js'
 import { logOnce } from '../wire/logging.js'
 import { text, type Labels, type Description } from '../wire/messages.js'
 
@@ -13,9 +14,10 @@ export interface Try {
   key?: string
   token?: string // see tryToken
   saved?: unknown // the progress with which it begins
-  progressed?: () => void // restarts its progressTimeout
-  signal?: AbortSignal // if it has a time-out
+  limit: Pick<TimeLimit, 'signal' | 'progressed'>
+  finishesUntilProgress?: boolean // it has the default timeout, which no longer bounds it once it saves progress
   finishes?: boolean // see Message
+  hasReadKey?: boolean // its code has called actionKey
   listens?: boolean // its code has taken the signal
   closesUnless?: string // see Message
   inTransaction?: boolean // its code runs in an open transaction
@@ -150,8 +152,8 @@ export function current(): Current | undefined {
  * `fetch(url, { signal: signal() })`.
  *
  * It is aborted when this attempt of the method no longer counts, for example after a lost connection to the engine. In an action it is
- * also aborted by a timeout, a cancellation, or a failure of the method. The last two do not interrupt an action with an undo, a
- * `timeout` and no `progressTimeout`: see `act`.
+ * also aborted by a timeout, a cancellation, or a failure of the method. The last two do not interrupt an action with an undo, unless it is
+ * long work: see `act`.
  */
 export function signal(): AbortSignal {
   const own = context.getStore()?.try
@@ -161,8 +163,8 @@ export function signal(): AbortSignal {
 
 /** @internal Is `signal`, but does not count as a use by the application's code. */
 export function signalForPawl(): AbortSignal {
-  const { run = running('signal'), try: own, cleansUp } = context.getStore() ?? {}
-  return own ? (own.signal ?? interruptionOf(run, own, cleansUp)) : run.signal(false)
+  const { run = running('signal'), try: own } = context.getStore() ?? {}
+  return own ? own.limit.signal : run.signal(false)
 }
 
 /** @internal Returns the signal by which a run stops an attempt. */

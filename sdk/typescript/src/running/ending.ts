@@ -50,8 +50,14 @@ export function describe({ type: { errors = [] } }: Run, e: unknown, policy: Bac
   if (isMistake(e)) return { kind: 'misuse', ...facts }
   if (isAborted(e)) return { kind: 'aborted', ...facts }
   const listed = inherits(e, Failure) ? undefined : errors.find(c => inherits(e, c))
-  return { kind: listed ? 'listed' : 'unknown', class: listed?.name, ...facts }
+  return { kind: listed ? 'listed' : 'unknown', class: listed?.name, bug: isBug(e) || undefined, ...facts }
 }
+
+/** The classes by which JavaScript reports programming errors. `JSON.parse` throws a SyntaxError for the error page of a server. */
+const bugs = /^(TypeError|ReferenceError|RangeError|AssertionError)$/
+
+/** `fetch` throws a TypeError with a cause for each request that fails. The name also fits the errors of a test runner's sandbox. */
+const isBug = (e: unknown): boolean => bugs.test(String(Object(e).name)) && Object(e).cause === undefined
 
 const holdsForKey = (e: unknown): true | undefined => Object(e).constructor?.holdsForKey === true || undefined
 

@@ -47,6 +47,7 @@ export interface Description {
   status?: number
   sqlstate?: string
   rolled_back?: boolean
+  bug?: boolean
   key_unread?: boolean
   for_key?: boolean
   key_closed?: boolean
@@ -108,6 +109,7 @@ export interface Message extends Target {
   finding?: boolean // an operator's value or declared error takes the place of this attempt
   refusal?: string // the code of that declared error
   finishes?: boolean // only its time-out and the end of the method's attempt interrupt this attempt of the action
+  default_timeout?: number // the progressTimeout of this attempt, if the policy names no timeout
   quiet?: boolean // the value of this attempt needs no answer
   labels?: Labels
   within?: number

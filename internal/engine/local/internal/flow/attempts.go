@@ -23,6 +23,7 @@ type setback struct {
 	namedWaits uint32 // see engine.Result.NamedWaits
 	unexpected uint32 // see engine.Result.Unexpected
 	streak     uint32 // see engine.Result.Streak
+	expired    uint32 // see engine.Result.Expired
 	onRelease  bool   // see engine.Result.OnRelease
 }
 
@@ -37,6 +38,7 @@ func (s *setback) encode(w *record.Encoder, field protowire.Number) {
 		w.Uint(6, uint64(s.unexpected))
 		w.Uint(7, uint64(s.streak))
 		w.Flag(8, s.onRelease)
+		w.Uint(9, uint64(s.expired))
 		w.Shut(at)
 	}
 }
@@ -61,6 +63,8 @@ func decodeSetback(b []byte) (*setback, error) {
 			s.streak = uint32(d.Num)
 		case 8:
 			s.onRelease = d.Num != 0
+		case 9:
+			s.expired = uint32(d.Num)
 		}
 	}
 	return s, d.Err
@@ -127,7 +131,7 @@ func (f *Flow) result(p *Pending, x *record.ProgressOp, at engine.Position) {
 		f.measureFailedAttempt(p)
 		cause := CauseOf(x.Out.Failure)
 		cause.Message = ofAction(x.Name) + cause.Message
-		k.Outcome, k.doubt, k.failing = nil, !x.NotDone, &setback{f.sharedCause(cause), x.Due, x.Name, x.Attempts, x.NamedWaits, x.Unexpected, x.Streak, x.OnRelease}
+		k.Outcome, k.doubt, k.failing = nil, !x.NotDone, &setback{f.sharedCause(cause), x.Due, x.Name, x.Attempts, x.NamedWaits, x.Unexpected, x.Streak, x.Expired, x.OnRelease}
 		if old := p.KeptOf(x.ID); old == nil || old.failing == nil || old.failing.attempts != x.Attempts { // a record may repeat a result
 			k.failedAttempts = 1
 		}

@@ -320,7 +320,7 @@ func (k *Kept) made(ofRun bool) engine.Made {
 		m.Join, m.Renewed, m.Failed = true, k.renewed, false
 	}
 	if s := k.failing; s != nil {
-		m.Attempts, m.NamedWaits, m.Unexpected, m.Streak, m.Next = s.attempts, s.namedWaits, s.unexpected, s.streak, s.next
+		m.Attempts, m.NamedWaits, m.Unexpected, m.Streak, m.Expired, m.Next = s.attempts, s.namedWaits, s.unexpected, s.streak, s.expired, s.next
 	}
 	return m
 }

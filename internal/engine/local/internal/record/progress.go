@@ -31,10 +31,11 @@ type ProgressOp struct {
 
 	// The remaining fields belong to the op result.
 	Kind       ResultKind
-	Attempts   uint32 // see engine.Result, as for the next twelve
+	Attempts   uint32 // see engine.Result, as for the fields that follow
 	NamedWaits uint32
 	Unexpected uint32
 	Streak     uint32
+	Expired    uint32
 	OnRelease  bool
 	Since      time.Time
 	NotDone    bool

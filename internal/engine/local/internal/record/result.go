@@ -49,7 +49,7 @@ func ResultOp(of engine.ID, r *engine.Result, now time.Time) *ProgressOp {
 	x := &ProgressOp{Invocation: of, ID: r.ID, Name: r.Name, Out: r.Outcome, When: now, Due: r.Next, Ran: r.Ran, Attempts: r.Attempts, NamedWaits: r.NamedWaits, Unexpected: r.Unexpected}
 	x.Streak, x.OnRelease, x.Since, x.KeyLife = r.Streak, r.OnRelease, r.Since, r.KeyLife
 	x.NotDone, x.AtMostOnce, x.Unreplied, x.Lasts = r.NotDone, r.AtMostOnce, r.Unreplied, r.Lasts
-	x.Input, x.Ended = r.Input, r.Ended
+	x.Input, x.Ended, x.Expired = r.Input, r.Ended, r.Expired
 	flags := resultFlags{doubt: r.Doubt}
 	if r.Withdrawn {
 		flags.idle = idleWithdrawn
@@ -114,6 +114,7 @@ func (w *Encoder) resultFields(x *ProgressOp) {
 	w.Flag(30, x.Lasts)
 	w.Uint(31, x.Input)
 	w.Time(32, x.Ended)
+	w.Uint(36, uint64(x.Expired))
 }
 
 // resultField reads the current field if resultFields has written it.
@@ -153,5 +154,7 @@ func (d *Decoder) resultField(x *ProgressOp, flags *resultFlags) {
 		x.Input = d.Num
 	case 32:
 		x.Ended = d.Time()
+	case 36:
+		x.Expired = uint32(d.Num)
 	}
 }
