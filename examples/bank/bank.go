@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -24,7 +23,6 @@ func Open(ctx context.Context, engine string) (*pawl.App, error) {
 
 // Register registers the types of the bank.
 func Register(app *pawl.App) {
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Account](app, pawl.ReadOnly((*Account).Statement))
 	pawl.Register[Transfer](app)
 	pawl.Register[Ledger](app)

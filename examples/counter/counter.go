@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -82,7 +81,6 @@ func Open(ctx context.Context, engine string, newCounter func() *Counter) (*pawl
 	if err != nil {
 		return nil, fmt.Errorf("open counters: %w", err)
 	}
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterFunc(app, func(string) *Counter { return newCounter() })
 	if err := app.Start(ctx); err != nil {
 		return nil, errors.Join(fmt.Errorf("start counters: %w", err), app.Close())

@@ -3,9 +3,7 @@
 from dataclasses import dataclass
 
 from partners import Entry, Letter, bank, mail
-from pawl import Expired, act_on, backoff, default_policy, receive, workflow
-
-default_policy(backoff(timeout="10s"))
+from pawl import Expired, act_on, receive, workflow
 
 
 @dataclass

@@ -1,9 +1,7 @@
 // Collects an invoice: four reminders, each with a late fee, until the bank's webhook reports a payment.
 
-import { actOn, backoff, defaultPolicy, Expired, receive, workflow, type Duration } from 'pawl'
+import { actOn, Expired, receive, workflow, type Duration } from 'pawl'
 import { bank, mail } from './partners.js'
-
-defaultPolicy(backoff({ timeout: '10s' }))
 
 export interface Invoice {
   customer: string

@@ -2,9 +2,7 @@
 
 import type { AddressInfo } from 'node:net'
 import express, { type ErrorRequestHandler } from 'express'
-import { Actor, backoff, close, defaultPolicy, Failure, later, serve } from 'pawl'
-
-defaultPolicy(backoff({ timeout: '10s' }))
+import { Actor, close, Failure, later, serve } from 'pawl'
 
 class Conflict extends Failure {}
 

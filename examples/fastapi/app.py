@@ -10,8 +10,6 @@ from fastapi import FastAPI, Request
 from fastapi.responses import JSONResponse
 from pydantic import RootModel
 
-pawl.default_policy(pawl.backoff(timeout="10s"))
-
 
 class Conflict(pawl.Failure): ...
 

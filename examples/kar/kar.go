@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -22,7 +21,6 @@ func Open(ctx context.Context, engine string, note Note, types ...func(*pawl.App
 	if err != nil {
 		return nil, fmt.Errorf("open application: %w", err)
 	}
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	for _, register := range types {
 		register(app, note)
 	}

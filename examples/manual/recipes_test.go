@@ -112,7 +112,7 @@ func publish(ctx context.Context, post Post) (string, error) {
 	if err := pawl.RefuseRequests(ctx, "edit"); err != nil {
 		return "", err
 	}
-	return pawl.ActOn(ctx, "post", postText, post.Text, pawl.AtMostOnce)
+	return pawl.ActOn(ctx, "post", postText, post.Text, pawl.AtMostOnce, pawl.Backoff{Timeout: 10 * time.Second})
 }
 
 func onEdit(ctx context.Context, id string, post Post, clickID string) (string, error) {
@@ -186,7 +186,7 @@ func onLogin(ctx context.Context, account, loginID string) error { // the vault 
 const Announce pawl.Workflow[string, string] = "announce"
 
 func announce(ctx context.Context, text string) (string, error) {
-	state, err := pawl.ActOn(ctx, "post", postText, text, pawl.AtMostOnce)
+	state, err := pawl.ActOn(ctx, "post", postText, text, pawl.AtMostOnce, pawl.Backoff{Timeout: 10 * time.Second})
 	if pawl.OutcomeUnknown(err) {
 		return "unconfirmed", nil // the post may or may not be online
 	}
@@ -261,11 +261,11 @@ func onRecording(ctx context.Context, id, audio string) error {
 const Alert pawl.Workflow[string, string] = "alert"
 
 func alert(ctx context.Context, text string) (string, error) {
-	receipt, err := pawl.ActOn(ctx, "primary", sendByPrimary, text, pawl.AtMostOnce, pawl.Backoff{Attempts: 3})
+	receipt, err := pawl.ActOn(ctx, "primary", sendByPrimary, text, pawl.AtMostOnce, pawl.Backoff{Attempts: 3, Timeout: 10 * time.Second})
 	if err == nil || pawl.OutcomeUnknown(err) {
 		return receipt, err
 	}
-	return pawl.ActOn(ctx, "fallback", sendByFallback, text, pawl.AtMostOnce)
+	return pawl.ActOn(ctx, "fallback", sendByFallback, text, pawl.AtMostOnce, pawl.Backoff{Timeout: 10 * time.Second})
 }
 
 func onAlert(ctx context.Context, id, text string) error {

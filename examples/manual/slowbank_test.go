@@ -39,7 +39,6 @@ func TestNoSlowChargeStands(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		bank := slowBank{}
 		w.Host(func(app *pawl.App) {
-			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.RegisterUndo(app, Refund, bank.refund)
 			pawl.RegisterWorkflow(app, soldOut, func(ctx context.Context, card string) (string, error) {
 				if _, err := pawl.ActOn(ctx, "charge", bank.charge, card, Refund.Undo()); err != nil {

@@ -38,7 +38,6 @@ func trial(ctx context.Context, email string) (string, error) {
 // snippet: host
 
 func register(app *pawl.App) {
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.RegisterWorkflow(app, Trial, trial)
 }
 

@@ -7,7 +7,7 @@
 //	POST /fraud/screenings        {"name": "Ann Lee"}; 402 for "Eve Il"
 //	POST /mail/messages           {"text": "Dear Ann"}
 //	POST /model/chat/completions  a scripted model with OpenAI's protocol
-//	PUT /bank/state               "down": 503; "busy": 429; "locked": 401; "silent": works and never answers; "up". Likewise for the others
+//	PUT /bank/state               "down": 503; "busy": 429; "locked": 401; "silent": works, and 504 after 10 s; "up". Likewise for the others
 //
 // The first five answer with {"id": "..."}. The first four need the header Idempotency-Key, and repeat their answer for a key;
 // until they have that answer, they send 409. The mail server ignores keys.

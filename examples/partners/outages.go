@@ -7,7 +7,11 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 )
+
+// gatewayTimeout is the time after which the gateway of a silent partner gives up.
+const gatewayTimeout = 10 * time.Second
 
 var partnerNames = []string{"bank", "carrier", "fraud", "mail", "model"}
 
@@ -38,7 +42,11 @@ func withOutages(partners http.Handler) http.Handler {
 		case "silent":
 			partners.ServeHTTP(httptest.NewRecorder(), r)
 			_, _ = io.Copy(io.Discard, r.Body) // the server notices a client that leaves only after the whole body is read
-			<-r.Context().Done()
+			select {
+			case <-r.Context().Done():
+			case <-time.After(gatewayTimeout):
+				writeJSON(w, http.StatusGatewayTimeout, answer{Error: "no answer"})
+			}
 		default:
 			partners.ServeHTTP(w, r)
 		}

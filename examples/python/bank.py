@@ -4,8 +4,6 @@ from dataclasses import dataclass
 
 import pawl
 
-pawl.default_policy(pawl.backoff(timeout="10s"))
-
 
 class Overdrawn(pawl.Failure): ...
 

@@ -4,7 +4,6 @@ package main
 
 import (
 	"context"
-	"time"
 
 	"github.com/pawl-go/pawl"
 )
@@ -12,7 +11,6 @@ import (
 const release = "first"
 
 func register(app *pawl.App) {
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Order](app)
 	pawl.Register[Stock](app)
 }

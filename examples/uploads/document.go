@@ -86,7 +86,6 @@ func (o *Object) Remove(ctx context.Context, name string) (pawl.None, error) {
 }
 
 func register(app *pawl.App, s Store) {
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Document](app, pawl.ReadOnly((*Document).Name))
 	pawl.RegisterFunc(app, func(string) *Object { return &Object{s} })
 }

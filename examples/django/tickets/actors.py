@@ -10,7 +10,6 @@ from django.db.models import F
 from .models import Account, Payment, Product, Purchase, Sale
 
 # snippet: django-checkout
-pawl.default_policy(pawl.backoff(timeout="10s"))
 
 db = pawl.Database(connection)
 # end of snippet

@@ -7,8 +7,6 @@ from agents import Agent, RunState, TResponseInputItem, function_tool
 from pawl.agents import Stopped, tool_key
 from pawl.agents.openai_agents import DurableRunner
 
-pawl.default_policy(pawl.backoff(timeout="10s"))
-
 
 @function_tool(needs_approval=True)
 async def refund(order: int) -> str:

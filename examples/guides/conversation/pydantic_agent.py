@@ -5,8 +5,6 @@ from pawl.agents import Stopped, tool_key
 from pawl.agents.pydantic_ai import Durable
 from pydantic_ai import Agent, DeferredToolRequests, DeferredToolResults, ModelMessagesTypeAdapter
 
-pawl.default_policy(pawl.backoff(timeout="10s"))
-
 agent = Agent("openai:gpt-5", output_type=[str, DeferredToolRequests])
 
 

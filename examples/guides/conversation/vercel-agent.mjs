@@ -2,11 +2,9 @@
 
 import { openai } from '@ai-sdk/openai'
 import { tool, ToolLoopAgent } from 'ai'
-import { Actor, answer, ask, backoff, close, defaultPolicy, defer, Failure, follow, log, onAnswer, serve, start } from 'pawl'
+import { Actor, answer, ask, close, defer, Failure, follow, log, onAnswer, serve, start } from 'pawl'
 import { durable, Stopped, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
-
-defaultPolicy(backoff({ timeout: '10s' }))
 
 const refund = tool({
   inputSchema: z.object({ order: z.number() }),

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.stream.Stream;
 import pawl.*;
 
-@DefaultPolicy(timeout = "10s")
 public class Invoices {
   public static class Customer extends Actor {
     public int bill(String month) {

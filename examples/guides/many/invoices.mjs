@@ -1,7 +1,5 @@
 // Waits for two approvals and three payments: one comes early and twice, one later, one never.
-import { Actor, ask, backoff, close, defaultPolicy, delegate, offer, onAll, onAnswer, serve, start } from 'pawl'
-
-defaultPolicy(backoff({ timeout: '10s' }))
+import { Actor, ask, close, delegate, offer, onAll, onAnswer, serve, start } from 'pawl'
 
 class Customer extends Actor {
   async bill(month) { return onAnswer(await ask(`paid/${month}`, null, { within: '3s' }), this.paid) }

@@ -1,8 +1,6 @@
 """Waits for two approvals and three payments: one comes early and twice, one later, one never."""
 
-from pawl import Actor, Answer, ask, backoff, default_policy, delegate, offer, on_all, on_answer, serve, start
-
-default_policy(backoff(timeout="10s"))
+from pawl import Actor, Answer, ask, delegate, offer, on_all, on_answer, serve, start
 
 
 class Customer(Actor):

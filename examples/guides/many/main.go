@@ -60,7 +60,6 @@ func main() {
 	app, err := pawl.Open(context.Background(), "local:./data/invoices", pawl.Config{App: "invoices"})
 	check(err)
 	defer app.Close()
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Customer](app)
 	pawl.Register[Run](app)
 	ctx, run := app.Context(context.Background()), pawl.Actor[*Run]("may")

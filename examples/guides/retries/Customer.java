@@ -5,7 +5,6 @@ import java.util.concurrent.*;
 import java.util.concurrent.atomic.AtomicInteger;
 import pawl.*;
 
-@DefaultPolicy(timeout = "10s")
 public class Customer extends Actor {
   static class Busy extends Failure {
     Busy() { super("the bank is busy"); }

@@ -1,7 +1,5 @@
 // Bills three missed months under a retry policy and two limits. The bank is down for February.
-import { act, Actor, backoff, close, current, defaultPolicy, Failure, limit, outcomeUnknown, schedule, serve } from 'pawl'
-
-defaultPolicy(backoff({ timeout: '10s' }))
+import { act, Actor, backoff, close, current, Failure, limit, outcomeUnknown, schedule, serve } from 'pawl'
 
 class Busy extends Failure {}
 const bounded = backoff({ attempts: 3, first: '10ms', timeout: '1s', on: e => e instanceof Busy })

@@ -10,15 +10,12 @@ from pawl import (
     act,
     backoff,
     current,
-    default_policy,
     months,
     outcome_unknown,
     retried,
     schedule,
     serve,
 )
-
-default_policy(backoff(timeout="10s"))
 
 
 class Busy(Failure):

@@ -47,7 +47,6 @@ func main() {
 	app, err := pawl.Open(context.Background(), "local:./data/billing", pawl.Config{App: "billing"})
 	check(err)
 	defer app.Close()
-	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 	pawl.Register[Customer](app, pawl.Retried((*Customer).Bill, bounded))
 	ctx := app.Context(context.Background())
 	check(app.Start(ctx))

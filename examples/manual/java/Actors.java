@@ -90,8 +90,6 @@ class Actors {
       }
     });
     // snippet: host
-    // With @DefaultPolicy(timeout = "10s")
-    // on the class, or on its package in package-info.java:
     serve(Trial.class);
     // end of snippet
     serve(Account.class, Chat.class, Ticket.class, Meter.class, Wallet.class, Delivery.class);

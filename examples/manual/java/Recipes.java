@@ -67,7 +67,7 @@ class Publish extends Workflow {
       return ref(this).tail(Publish::run, edited);
     }
     refuseRequests("edit");
-    return actOn("post", String.class, Clients::postText, post.text(), null, Declaration.AT_MOST_ONCE);
+    return actOn("post", String.class, Clients::postText, post.text(), null, Declaration.AT_MOST_ONCE, new Backoff().timeout(Duration.ofSeconds(10)));
   }
 
   static String onEdit(String id, Post post, String clickId) {
@@ -128,7 +128,7 @@ class KeepFresh extends Workflow {
 class Announce extends Workflow {
   public String run(String text) {
     try {
-      return actOn("post", String.class, Clients::postText, text, null, Declaration.AT_MOST_ONCE); // null: no undo
+      return actOn("post", String.class, Clients::postText, text, null, Declaration.AT_MOST_ONCE, new Backoff().timeout(Duration.ofSeconds(10))); // null: no undo
     } catch (RuntimeException e) {
       if (!outcomeUnknown(e)) throw e;
       return "unconfirmed"; // the post may or may not be online
@@ -189,10 +189,10 @@ class Transcribe extends Workflow { // serve only on those with a GPU
 class Alert extends Workflow {
   public void run(String text) {
     try {
-      actOn("primary", Clients::sendByPrimary, text, null, Declaration.AT_MOST_ONCE, new Backoff().attempts(3));
+      actOn("primary", Clients::sendByPrimary, text, null, Declaration.AT_MOST_ONCE, new Backoff().attempts(3).timeout(Duration.ofSeconds(10)));
     } catch (RuntimeException e) {
       if (outcomeUnknown(e)) throw e;
-      actOn("fallback", Clients::sendByFallback, text, null, Declaration.AT_MOST_ONCE);
+      actOn("fallback", Clients::sendByFallback, text, null, Declaration.AT_MOST_ONCE, new Backoff().timeout(Duration.ofSeconds(10)));
     }
   }
 

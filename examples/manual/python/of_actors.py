@@ -104,7 +104,6 @@ def main() -> None:
     # snippet: hook
     pawl.around(log_failures)
     # snippet: host
-    pawl.default_policy(pawl.backoff(timeout="10s"))  # above the first workflow
     pawl.serve(trial)
     # end of snippet
     pawl.serve(Account, Chat, Ticket, Meter, Wallet, delivery)

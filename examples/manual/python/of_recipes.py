@@ -72,7 +72,7 @@ async def publish(post: Post) -> str:
             return "withdrawn"
         return pawl.tail(publish, edited)
     await pawl.refuse_requests("edit")
-    return await pawl.act_on("post", partners.post_text, post.text, pawl.AT_MOST_ONCE)
+    return await pawl.act_on("post", partners.post_text, post.text, pawl.AT_MOST_ONCE, pawl.backoff(timeout="10s"))
 
 
 async def on_edit(id: str, post: Post, click_id: str) -> str:
@@ -127,7 +127,7 @@ async def on_login(account: str, login_id: str) -> None:  # the vault has the ne
 @pawl.workflow
 async def announce(text: str) -> str:
     try:
-        return await pawl.act_on("post", partners.post_text, text, pawl.AT_MOST_ONCE)
+        return await pawl.act_on("post", partners.post_text, text, pawl.AT_MOST_ONCE, pawl.backoff(timeout="10s"))
     except Exception as e:
         if not pawl.outcome_unknown(e):
             raise
@@ -182,11 +182,12 @@ async def on_recording(id: str, audio: str) -> None:
 @pawl.workflow
 async def alert(text: str) -> str:
     try:
-        return await pawl.act_on("primary", partners.send_by_primary, text, pawl.AT_MOST_ONCE, pawl.backoff(attempts=3))
+        policy = pawl.backoff(attempts=3, timeout="10s")
+        return await pawl.act_on("primary", partners.send_by_primary, text, pawl.AT_MOST_ONCE, policy)
     except Exception as e:
         if pawl.outcome_unknown(e):
             raise
-    return await pawl.act_on("fallback", partners.send_by_fallback, text, pawl.AT_MOST_ONCE)
+    return await pawl.act_on("fallback", partners.send_by_fallback, text, pawl.AT_MOST_ONCE, pawl.backoff(timeout="10s"))
 
 
 async def on_alert(id: str, text: str) -> None:

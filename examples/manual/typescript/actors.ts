@@ -1,6 +1,6 @@
 // The snippets of the other guides, which run on a real engine.
 
-import { act, actOn, Actor, around, backoff, check, close, count, defaultPolicy, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
+import { act, actOn, Actor, around, backoff, check, close, count, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
 import { complete, streamModel } from './partners.js'
 import { trial } from './workflows.js'
 
@@ -77,7 +77,6 @@ export async function main(): Promise<void> {
     }
   })
   // snippet: host
-  defaultPolicy(backoff({ timeout: '10s' })) // above the first workflow
   await serve(trial)
   // end of snippet
   await serve(Account, Chat, Ticket, Meter, Wallet, delivery)

@@ -60,7 +60,7 @@ export const publish = workflow('publish', async (post: Post, id): Promise<strin
     return tail(publish.ref(id), edited)
   }
   await refuseRequests('edit')
-  return await actOn('post', partners.postText, post.text, atMostOnce)
+  return await actOn('post', partners.postText, post.text, atMostOnce, backoff({ timeout: '10s' }))
 })
 
 export async function onEdit(id: string, post: Post, clickId: string): Promise<string> {
@@ -113,7 +113,7 @@ export async function onLogin(account: string, loginId: string): Promise<void> {
 // snippet: at-most-once
 export const announce = workflow('announce', async (text: string) => {
   try {
-    return await actOn('post', partners.postText, text, atMostOnce)
+    return await actOn('post', partners.postText, text, atMostOnce, backoff({ timeout: '10s' }))
   } catch (e) {
     if (!outcomeUnknown(e)) throw e
     return 'unconfirmed' // the post may or may not be online
@@ -161,10 +161,10 @@ export async function onRecording(id: string, audio: string): Promise<void> {
 // snippet: fallback
 export const alert = workflow('alert', async (text: string) => {
   try {
-    return await actOn('primary', partners.sendByPrimary, text, atMostOnce, backoff({ attempts: 3 }))
+    return await actOn('primary', partners.sendByPrimary, text, atMostOnce, backoff({ attempts: 3, timeout: '10s' }))
   } catch (e) {
     if (outcomeUnknown(e)) throw e
-    return await actOn('fallback', partners.sendByFallback, text, atMostOnce)
+    return await actOn('fallback', partners.sendByFallback, text, atMostOnce, backoff({ timeout: '10s' }))
   }
 })
 

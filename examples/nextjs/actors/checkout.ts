@@ -1,10 +1,8 @@
 // The shop of the theatre: each transaction commits once, wherever the process dies.
 
 import { and, eq, gte, sql } from 'drizzle-orm'
-import { backoff, database, defaultPolicy, sleep, workflow } from 'pawl'
+import { database, sleep, workflow } from 'pawl'
 import { accounts, orm, payments, products, purchases } from '@/db'
-
-defaultPolicy(backoff({ timeout: '10s' }))
 
 // snippet: orm-checkout
 const db = database(orm)

@@ -1,8 +1,6 @@
 // Tickets for shows: no seat is sold twice, and a reservation that is not paid expires.
 
-import { Actor, backoff, defaultPolicy, Failure, later } from 'pawl'
-
-defaultPolicy(backoff({ timeout: '10s' }))
+import { Actor, Failure, later } from 'pawl'
 
 export class Conflict extends Failure {
   static code = 'Conflict' // the build renames classes

@@ -52,7 +52,7 @@ func TestProjects(t *testing.T) {
 		"go":         "go.mod main.go main_test.go order.go order_test.go partners.go stock.go job/main.go standin/main.go",
 		"python":     "requirements.txt app.py check.py job.py order.py pytest.ini test_app.py test_order.py partners.py stock.py stand_in.py",
 		"typescript": "package.json tsconfig.json app.ts app.test.ts check.ts job.ts order.ts order.test.ts partners.ts stock.ts stand-in.ts",
-		"java":       "pom.xml StandIn.java src/main/java/shop/Job.java src/main/java/shop/Order.java src/main/java/shop/Stock.java src/main/java/shop/package-info.java src/test/java/shop/OrderTest.java",
+		"java":       "pom.xml StandIn.java src/main/java/shop/Job.java src/main/java/shop/Order.java src/main/java/shop/Stock.java src/test/java/shop/OrderTest.java",
 	} {
 		dir := filepath.Join(t.TempDir(), "new", "my shop")
 		out, err := pawlInit(language, dir)
