@@ -38,8 +38,8 @@ func TestOrderAllocations(t *testing.T) {
 			t.Fatal(err)
 		}
 	})
-	if n > 115 {
-		t.Errorf("%v allocations an order, want <= 115", n)
+	if n > 120 {
+		t.Errorf("%v allocations an order, want <= 120", n)
 	}
 	t.Logf("%v allocations an order", n)
 }

@@ -13,8 +13,6 @@ import (
 // codeNeedsFix is the code of the cause that marks the error of such an action.
 const codeNeedsFix engine.Code = "action_needs_fix"
 
-const continuesOnRelease = "The next release continues by itself."
-
 // awaitingFix returns f with that mark.
 func (attempt *Attempt) awaitingFix(f *engine.Failure) *engine.Failure {
 	if attempt.req.Method == engine.UndoMethod {
@@ -31,7 +29,7 @@ func awaitsFix(f *engine.Failure) bool {
 func (a *Action) parkKeyless(cause *engine.Failure) error {
 	attempt := a.attempt
 	f := engine.Hint{
-		Fixes: []string{"Fix the bug. " + continuesOnRelease + " It runs the action again."},
+		Fixes: []string{"Fix the bug. The action then runs again."},
 		Remedies: []string{
 			"If the action has taken effect and must not run again, record its result before you deploy:\n" + command("settle", attempt.req),
 			"To run it again on this release:\n" + command("resume", attempt.req),

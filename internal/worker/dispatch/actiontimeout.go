@@ -48,6 +48,6 @@ func (a *Action) checkTimeoutOfOnce() error {
 	a.attempt.c.log.Warn("an action cannot start", "actor", a.attempt.req.Actor, "invocation", a.attempt.req.ID, LogParkingError, f.Message+". "+fix)
 	a.attempt.c.mu.Lock()
 	defer a.attempt.c.mu.Unlock()
-	a.attempt.stopToPark(a.attempt.awaitingFix(engine.Hint{Fixes: []string{fix + " " + continuesOnRelease}}.Put(f)))
+	a.attempt.stopToPark(a.attempt.awaitingFix(engine.Hint{Fixes: []string{fix}}.Put(f)))
 	return a.attempt.Check()
 }
