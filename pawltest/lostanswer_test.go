@@ -36,10 +36,10 @@ func TestLostAnswersFindMistakes(t *testing.T) {
 			})
 		},
 		`"first second" stand`: func(ctx context.Context, b *till) (string, error) {
-			if card, err := b.charge(ctx, "first", nil, refund); err == nil {
-				return card, nil
+			if card, err := b.charge(ctx, "first", nil); !pawl.OutcomeUnknown(err) {
+				return card, err
 			}
-			return b.charge(ctx, "second", nil, refund)
+			return b.charge(ctx, "second", nil)
 		},
 	} {
 		scenario, opts := paysOnce(pay, new(int)), []pawltest.Option{pawltest.Failures(0), pawltest.LostAnswers(1)}
