@@ -104,6 +104,9 @@ type Request struct {
 	// Keyed is true if the id is derived from an idempotency key ([Origin.KeyID]). A request
 	// with the same id and another method or payload is rejected (ErrKeyReused).
 	Keyed bool
+	// BriefKey is true, with Keyed, if an SDK has made up the key to resend the request after a reconnection. The engine
+	// keeps such a key for minutes, and any other for days.
+	BriefKey bool `cbor:",omitempty"`
 	// Fresh is true if a client has sent the request for the first time, or a fresh request has led to it.
 	// Only such a request begins early (Type.ActionsOnly): an attempt that ends its process before the
 	// commit is not counted, so the request must wait when it comes again. Fresh is not recorded.
@@ -223,6 +226,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		Overlap: r.Overlap,
 		Undo:    r.Undo,
 
+		BriefKey:   r.BriefKey,
 		NotBefore:  r.NotBefore,
 		Generation: r.Generation,
 		KeyScope:   r.KeyScope,

@@ -153,6 +153,7 @@ func (e *Engine) oldCycles(marker engine.Position) []queue.CycleInfo {
 	cycles := e.log.Cycles()
 	now := e.set.Now()
 	var kept int64
+	hasOldKeys := e.hasOldKeys()
 	keep := min(e.earlier.Oldest(marker), e.firstWithKeys(cycles, now))
 	for i, c := range slices.Backward(cycles) {
 		kept += c.Bytes
@@ -160,7 +161,7 @@ func (e *Engine) oldCycles(marker engine.Position) []queue.CycleInfo {
 			continue
 		}
 		age := now.Sub(c.Ended)
-		if age <= e.set.keys && e.set.keys > 0 {
+		if hasOldKeys && age <= e.set.keyLife() {
 			continue
 		}
 		if kept > e.set.retainBytes || age > e.set.retain {
@@ -171,7 +172,7 @@ func (e *Engine) oldCycles(marker engine.Position) []queue.CycleInfo {
 }
 
 // firstWithKeys returns the number of the first cycle that the default of retain_bytes must not
-// remove, since it has a key whose time is not over; that of the last cycle if there is none.
+// remove, since it has a brief key whose time is not over; that of the last cycle if there is none.
 func (e *Engine) firstWithKeys(cycles []queue.CycleInfo, now time.Time) uint32 {
 	e.mu.Lock()
 	defer e.mu.Unlock()

@@ -3,7 +3,7 @@
 //
 // Importing the package registers the URL scheme "local":
 //
-//	local:./data?durability=disk&checkpoint=32MiB&cycle=32MiB&retain=10m&retain_bytes=1GiB&keys=24h&trace=FILE
+//	local:./data?durability=disk&checkpoint=32MiB&cycle=32MiB&retain=10m&retain_bytes=1GiB&keys=7d&trace=FILE
 //
 //	durability    when Pawl treats a record as committed. disk (default): once it is flushed to disk. process:
 //	              once the operating system has it, so a power cut can lose it. replicated: once the required
@@ -20,12 +20,11 @@
 //	cycle         the size of each file of the journal. No record can be larger than that
 //	in_memory     how many requests, and how many timers, Pawl keeps in memory (default: 10000). Beyond that,
 //	              tells that cannot start soon and timers that are not due soon wait on disk
-//	retain, retain_bytes   how long the journal keeps ended invocations, so that Pawl recognizes repeated requests
-//	              and you can inspect them: until the time retain or the size retain_bytes is reached. Unless you
-//	              set retain_bytes, an invocation with an idempotency key is kept for the whole time
-//	keys          the minimum time for which Pawl remembers idempotency keys, regardless of retain and
-//	              retain_bytes (default: 0s). Pawl keeps the whole journal of that time, so allow enough disk
-//	              space
+//	retain, retain_bytes   how long the journal keeps ended invocations, before they move to the history: until the time
+//	              retain (default: 10m) or the size retain_bytes (default: 1GiB) is reached. Unless you set
+//	              retain_bytes, the calls that an SDK may resend after a reconnection are kept for the whole time
+//	keys          how long Pawl remembers the idempotency key and the result of a request after its end (default: 7d;
+//	              at least retain). A shorter time applies only to later requests
 //	forget_ids    Pawl keeps a small entry for each id that a run has used, and deletes it at this age (default:
 //	              never). If you set it, a run that is repeated after you restore a backup may get new idempotency
 //	              keys
@@ -71,7 +70,7 @@
 //   - The mutex, memory, the disk and readiness: engine_hold.go, engine_memory.go, engine_disk.go, engine_readiness.go.
 //   - Waiting for the sessions of the previous process, and delivering to new ones: engine_gather.go, engine_placement.go.
 //   - The format of the data, and hosts with an older one: engine_format.go, engine_upgrade.go.
-//   - The engine's own faults: engine_bug.go, engine_faults.go, engine_gap.go.
+//   - The engine's own faults: engine_bug.go, engine_faults.go.
 //   - The store and its damaged files, and loading one invocation from it: store.go, store_damage.go, stored.go.
 //   - Traces: trace.go.
 //
@@ -79,6 +78,7 @@
 //   - Joining, resuming and leaving: session.go, session_join.go, session_resume.go, session_leave.go.
 //   - Duplicates, deadlocks, cancellations and read-only methods: session_dedup.go, session_deadlock.go, session_cancel.go,
 //     session_readonly.go. The fields of other releases: session_fields.go.
+//   - The idempotency keys of ended requests: endedkeys.go, endedkeys_old.go.
 //   - The results of actions, and the end of an invocation: session_results.go, session_compress.go, session_unused.go,
 //     releaseattempts.go.
 //   - Starts of runs, events and children: session_starts.go, session_startreplies.go, session_backfill.go, session_match.go,

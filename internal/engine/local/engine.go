@@ -96,8 +96,8 @@ type Engine struct {
 	postponed postponedWork
 	// damage lists the damaged files of the store.
 	damage damagedFiles
-	// gap is the missing file behind which the journal has opened; nil if there is none.
-	gap *queue.CorruptError
+	// changingKeys and copyingKeys have one slot each, which is filled during changeKeys and copyOldKeys.
+	changingKeys, copyingKeys chan struct{}
 	// eraser is the progress of the erasures in the files.
 	eraser eraser
 	// faults lists the conditions of the engine that need an operator.

@@ -36,7 +36,7 @@ func (e *Engine) noteFormat() {
 	if f.Epoch > 0 && f.Format < Format {
 		e.set.Logger.Info("the data is upgraded: an older Pawl cannot open it any more, and needs a backup from before the upgrade", "format", Format)
 	}
-	f.Format = Format
+	f.RaiseFormat(Format)
 	if e.onlyReads.Swap(false) {
 		close(e.raised)
 	}

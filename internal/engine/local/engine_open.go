@@ -191,6 +191,7 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	e.lease.patience, e.lease.hurry = context.WithCancel(context.Background())
 	e.historian.wake, e.historian.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.saver.wake, e.saver.busy = make(chan struct{}, 1), make(chan struct{}, 1)
+	e.changingKeys, e.copyingKeys = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.damage.found, e.damage.byPath = make(chan struct{}, 1), map[string]*damagedFile{}
 	e.erasing = make(chan struct{}, 1)
@@ -226,9 +227,9 @@ func (e *Engine) openJournal(ctx context.Context) error {
 	}
 	if !s.copies.on {
 		q, err := queue.Open(dir, cfg)
-		if missing, damaged := errors.AsType[*queue.CorruptError](err); damaged && errors.Is(err, fs.ErrNotExist) {
+		if _, damaged := errors.AsType[*queue.CorruptError](err); damaged && errors.Is(err, fs.ErrNotExist) {
 			// Old cycles may have been deleted while the directory was copied.
-			cfg.NeededFrom, e.gap = e.saved(), missing
+			cfg.NeededFrom = e.saved()
 			q, err = queue.Open(dir, cfg)
 		}
 		if err == nil {
@@ -271,7 +272,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	e.timers = &e.mu.flow.Due
 	e.board = &e.mu.flow.Board
 	e.mu.flow.Now, e.mu.flow.Parts.From = e.set.Now, e.set.disk.SplitRowsFrom
-	e.mu.flow.Residents.Room = e.roomForRuns()
+	e.mu.flow.Residents.Room, e.mu.flow.KeyLife = e.roomForRuns(), e.set.keyLife()
 	if j, ok := e.set.shared.(interface{ CommitTime() time.Duration }); ok {
 		e.mu.flow.CommitTime = j.CommitTime
 	}
@@ -346,8 +347,8 @@ func (e *Engine) run(ctx context.Context) (err error) {
 	e.spawnWriter(e.keepTime)
 	e.spawnWriter(func() { e.keepErasing(e.lease.patience, e.eraseAsLeader) })
 	e.spawn(e.keepSurveying)
-	if e.gap != nil {
-		e.reportGap(e.gap)
+	if e.hasOldKeys() {
+		e.spawnWriter(e.keepCopyingOldKeys)
 	}
 	e.spawnWriter(e.keepSaving)
 	if e.set.shared != nil {

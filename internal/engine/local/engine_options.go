@@ -40,9 +40,9 @@ type settings struct {
 	unsavedBytes    int64         // is the size of the journal since a checkpoint above which clients are refused; 0: no limit
 	cycleBytes      int64         // is the size of a cycle of the journal
 	retain          time.Duration // ended invocations are kept for so long,
-	retainBytes     int64         // or up to so many bytes of journal,
-	keys            time.Duration // but for so long at least, since their idempotency keys go with them
-	bytesBoundKeys  bool          // retain_bytes was given: the default removes no key before its time
+	retainBytes     int64         // or up to so many bytes of journal
+	bytesBoundKeys  bool          // retain_bytes was given: the default removes no brief key before its time
+	keys            time.Duration // see keyLife
 
 	forgetIDs time.Duration // after the end of a run, the counter of its id is kept for so long; 0: for ever
 
@@ -211,6 +211,7 @@ func parseURL(u *url.URL, o engine.Options) (*settings, error) {
 		cycleBytes:      32 << 20, // mapped while written; holds the largest outcome, 16 MiB
 		retain:          10 * time.Minute,
 		retainBytes:     1 << 30,
+		keys:            engine.DefaultKeep,
 		audit:           366 * 24 * time.Hour,
 		offers:          7 * 24 * time.Hour,
 		history:         7 * 24 * time.Hour,

@@ -33,6 +33,12 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 	if err != nil {
 		return nil, err
 	}
+	if err := e.copyOldKeys(ctx); err != nil { // else it could copy an outcome after the erasure of the keys
+		return nil, err
+	}
+	if err := e.eraseKeys(ctx, a, ids); err != nil {
+		return nil, err
+	}
 	var marks []ledger.ErasureMark
 	for id := range ids {
 		marks = append(marks, ledger.InvocationMark(id))
@@ -48,7 +54,7 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 	e.wakeEraser()
 	out := &engine.Erasure{Invocations: len(ids)}
 	if e.set.shared == nil {
-		out.FilesBy = e.set.Now().Add(e.set.longestRetention() + 3*e.set.erasePause())
+		out.FilesBy = e.set.Now().Add(e.set.retain + 3*e.set.erasePause())
 	}
 	return out, nil
 }

@@ -14,12 +14,9 @@ import (
 // hasOnlyCopy reports whether the engine's directory is the only place with its data.
 func (e *Engine) hasOnlyCopy() bool { return e.copied == nil && e.set.shared == nil }
 
-// longestRetention is the longest time for which a cycle of the journal is kept after its end.
-func (s *settings) longestRetention() time.Duration { return max(s.retain, s.keys) }
-
 // erasePause is the time between two rounds of eraseFiles. It lets many erasures share the work.
 func (s *settings) erasePause() time.Duration {
-	return min(max(s.longestRetention()/2, time.Second), 5*time.Minute)
+	return min(max(s.retain/2, time.Second), 5*time.Minute)
 }
 
 // eraser is the progress of this host in removing erased data from its files. One round runs at a time.

@@ -107,7 +107,7 @@ func (e *Engine) learnResumedCalls(ended *flow.Pending) (open []engine.ID, err e
 			open = append(open, call)
 			return nil, nil
 		}
-		l, err := e.views.LookBack(call)
+		l, err := e.lookBack(call)
 		if err != nil {
 			return nil, err
 		}

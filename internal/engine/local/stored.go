@@ -116,7 +116,7 @@ func (e *Engine) lookKeyed(r *engine.Request) (l *found, err error) {
 		}
 		return l, err
 	}
-	ended, err := e.views.LookBack(id)
+	ended, err := e.lookBack(id)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +138,7 @@ func (e *Engine) outcomeOf(id engine.ID) (*views.EndedRecord, error) {
 			return e.recordOfRun(x), err
 		}
 	}
-	l, err := e.views.LookBack(id)
+	l, err := e.lookBack(id)
 	if err == nil && l.At == 0 && id.Derived() {
 		return e.resultOfRun(id)
 	}

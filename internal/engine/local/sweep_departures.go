@@ -29,8 +29,8 @@ func (s sweeper) lapseDeparture(due *ledger.DueEntry) error {
 	x := &ledger.Changes{}
 	switch x.RemoveDue(due); {
 	case d == nil || d.Ended.IsZero():
-	case d.Ended.Add(s.e.set.longestRetention()).After(s.e.set.Now()):
-		x.LookAtDeparture(d.Ended.Add(s.e.set.longestRetention()), due.ID)
+	case d.Ended.Add(s.e.set.keyLife()).After(s.e.set.Now()):
+		x.LookAtDeparture(d.Ended.Add(s.e.set.keyLife()), due.ID)
 	default:
 		x.RemoveDeparture(due.ID)
 	}

@@ -145,6 +145,8 @@ func (d dueSweep) Do(due *ledger.DueEntry) error {
 		return s.lookAtBatch(due)
 	case ledger.ReplyLapses:
 		return s.lapseReply(due)
+	case ledger.KeysLapse:
+		return s.lapseKeys(due)
 	case ledger.DepartureLapses:
 		return s.lapseDeparture(due)
 	}

@@ -145,7 +145,8 @@ type CancelOp struct {
 // StepOp has the members that act, call, tell, delegate and the other steps have in common.
 type StepOp struct {
 	Undo     *Undo           `json:"undo,omitempty"`
-	NewRun   bool            `json:"new_run,omitempty"` // a start may take the id of an ended run
+	NewRun   bool            `json:"new_run,omitempty"`   // a start may take the id of an ended run
+	BriefKey bool            `json:"brief_key,omitempty"` // the SDK has made up the key
 	Declared declaration     `json:"declared,omitempty"`
 	CleanUp  bool            `json:"clean_up,omitempty"` // the step begins in a scope for clean-up
 	Defaults json.RawMessage `json:"defaults,omitempty"` // see replay.Input

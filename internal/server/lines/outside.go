@@ -155,6 +155,7 @@ func (m *Message) request() (call dispatch.Call, err error) {
 		call, err = m.call()
 	}
 	call.Key, call.NewRun, call.Tracked, call.Within = m.Key, m.NewRun, m.Op == "start", m.Within.deadline()
+	call.BriefKey = m.BriefKey
 	if call.Declared = dispatch.Declaration(m.Declared); m.Op != "call" {
 		call.NotBefore = m.due()
 	}

@@ -265,7 +265,9 @@ type Call struct {
 	Method  string
 	Payload []byte
 
-	Key  string // idempotency key
+	Key      string // idempotency key
+	BriefKey bool   // an SDK has made up the key: see engine.Request
+
 	Once string // the nested call is made once under this name
 	Undo *Call  // the tell that takes back a nested call, or a delegate; only To, Method, Payload and Finally count
 	// Finally is engine.Undo.Finally, for the call that is an undo. With engine.UndoMethod it needs no id and no payload.

@@ -229,6 +229,7 @@ func (c *Worker) request(p *Wait, call *Call, kind engine.Kind) {
 		Payload:   call.Payload,
 		Tracked:   call.Tracked,
 		Keyed:     call.Key != "",
+		BriefKey:  call.Key != "" && call.BriefKey,
 		NotBefore: call.NotBefore,
 		Relative:  call.NotBefore != call.NotBefore.Round(0), // it comes from time.Now, not from a calendar
 		Created:   time.Now(),

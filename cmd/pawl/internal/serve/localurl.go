@@ -41,8 +41,11 @@ func (s *serveCLI) takeLocalURL(given func(flag string) bool) error {
 
 // localURL returns the URL of the engine in the data directory. As on every engine, a parameter of --engine replaces its flag.
 func (s *serveCLI) localURL(durability string) *url.URL {
-	q := url.Values{"durability": {durability}, "keys": {s.keys.String()}, "history": {s.history}, "history_bytes": {s.historyBytes}}
+	q := url.Values{"durability": {durability}, "history": {s.history}, "history_bytes": {s.historyBytes}}
 	q.Set("in_memory", strconv.Itoa(s.inMemory))
+	if s.keys > 0 {
+		q.Set("keys", s.keys.String())
+	}
 	if s.offers != "" {
 		q.Set("offers", s.offers)
 	}

@@ -127,7 +127,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.IntVar(&s.inMemory, "in-memory", standardInMemory, "number of requests, and of timers, to keep in memory; beyond it, tells that cannot start soon and distant timers wait on disk")
 	f.StringVar(&s.historyBytes, "history-bytes", standardHistoryBytes, "maximum size of the history of ended invocations")
 	f.Func("pending-bytes", "total `size` of the inputs of pending requests, above which senders get the error overloaded (default: 256MiB, or a quarter of Go's memory limit if that is less)", s.setPendingBytes)
-	f.DurationVar(&s.keys, "keys", 0, "how long idempotency keys are kept at least, with all of the journal since then (default: 10 minutes)")
+	f.DurationVar(&s.keys, "keys", 0, "how long the idempotency keys of requests are kept (default: 7 days)")
 	f.StringVar(&s.offers, "offers", "", "how long Pawl stores an event that no run has received, and the idempotency key of any event (default: 7d)")
 	f.StringVar(&s.outboxURL, "outbox", "", outboxHelp)
 	return cmd

@@ -180,6 +180,7 @@ func request(c *coder, m *engine.Request) {
 	c.flag(81, &m.Unnamed)
 	c.flag(82, &m.Lasts)
 	number(c, 83, &m.Arrival)
+	c.flag(92, &m.BriefKey)
 	number(c, 84, &m.Input)
 }
 

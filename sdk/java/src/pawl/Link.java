@@ -129,7 +129,7 @@ class Link {
     long n = numbers.incrementAndGet();
     if (run == null && m.text("key").isEmpty() && KEYED.contains(m.text("op"))) {
       ForeignThreads.check(m);
-      m.with("key", keys + n); // so it counts once
+      m.with("key", keys + n).with("brief_key", true); // so it counts once
     }
     var reply = new Reply(run, addressed(m.with("n", n), run).line(), done);
     LineWriter out;

@@ -151,7 +151,7 @@ class Link:
                 prepare(run, m["op"])
         n = m["n"] = next(self._numbers)
         if not run and m["op"] in ("call", "start", "publish", "offer") and "key" not in m:
-            m["key"] = f"{self._keys}{n}"  # so it counts once, however often it is sent
+            m["key"], m["brief_key"] = f"{self._keys}{n}", True  # so it counts once, however often it is sent
         line = line_of(self.addressed(m, run))
         answer = self._answer_ahead(run, m, line) if run and run.replay and run.replay.ahead.answers else None
         if answer is None:

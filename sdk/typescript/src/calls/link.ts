@@ -153,7 +153,10 @@ export class Link implements Receiver, Host {
       if (run?.muted && m['op'] !== 'acted') return
       const n = (m['n'] = ++this.#last)
       if (run) m['run'] = run.message.run
-      else if (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish' || m['op'] === 'offer') m['key'] ??= this.#keys + n
+      else if (m['key'] == null && (m['op'] === 'call' || m['op'] === 'start' || m['op'] === 'publish' || m['op'] === 'offer')) {
+        m['key'] = this.#keys + n
+        m['brief_key'] = true
+      }
       m['labels'] = this.labels()
       if (context.getStore()?.cleansUp) m['clean_up'] = true
       if (this.where) m['where'] ??= this.where()

@@ -162,7 +162,7 @@ func (d *dealer) depart(to *share, x *ledger.Departure) error {
 
 func (d *dealer) entry(e record.Entry) error {
 	o, err := ledger.OwnerOf(e)
-	if err != nil || d.counts.Ledger().IsStale(e) || ledger.IsLastRow(e) && d.trees.noLastRow[o.ID] {
+	if err != nil || d.counts.Ledger().IsStale(e) || ledger.IsKeyPointer(e) || ledger.IsLastRow(e) && d.trees.noLastRow[o.ID] {
 		return err
 	}
 	if row := ledger.RowIn(e); row != nil {
@@ -191,6 +191,11 @@ func (d *dealer) entry(e record.Entry) error {
 
 // add gives the shard an entry of the ledger.
 func (s *share) add(e record.Entry) error {
+	if pointer, isKey := ledger.PointerTo(e); isKey {
+		if err := s.add(pointer); err != nil {
+			return err
+		}
+	}
 	s.writes = append(s.writes, engine.Write{Op: engine.Put, Key: e.Field().Key, Value: e.Value})
 	s.size += len(e.Map) + len(e.Key) + len(e.Value)
 	if err := s.counts.Ledger().Count(e); err != nil || s.size < mostWrites {

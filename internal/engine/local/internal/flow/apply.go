@@ -192,6 +192,7 @@ func (f *Flow) finish(p *Pending, x *record.Ending, at engine.Position) {
 	f.answer(p, parent, response)
 	f.complete(p.Request, at)
 	f.keepRun(p, x, at)
+	f.keepKey(p, x)
 	if x.Flags&record.FlagKept != 0 {
 		f.keepFailed(p, x, at)
 		return
@@ -255,7 +256,7 @@ func (f *Flow) complete(r *engine.Request, at engine.Position) {
 	f.done.Add(r.ID, at)
 	f.passTurn(r.ID)
 	f.endWatches(r.ID)
-	if n, cycle := len(f.KeyedCycles), queue.Index(at).Cycle(); r.Keyed && (n == 0 || f.KeyedCycles[n-1] < cycle) {
+	if n, cycle := len(f.KeyedCycles), queue.Index(at).Cycle(); r.BriefKey && (n == 0 || f.KeyedCycles[n-1] < cycle) {
 		f.KeyedCycles = append(f.KeyedCycles, cycle)
 	}
 }
@@ -297,6 +298,7 @@ func (f *Flow) Conclude(p *Pending, x *record.Ending, at engine.Position) {
 	f.settle(p)
 	f.complete(p.Request, at)
 	f.keepRun(p, x, at)
+	f.keepKey(p, x)
 	f.endTickets(p, x.Outcome)
 }
 

@@ -85,6 +85,7 @@
 // Actions and undos:
 //   - The recorded results and failed attempts of a step: progress.go, kept.go, attempts.go, longstep.go.
 //   - Idempotency keys, their age, and actions that happen at most once: keys.go, keyages.go, generation.go, atmostonce.go.
+//   - The keys of ended requests: endedkeys.go.
 //   - Actions in doubt, and an operator's decisions about actions: doubts.go, settlement.go, settlement_write.go, clearprogress.go.
 //   - Undos, also those that a later release adds or fixes: undo.go, finally.go, adoption.go.
 //   - The order of undos, and the work that waits for an undo: undoorder.go, undoturns.go, undowatches.go.

@@ -73,8 +73,10 @@ type recorded struct {
 	// Due orders the delayed tells and the reminders in memory by their time.
 	Due Timers
 
-	// KeyedCycles lists the cycles of the journal in which an invocation with an idempotency key has ended, in rising order.
+	// KeyedCycles lists the cycles of the journal in which a request with a brief key has ended, in rising order.
 	KeyedCycles []uint32
+	// KeyLife is the time for which the engine keeps the other idempotency keys. A replay does not use it.
+	KeyLife time.Duration
 
 	// Reminders has the reminders in memory.
 	Reminders Reminders

@@ -31,7 +31,7 @@ var ThisWriter = Writer{Format: record.Format, Release: release.Version()}
 // adoptFormat raises the format of the data to that of an encoded Writer. It returns the errors of checkWriter.
 func (f *Flow) adoptFormat(encoded []byte) error {
 	b, _ := decodeWriter(encoded)
-	f.Format = max(f.Format, int(b.Format))
+	f.RaiseFormat(int(b.Format))
 	return checkWriter(encoded)
 }
 

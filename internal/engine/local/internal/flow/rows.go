@@ -74,6 +74,7 @@ func (f *Flow) EncodeMarker() []byte {
 	for _, n := range f.KeyedCycles {
 		w.Uint(14, uint64(n))
 	}
+	w.Flag(fieldOldKeys, f.HasOldKeys())
 	f.Shard.encode(w)
 	w.Overrides(f.Limits.Overrides)
 	f.encodeReleases(w)
@@ -137,6 +138,8 @@ func (f *Flow) DecodeMarker(b []byte) error {
 			d.Err = f.decodeBacklog(d.Body)
 		case 14:
 			f.KeyedCycles = append(f.KeyedCycles, uint32(d.Num))
+		case fieldOldKeys:
+			f.Ledger.EndedKeys.AreInJournal = true
 		case record.OpShard:
 			f.Shard, d.Err = decodeShard(d.Body)
 		case fieldWatchedSince:

@@ -308,12 +308,16 @@ func (p *Pending) describeWaits(in *engine.Info, awaits []engine.ID) {
 	}
 }
 
-// KeepOf returns record.Ending.Keep for p: the time for which a run keeps its id, as a living worker declares it.
+// KeepOf returns record.Ending.Keep for p: the time for which a run keeps its id, as a living worker declares it, or for which
+// a request keeps its key.
 func (f *Flow) KeepOf(p *Pending) time.Duration {
-	if !p.Request.IsRun() {
-		return 0
+	switch {
+	case p.Request.IsRun():
+		return f.KeepOfHosts(p.Request.Actor.Type)
+	case HasLastingKey(p.Request):
+		return f.KeyLife
 	}
-	return f.KeepOfHosts(p.Request.Actor.Type)
+	return 0
 }
 
 // KeepOfHosts returns the longest Keep that the hosts of a workflow declare, or 0.
@@ -332,7 +336,10 @@ func (f *Flow) keepRun(p *Pending, x *record.Ending, at engine.Position) {
 	}
 	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x, At: at, Aftermath: f.aftermath(p, x.Outcome)}
 	ended.Labels, ended.Release = p.labelsAndRelease()
-	ended.Request.Payload, ended.Request.Delegation, ended.Keep = nil, nil, cmp.Or(x.Keep, engine.DefaultKeep)
+	ended.Request.Payload, ended.Request.Delegation, ended.Keep = nil, nil, engine.DefaultKeep
+	if p.Request.IsRun() { // the Keep of a failed delegate is that of its key
+		ended.Keep = cmp.Or(x.Keep, engine.DefaultKeep)
+	}
 	f.Ledger.Workflows.Keep(&ended)
 	if reopens {
 		f.Ledger.Workflows.KeepRow(x.ID, p.lastRow(x))

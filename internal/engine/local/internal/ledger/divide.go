@@ -25,7 +25,7 @@ var owners = map[string]func(record.Entry) (Owner, error){
 	mapRequests: idInKey, mapUnreplied: idInValue, mapReplied: idInValue,
 	mapTallies: idInKey, mapDelegates: idInKey, mapResults: idInKey,
 	mapStored: idInKey, mapParts: idInKey, mapRecent: idInValue, mapFailed: idInValue,
-	mapRuns: everyShard, mapEras: everyShard, mapDeparted: everyShard,
+	mapRuns: everyShard, mapEras: everyShard, mapDeparted: everyShard, mapEndedKeys: ownerOfEndedKey, mapKeySlots: everyShard,
 	mapEndedRuns: idInKey, mapEndedRows: idInKey, mapRetrying: idInKey, mapStarters: idInKey, mapHeldResults: idInKey,
 	mapQueued: actorInKey, mapDelayed: actorInKey, mapReminders: actorInKey, mapTimers: ownerOfTimer,
 	mapDue: ownerOfDue, mapChores: ownerOfChore, mapSetAside: idInKey, mapTickets: ownerOfTicket, mapStuck: ownerOfStuck,
@@ -80,7 +80,7 @@ func ownerOfDue(e record.Entry) (Owner, error) {
 		return Owner{}, err
 	case due.Kind == OfferLapses:
 		return leadingActor(due.entry)
-	case due.Kind == DepartureLapses, due.Kind == IDLapses, due.Kind == AnswerLapses && due.field == mapAnswered:
+	case due.Kind == DepartureLapses, due.Kind == KeysLapse, due.Kind == IDLapses, due.Kind == AnswerLapses && due.field == mapAnswered:
 		return Owner{}, nil
 	case due.Kind == AnswerLapses:
 		return Owner{}, fmt.Errorf("this release cannot divide a due entry for %q", due.field)

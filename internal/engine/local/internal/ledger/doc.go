@@ -26,6 +26,8 @@
 //	           l          place in lists, invocation      invocation
 //	Failed     f          type, id, invocation            invocation
 //	Runs       g          invocation with a key           generation of its next run, and its workflow
+//	EndedKeys  kt         slot, request with a key        its actor and outcome, after its end
+//	           k          request with a key              slot, which is the time at which the key lapses
 //	Departures departed   invocation with a key           its outcome, while it is in another shard
 //	Eras       eras       kind, workflow                  a generation or a time
 //	Workflows  w          run of a workflow               its request and outcome, after its end

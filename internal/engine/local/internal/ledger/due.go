@@ -118,6 +118,7 @@ const (
 	ReplyLapses                    // the outcome of the request ID is forgotten
 	DepartureLapses                // the key of the Departure ID may have lapsed
 	IDLapses                       // the counter of the run ID is deleted, if it still has the Generation
+	KeysLapse                      // some ended keys are removed: see DueEntry.KeysFrom
 )
 
 // DueEntry is an entry of Due.
@@ -169,6 +170,8 @@ func decodeDue(c engine.Field) (*DueEntry, error) {
 		e.Kind, e.ID = BatchIsDue, wakeID(e.ID)
 	case value == mapRequests:
 		e.Kind = ReplyLapses
+	case e.field == mapEndedKeys && (e.entry == "" || len(e.entry) == numberSize+idSize):
+		e.Kind = KeysLapse
 	case value == mapDeparted:
 		e.Kind = DepartureLapses
 	case value == dueLapse:

@@ -47,6 +47,11 @@ const (
 	mapSetAside    = "aside"
 	mapTickets     = "tickets"
 	mapStuck       = "stuck"
+	mapEndedKeys   = "kt"
+	mapKeySlots    = "k"
+
+	// markOldKeys has no entries. A record removes one to clear EndedKeys.AreInJournal.
+	markOldKeys = "old keys"
 )
 
 // The sizes of the parts of keys, in bytes.

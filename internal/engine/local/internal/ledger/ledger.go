@@ -27,6 +27,7 @@ type Ledger struct {
 	Parcels   Parcels
 	Moved     *Moved
 
+	EndedKeys  EndedKeys
 	Departures Departures
 	SetAside   SetAside
 	Tickets    Tickets
@@ -51,6 +52,7 @@ func New(set, create func(field, key string, value []byte), wake func()) *Ledger
 	l.Stored = Stored{set: set, moves: map[uint16]uint32{}}
 	l.Joins, l.Failed, l.Runs, l.Backlog = Joins{set: set}, Failed{set: set}, Runs{set: set}, Backlog{set: set}
 	l.Workflows = Workflows{set: set, due: &l.Due, stored: &l.Stored}
+	l.EndedKeys = EndedKeys{set: set, due: &l.Due}
 	l.Parcels, l.Tickets = Parcels{set: set, create: create}, Tickets{set: set}
 	l.Eras = Eras{numbers: map[string]uint64{}}
 	return l
@@ -83,6 +85,8 @@ func (l *Ledger) Apply(x *record.BookedOp, removed func(join engine.ID)) {
 			l.Eras.numbers[e.Key] = firstNumber(string(e.Value))
 		case e.Map == mapErased && e.Value != nil && l.OnErasure != nil:
 			l.OnErasure(decodeErasure(e.Field()))
+		case e.Map == markOldKeys:
+			l.EndedKeys.AreInJournal = false
 		case e.Map == mapSetAside:
 			l.SetAside.any = true
 		case e.Map == mapDelegates && len(e.Key) == idSize:
@@ -130,7 +134,8 @@ func (l *Ledger) DecodeCounts(b []byte) error {
 	}
 	l.Questions.named, l.Questions.joins = int(n[3]), int(n[8])
 	l.Stored.count, l.Failed.count = int(n[4]), int(n[6])
-	l.Due.next, l.Runs.any = int64(n[5]), n[7] != 0
+	l.Due.next = Sooner(l.Due.next, int64(n[5])) // an import has added the entries for the keys of an old backup
+	l.Runs.any = n[7] != 0
 	l.Offers.unused, l.Offers.any = int(n[9]), n[10] != 0
 	l.Chores.first, l.Chores.end = n[11], n[12]
 	l.Requests.open, l.Offers.cancels = int(n[20]), int(n[21])

@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
-// The ids of runs are random, so in the order of the keys a few new runs change every stretch of a map. Two maps list the runs by time,
+// The ids of runs are random, so in the order of the keys a few new runs change every stretch of a map. Other maps list the runs by time,
 // and a backup follows those (decision 238).
 
 // IDSize is the length of the id of a run, with which its keys in TimeOrder.Maps begin.
@@ -34,10 +34,11 @@ type ListedRun struct {
 	When     time.Time // of a lapse
 }
 
-// TimeOrders has the stored invocations by their last change, and the ended runs by their lapse.
+// TimeOrders has the stored invocations by their last change, and the ended runs and keys by their lapse.
 var TimeOrders = []*TimeOrder{
 	{Index: mapRecent, Maps: []string{mapStored, mapParts}, RunIn: storedIn},
 	{Index: mapDue, Maps: []string{mapEndedRuns, mapEndedRows, mapRuns}, RunIn: lapsingIn, IndexKeyOf: lapseKeyOf},
+	{Index: mapEndedKeys, Maps: []string{mapKeySlots}, RunIn: endedKeyIn},
 }
 
 // RunInTimeOrder returns the key of the run, if an entry is in one of TimeOrder.Maps.

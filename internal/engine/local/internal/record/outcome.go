@@ -42,7 +42,7 @@ type Ending struct {
 	Earlier uint32        // attempts of the step before the one that it ends
 	Lost    uint32        // those of them that ended by the death of their worker
 	Ran     time.Duration // how long the last attempt took; 0: not known
-	Keep    time.Duration // of a workflow's run: see engine.Type.Keep
+	Keep    time.Duration // of a workflow's run (engine.Type.Keep), or of an idempotency key
 
 	StartToken uint64 // of a run: see engine.Request
 }

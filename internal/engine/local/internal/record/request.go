@@ -25,6 +25,7 @@ const (
 	flagShielded = 1 << (iota + 10)
 	flagUnnamed
 	flagLasts
+	flagBriefKey
 )
 
 // Request writes the op by which a request enters the flow (or the schedule).
@@ -77,6 +78,9 @@ func RequestFlags(r *engine.Request, scheduled bool) (v uint64) {
 	}
 	if r.Keyed {
 		v |= flagKeyed
+	}
+	if r.BriefKey {
+		v |= flagBriefKey
 	}
 	if r.InPlace {
 		v |= flagInPlace
@@ -200,7 +204,7 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			r.Kind = engine.Kind(d.Num)
 		case 11:
 			r.Shielded, r.Unnamed, r.Lasts = d.Num&flagShielded != 0, d.Num&flagUnnamed != 0, d.Num&flagLasts != 0
-			r.Once, r.Keyed = d.Num&flagOnce != 0, d.Num&flagKeyed != 0
+			r.Once, r.Keyed, r.BriefKey = d.Num&flagOnce != 0, d.Num&flagKeyed != 0, d.Num&flagBriefKey != 0
 			r.InPlace, x.Scheduled = d.Num&flagInPlace != 0, d.Num&flagScheduled != 0
 			r.Relative, r.Tracked = d.Num&flagRelative != 0, d.Num&flagTracked != 0
 			r.CleansUp, r.Repeats = d.Num&flagCleansUp != 0, d.Num&flagRepeats != 0
