@@ -30,7 +30,7 @@ func TestACanceledCommitIsUnanswered(t *testing.T) {
 	for _, driver := range append([]string{"go wrapped"}, drivers...) {
 		t.Run(driver, func(t *testing.T) {
 			t.Parallel()
-			s := newSite(t, rig.Postgres(t, "", "fsync=off", "client_min_messages=error"), driver)
+			s := newSite(t, rig.Postgres(t, "", "fsync=off", "client_min_messages=error", "synchronous_commit=off"), driver)
 			s.serve()
 			s.host()
 			s.requireReplica("absent")

@@ -141,6 +141,20 @@ func (s *site) expect(engine string, want map[string][]int) {
 	}
 }
 
+// A trigger does not turn synchronous_commit on. A crash must not lose its transaction once the row is sent.
+func TestARowIsFlushedBeforeItIsSent(t *testing.T) {
+	s := newSite(t, rig.Postgres(t, "", "synchronous_commit=off", "wal_writer_delay=10s").URL())
+	s.exec(`INSERT INTO letters VALUES ('a', 1)`)
+	var written string
+	s.must(s.db.QueryRowContext(t.Context(), `SELECT pg_current_wal_insert_lsn()::text`).Scan(&written))
+	s.expect("local:"+t.TempDir(), map[string][]int{"a": {1}})
+	var isFlushed bool
+	s.must(s.db.QueryRowContext(t.Context(), `SELECT pg_current_wal_flush_lsn() >= $1::text::pg_lsn`, written).Scan(&isFlushed))
+	if !isFlushed {
+		t.Error("the row was sent, and a crash would lose its transaction")
+	}
+}
+
 func TestStartAndOffers(t *testing.T) {
 	s, ctx, engine := newSite(t, rig.Postgres(t, "").URL()), t.Context(), "local:"+t.TempDir()
 	s.exec(`INSERT INTO pawl_outbox (type, id, method, input) VALUES ('sum', 'a', '@offer', '7')`)
