@@ -13,9 +13,10 @@ import (
 
 // now() is the start of the transaction, so it tells whether this transaction has inserted the row. The update changes
 // nothing, but it locks and returns a row that exists. The owner is a setting, since the table may lack that column (see Owners).
-// The warning of replica.go has to reach the client.
+// Pawl records the transaction as done, so its commit must be flushed. The warning of replica.go has to reach the client.
 const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root, result)
 SELECT $1::text, $2::text, $3::text, 'open' FROM set_config('pawl.owner', $4, true),
+set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) AS flushes,
 set_config('client_min_messages', replace(current_setting('client_min_messages'), 'error', 'warning'), true) AS warns
 ON CONFLICT (key) DO UPDATE SET root = t.root
 RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END,

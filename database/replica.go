@@ -71,7 +71,7 @@ func (w *noticeWatch) verdict(commit error) error {
 const replicasHave = `SELECT lsn::text, lsn IS NULL OR COALESCE(substring(names FROM '(\d+)\s*\(')::int, 1) <= (SELECT count(*) FROM pg_stat_replication
 WHERE sync_state IN ('sync', 'quorum') AND write_lsn >= lsn OR state IS NULL AND (names LIKE '%*%' OR strpos(names, lower(application_name)) > 0))
 FROM lower(current_setting('synchronous_standby_names')) AS names, LATERAL (SELECT CASE WHEN names <> '' AND NOT pg_is_in_recovery()
-AND current_setting('synchronous_commit') NOT IN ('off', 'local') THEN COALESCE($1::text::pg_lsn, pg_current_wal_flush_lsn()) END AS lsn) AS written`
+AND current_setting('synchronous_commit') <> 'local' THEN COALESCE($1::text::pg_lsn, pg_current_wal_flush_lsn()) END AS lsn) AS written`
 
 // awaitReplicas follows a commit whose driver hides notices. The position includes later commits, so the replicas get two seconds to reach it.
 func awaitReplicas(ctx context.Context, conn *sql.Conn) error {

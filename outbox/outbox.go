@@ -43,8 +43,10 @@ const Schema = `CREATE TABLE IF NOT EXISTS pawl_outbox (
 )`
 
 // The owner is a setting, which the default of the column app reads. So the statement also fits a table without [Owners].
+// The commit must be flushed, since a crash could otherwise lose a transaction whose work has begun.
 const insert = `INSERT INTO pawl_outbox (type, id, method, input, labels)
-SELECT $1::text, $2::text, $3::text, NULLIF($4::text, '')::json, $5::text::json FROM set_config('pawl.sender', $6, true)`
+SELECT $1::text, $2::text, $3::text, NULLIF($4::text, '')::json, $5::text::json FROM set_config('pawl.sender', $6, true),
+set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) AS flushes`
 
 // Tx is a transaction of package database/sql: a *sql.Tx.
 type Tx interface {

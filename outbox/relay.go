@@ -135,6 +135,11 @@ type row struct {
 	input, labels        []byte
 }
 
+// areFlushed is a condition that holds. Where synchronous_commit is off, a row that plain SQL has inserted is visible before it is
+// durable. The lock gives the read a commit that is flushed, and with it all earlier commits.
+const areFlushed = `CASE WHEN current_setting('synchronous_commit') <> 'off' THEN true
+ELSE (SELECT count(set_config('synchronous_commit', 'on', true)) FROM (SELECT FROM pawl_outbox AS o WHERE o.n = pawl_outbox.n FOR KEY SHARE) AS locked) >= 0 END`
+
 // next reads the oldest rows of the application.
 func (r *Relay) next(ctx context.Context) (batch []row, err error) {
 	s, err := r.share(ctx)
@@ -143,7 +148,7 @@ func (r *Relay) next(ctx context.Context) (batch []row, err error) {
 	}
 	own, args := s.rows()
 	rows, err := r.db.QueryContext(ctx,
-		fmt.Sprint(`SELECT key::text, type, id, method, input::text, COALESCE(labels::text, '{}') `, own, ` AND error IS NULL ORDER BY n LIMIT `, batchRows), args...)
+		fmt.Sprint(`SELECT key::text, type, id, method, input::text, COALESCE(labels::text, '{}') `, own, ` AND error IS NULL AND `, areFlushed, ` ORDER BY n LIMIT `, batchRows), args...)
 	if err != nil {
 		return nil, err
 	}

@@ -11,6 +11,7 @@ record KeyRow(Connection connection, Loan loan, String key, State state, String 
   private static final String CLAIM_KEY = """
       INSERT INTO pawl_transactions AS t (key, invocation, root, result)
       SELECT ?::text, ?::text, ?::text, 'open' FROM set_config('pawl.owner', ?, true),
+      set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) AS flushes,
       set_config('client_min_messages', replace(current_setting('client_min_messages'), 'error', 'warning'), true) AS warns
       ON CONFLICT (key) DO UPDATE SET root = t.root
       RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END,

@@ -14,8 +14,9 @@ import java.util.Optional;
  * <p>Each method inserts a row into the table {@code pawl_outbox}. The engine delivers the rows if you set {@link Options#outbox}.
  */
 public final class Outbox {
-  private static final String INSERT =
-      "INSERT INTO pawl_outbox (type, id, method, input, labels) SELECT ?, ?, ?, ?::json, ?::json FROM set_config('pawl.sender', ?, true)";
+  private static final String INSERT = """
+      INSERT INTO pawl_outbox (type, id, method, input, labels) SELECT ?, ?, ?, ?::json, ?::json FROM set_config('pawl.sender', ?, true),
+      set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) AS flushes""";
 
   private Outbox() {}
 

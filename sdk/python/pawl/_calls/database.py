@@ -39,7 +39,8 @@ Isolation = Literal["read committed", "repeatable read", "serializable"]
 
 _INSERT_TELL = """INSERT INTO pawl_outbox (type, id, method, input, labels)
 SELECT :type, :id, :method, CAST(CAST(:input AS text) AS json), CAST(CAST(:labels AS text) AS json)
-FROM set_config('pawl.sender', :app, true)"""
+FROM set_config('pawl.sender', :app, true),
+set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) AS flushes"""
 
 
 class _Pool(Protocol[Tx_co]):

@@ -18,6 +18,7 @@ from .unfinished import finish, finish_async
 
 _CLAIM_KEY = """INSERT INTO pawl_transactions AS t (key, invocation, root, result)
 SELECT CAST(:key AS text), CAST(:invocation AS text), CAST(:root AS text), 'open' FROM set_config('pawl.owner', :owner, true),
+set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) AS flushes,
 set_config('client_min_messages', replace(current_setting('client_min_messages'), 'error', 'warning'), true) AS warns
 ON CONFLICT (key) DO UPDATE SET root = t.root
 RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed'

@@ -147,7 +147,8 @@ export function database(source: object, { isolation }: DatabaseOptions = {}): D
 }
 
 const insertRow = `INSERT INTO pawl_outbox (type, id, method, input, labels)
-SELECT $1, $2, $3, $4::text::json, $5::text::json FROM set_config('pawl.sender', $6, true)`
+SELECT $1, $2, $3, $4::text::json, $5::text::json FROM set_config('pawl.sender', $6, true),
+set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) AS flushes`
 const sender = (): string => process.env['PAWL_APP'] ?? ''
 
 /**

@@ -21,7 +21,7 @@ const endOfTransaction = `SELECT pg_xact_status($2::text::xid8) AS status, lsn::
 lsn IS NULL OR COALESCE(substring(names FROM '(\\d+)\\s*\\(')::int, 1) <= (SELECT count(*) FROM pg_stat_replication
 WHERE sync_state IN ('sync', 'quorum') AND write_lsn >= lsn OR state IS NULL AND (names LIKE '%*%' OR strpos(names, lower(application_name)) > 0)) AS reached
 FROM lower(current_setting('synchronous_standby_names')) AS names, LATERAL (SELECT CASE WHEN names <> '' AND NOT pg_is_in_recovery()
-AND current_setting('synchronous_commit') NOT IN ('off', 'local') THEN COALESCE($1::text::pg_lsn, pg_current_wal_flush_lsn()) END AS lsn) AS written`
+AND current_setting('synchronous_commit') <> 'local' THEN COALESCE($1::text::pg_lsn, pg_current_wal_flush_lsn()) END AS lsn) AS written`
 
 /** Reports whether the transaction of an ORM that hides the server's answer has committed. The replicas get two seconds to reach that commit. */
 export async function hasCommitted(query: (sql: string, values: unknown[]) => Promise<{ rows: any[] }>, xid: string): Promise<boolean> {

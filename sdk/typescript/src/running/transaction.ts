@@ -45,6 +45,7 @@ const settings = "current_setting('role') AS role, current_setting('search_path'
 const setSettings = "set_config('role', $1, true) || set_config('search_path', $2, true)"
 const claimKey = `INSERT INTO pawl_transactions AS t (key, invocation, root, result)
 SELECT $1::text, $2::text, $3::text, 'open' FROM set_config('pawl.owner', $4, true),
+set_config('synchronous_commit', replace(current_setting('synchronous_commit'), 'off', 'on'), true) AS flushes,
 set_config('client_min_messages', replace(current_setting('client_min_messages'), 'error', 'warning'), true) AS warns ON CONFLICT (key) DO UPDATE SET root = t.root
 RETURNING CASE WHEN result IS NULL THEN 'closed' WHEN result <> 'open' THEN 'committed' WHEN created = now() THEN 'new' ELSE 'open' END AS state,
 result, pg_current_xact_id()::text AS xid, ${settings}`
