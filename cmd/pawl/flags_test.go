@@ -43,7 +43,7 @@ func TestNoCommandIgnoresAFlag(t *testing.T) {
 	}
 	t.Chdir(t.TempDir())
 	// These start something that their own tests look at.
-	starts := []string{"pawl serve", "pawl dev", "pawl embed", "pawl run", "pawl restore", "pawl hosts replace", "pawl hosts accept-loss", "pawl queue replication repair"}
+	starts := []string{"pawl serve", "pawl dev", "pawl embed", "pawl run", "pawl restore", "pawl hosts replace", "pawl accept-loss", "pawl hosts accept-loss", "pawl queue replication repair"}
 	var visit func(cmd *cobra.Command)
 	visit = func(cmd *cobra.Command) {
 		for _, below := range cmd.Commands() {

@@ -13,7 +13,7 @@ var groups = []struct{ title, commands string }{
 	{"Start workflows, send events and call actors:", "start offer offers questions answer call tell follow watch"},
 	{"See what happens:", "ps types stats waits problems events history audit indexes"},
 	{"Inspect and change:", "runs invocations actors state schedules limits purge"},
-	{"Operate:", "doctor ready releases drain hosts backup restore database"},
+	{"Operate:", "doctor ready releases drain hosts accept-loss backup restore database"},
 	{"Test and measure:", "chaos bench"},
 	{"Use the queue or the mesh alone:", "queue mesh"},
 	{"About pawl:", "version help completion"},

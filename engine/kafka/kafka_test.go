@@ -57,7 +57,7 @@ func TestRealServers(t *testing.T) {
 		leadertest.Finds(t, url, "topic", engine.Warning, "the first process")
 		leadertest.Open(t, url, 1).Check()
 		found := leadertest.Examine(t, url)
-		for _, check := range []string{"topic", "replication", "retention", "rights", "eviction", "memory", "persistence", "clocks", "state", "keys", "log"} {
+		for _, check := range []string{"topic", "replication", "retention", "rights", "eviction", "memory", "persistence", "clocks", "state", "index", "log"} {
 			if f, ok := found[check]; !ok || f.Level != engine.Fine {
 				t.Errorf("%s: %+v", check, f)
 			}

@@ -99,8 +99,8 @@ func TestFailOver(t *testing.T) {
 	s.Check()
 }
 
-// The engine continues from the state of the replica. No worker keeps newer state in memory, and neither ids
-// nor fence tokens are given out again.
+// The engine stops until an operator accepts the loss, and then continues from the state of the replica. No worker keeps newer
+// state in memory, and neither ids nor fence tokens are given out again.
 func TestFailOverWithLoss(t *testing.T) {
 	t.Parallel()
 	primary := rig.Postgres(t, "")
@@ -124,6 +124,12 @@ func TestFailOverWithLoss(t *testing.T) {
 	primary.Kill()
 	s.Must(replica.Promote(t.Context()))
 	s.Logs("records at least")
+	const command = "pawl accept-loss --engine URL"
+	s.Logs(command)
+	leadertest.Finds(t, url, "log", engine.Unsafe, command)
+	for _, want := range []string{"The loss is recorded", "nothing was changed"} {
+		rig.Start(t, "operator", nil, rig.Pawl(t), "accept-loss", "--app", leadertest.App, "--engine", url).Line(want)
+	}
 	for _, id := range ids {
 		s.Counts(id, 2)
 	}

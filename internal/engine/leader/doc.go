@@ -13,8 +13,9 @@
 //	              set it, and this process reaches the servers through a local proxy, it listens on all interfaces
 //	relay         on PostgreSQL: whether a process that cannot connect to the leader sends its messages through
 //	              the database instead: yes (default), or no
-//	lost          what to do if PostgreSQL or Kafka lost records that it had acknowledged: stop (default), or
-//	              accept the loss and continue without them
+//	lost          what to do if PostgreSQL or Kafka lost records that it had acknowledged: stop (default) until an
+//	              operator runs pawl accept-loss, or accept each loss and continue at once, although steps are then
+//	              lost or run again
 //	damaged       the position of a damaged record in the journal. Pawl discards that record and all later ones,
 //	              and continues
 //	encryption_key_file   the file with the keys that encrypt your data (default: the keys in the environment
@@ -56,7 +57,7 @@
 //   - The engine, its URL schemes, and its open log and shelf: leader.go, scheme.go, part.go, journal.go.
 //   - Finding the leader or becoming it, and handing over: run.go, watch.go, turn.go, depart.go.
 //   - Scouts, and the bulletins that they get: scout.go, steer.go, bulletin.go, publish.go.
-//   - The format of the data, and lost records: format.go, loss.go.
+//   - The format of the data, and lost records: format.go, loss.go, acceptloss.go.
 //
 // Reaching the leader:
 //   - Its server and its address: door.go, home.go, locate.go.

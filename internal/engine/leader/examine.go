@@ -49,7 +49,7 @@ func examineLog(ctx context.Context, u *url.URL, o engine.Options) []engine.Find
 	if err != nil {
 		return append(found, engine.Found("servers", engine.Unsafe, "%v", err))
 	}
-	data, err := examineData(ctx, s, cfg, filled(o).Now())
+	data, err := examineData(ctx, s, cfg, filled(o))
 	if wrong, ok := errors.AsType[*encryption.KeyError](err); ok {
 		data = append(data, engine.Found(encryptionCheck, engine.Unsafe, "%v", wrong))
 	} else if err != nil {
@@ -59,7 +59,7 @@ func examineLog(ctx context.Context, u *url.URL, o engine.Options) []engine.Find
 }
 
 // examineData reads state and log as the next leader would.
-func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]engine.Finding, error) {
+func examineData(ctx context.Context, sys System, cfg Config, o engine.Options) ([]engine.Finding, error) {
 	stored, err := sys.Shelf(ctx)
 	if err != nil {
 		return nil, err
@@ -78,7 +78,7 @@ func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]
 	state, index, history := local.ShelfSizes(files)
 	found := []engine.Finding{
 		examineState(ctx, s, state),
-		engine.Found("keys", engine.Fine, "%.1f MiB for idempotency keys and ended invocations; keys and retain bound it", mib(index)),
+		engine.Found("index", engine.Fine, "%.1f MiB for the ended invocations of the log; retain bounds it", mib(index)),
 		engine.Found("history", engine.Fine, "%.1f MiB; history and history_bytes bound it", mib(history)),
 	}
 	if unread != nil {
@@ -89,9 +89,9 @@ func examineData(ctx context.Context, sys System, cfg Config, now time.Time) ([]
 	}
 	k := log.Leader()
 	h, _ := decodeHome(k.Home) // there may be none
-	found = append(found, engine.ExamineLosses(h.Losses, now), examineCommits(log.Interval(), max(h.Lease, tape.DefaultLease)))
+	found = append(found, engine.ExamineLosses(h.Losses, o.Now()), examineCommits(log.Interval(), max(h.Lease, tape.DefaultLease)))
 	if k.Lost > 0 {
-		return found, lossError(k, cfg.AcceptLoss)
+		return found, lossError(k, &cfg, o.Shard.Count)
 	}
 	var bytes int64
 	for _, c := range log.Cycles() {

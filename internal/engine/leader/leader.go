@@ -60,7 +60,7 @@ type Config struct {
 	// ResumeTimeout is how long a new leader waits for the workers of the last one; default 1 s.
 	ResumeTimeout time.Duration
 	// AcceptLoss lets this process continue from a log that has lost acknowledged records. Without it the
-	// engine stops until an operator has decided.
+	// engine stops until an operator has called [AcceptLoss].
 	AcceptLoss bool
 	// History opens a tape for the history. Without it the history is on the shelf.
 	History func(context.Context) (tape.Tape, error)

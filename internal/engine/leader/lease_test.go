@@ -60,7 +60,7 @@ func TestSlowCommits(t *testing.T) {
 			time.Sleep(5 * time.Second)
 			answered := p.log.WaitLease(ctx) == nil
 			p.close()
-			found, err := examineData(t.Context(), m, Config{}, time.Now())
+			found, err := examineData(t.Context(), m, Config{}, engine.Options{Now: time.Now})
 			var advised bool
 			for _, f := range found {
 				advised = advised || f.Level == engine.Warning && strings.Contains(f.Says, "about 800ms") && strings.Contains(f.Says, "lease=3s")

@@ -9,10 +9,20 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
-func lossError(k tape.Leader, accepted bool) error {
-	next := "the engine stops; start a process with lost=accept to continue without them, or fill an empty engine with pawl restore"
-	if accepted {
+const shardsCannotAccept = "the other shards may have acted on the lost records, so none can continue: bring the records back, or restore a backup into all shards"
+
+// lossError says that the log has lost records, and how the engine continues.
+func lossError(k tape.Leader, cfg *Config, shards int) error {
+	var next string
+	switch {
+	case cfg.AcceptLoss:
 		next = "the engine continues without them"
+	case shards > 1:
+		next = "the engine stops; " + shardsCannotAccept
+	case k.Tenure == 0:
+		next = "the engine stops, since the log is empty; start the server on its data, or fill the log with pawl restore"
+	default:
+		next = "the engine stops; to continue without them, run pawl accept-loss --engine URL"
 	}
 	return fmt.Errorf("%w, in at least %d frames: %s", tape.ErrLost, max(k.Lost, 1), next)
 }
@@ -61,7 +71,7 @@ func (e *Engine) unrecorded(h home) *witnessed {
 }
 
 // showWitnessed writes the loss into the log if a process that knew nothing of it has claimed the log. That ends its
-// tenure. The next claim then records the loss, and only a process that accepts losses makes that claim.
+// tenure. The next claim then records the loss, and only an operator or a process that accepts losses makes that claim.
 func (e *Engine) showWitnessed(ctx context.Context, log *tape.Log) error {
 	if e.witnessed.Load() == nil {
 		return nil

@@ -62,7 +62,7 @@ func (c *Config) forShard(shard int, lost string) error {
 	case c.Engine.Has("trace"):
 		return errors.New("parameter trace: a trace describes one log, so record it without shards, or with shards=1")
 	}
-	c.AcceptLoss, c.Listen, c.Advertise = false, portOfShard(c.Listen, shard), portOfShard(c.Advertise, shard)
+	c.Listen, c.Advertise = portOfShard(c.Listen, shard), portOfShard(c.Advertise, shard)
 	return nil
 }
 

@@ -90,7 +90,7 @@ func (e *Engine) note(k tape.Leader) (may bool) {
 	switch {
 	case k.Damaged: // the parameter accepts this loss
 	case k.Lost > 0, k.Tenure == 0 && e.unrecorded(h) != nil:
-		e.complain(lossError(k, e.cfg.AcceptLoss))
+		e.complain(lossError(k, &e.cfg, e.opts.Shard.Count))
 	case gone && h.Format > local.Format:
 		e.complain(fmt.Errorf("the last leader wrote records of format %d, and this program reads format %d: start a newer Pawl", h.Format, local.Format))
 	case err == nil && !k.Resigned:

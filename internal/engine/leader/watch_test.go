@@ -116,7 +116,7 @@ func TestLostRecordsStopTheEngine(t *testing.T) {
 		log.Close()
 		m.log.Lose(2)
 		for _, seen := range []tape.Seen{log.Seen(), {}} {
-			if e, p := m.candidate(t, Config{}, seen); claims(t, e, p) || !strings.Contains(e.complaint, "lost=accept") {
+			if e, p := m.candidate(t, Config{}, seen); claims(t, e, p) || !strings.Contains(e.complaint, "pawl accept-loss") {
 				t.Errorf("it claims, or complains of %q", e.complaint)
 			}
 		}

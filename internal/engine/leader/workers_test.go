@@ -199,11 +199,15 @@ func TestWorkerNoticesALoss(t *testing.T) {
 		c.loseEnd()
 		time.Sleep(10 * time.Second)
 		for _, w := range c.workers {
-			if _, _, err := w.Dial(t.Context()); err == nil || !strings.Contains(err.Error(), "lost=accept") {
+			if _, _, err := w.Dial(t.Context()); err == nil || !strings.Contains(err.Error(), "pawl accept-loss") {
 				t.Errorf("the engine has not stopped: %v", err)
 			}
 		}
-		c.start(1, Config{AcceptLoss: true})
+		for _, want := range []error{nil, ErrNoLoss} {
+			if _, err := newEngine(c.memory, Config{}, engine.Options{}).acceptLoss(t.Context()); !errors.Is(err, want) {
+				t.Fatalf("the acceptance gives %v, want %v", err, want)
+			}
+		}
 		if k, _ := c.awaitLeader(); len(k.Leaders(t.Context())[0].Losses) != 1 {
 			t.Errorf("the keeper reports %+v", k.Leaders(t.Context()))
 		}

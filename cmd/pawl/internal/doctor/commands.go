@@ -13,5 +13,5 @@ type commands struct{ *cli.CLI }
 // Commands returns the commands of this package.
 func Commands(shared *cli.CLI) []*cobra.Command {
 	c := &commands{shared}
-	return []*cobra.Command{c.doctorCommand(), c.readyCommand(), c.hostsCommand()}
+	return []*cobra.Command{c.doctorCommand(), c.readyCommand(), c.hostsCommand(), cli.Ignoring(c.acceptLossCommand(), "token-file")}
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/tape"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
+	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // Counter is the actor of all tests.
@@ -43,7 +44,9 @@ func (c *Counter) Stamp(ctx context.Context, _ pawl.None) (Stamp, error) {
 // Main is the TestMain of a package that uses a Site.
 func Main(m *testing.M) {
 	spawn.Main(spawn.Roles{"candidate": candidate})
-	os.Exit(m.Run())
+	code := m.Run()
+	rig.Clean()
+	os.Exit(code)
 }
 
 // Faults with which a process can be started.
