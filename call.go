@@ -287,7 +287,7 @@ type SendOption interface {
 }
 
 // Key gives a request an idempotency key of at most 1 KiB, so that you can safely repeat it after a timeout. Requests
-// to one actor with the same key run once, and all get the same result, for as long as the engine retains the key:
+// to one actor with the same key run once, and all get the same result, for 7 days after its end (the engine's parameter keys):
 //
 //	balance, err := pawl.Call(ctx, account, (*Account).Deposit, 500, pawl.Key(paymentID))
 //

@@ -242,9 +242,6 @@ func (o *scanOffice) audit(t *testing.T, url string, explain func(name string) s
 		id := drawerName(n)
 		ask("Drawer/"+id, func(ctx context.Context) (bool, error) {
 			puts, err := pawl.Call(ctx, pawl.Actor[*Drawer](id), (*Drawer).Put, sheetOf(id), pawl.Key("first"))
-			if puts > 1 && explain("idempotency keys") != "" { // a missing file of the journal had the key
-				err = errors.New(explain("idempotency keys"))
-			}
 			if err != nil {
 				return false, err
 			}

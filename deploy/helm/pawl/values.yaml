@@ -9,7 +9,7 @@ app: main # the name of the application
 shape: hosts
 replicas: 3 # the number of servers; with shape: hosts it cannot change later
 engine: "" # shared: the URL of the engine, without passwords
-flags: [] # more flags of pawl serve, such as --keys=24h
+flags: [] # more flags of pawl serve, such as --history=30d
 
 secrets: # names of your Secrets
   env: pawl # variables for all pods: PAWL_TOKEN, and PGPASSWORD, PAWL_KAFKA_PASSWORD, PAWL_REDIS_PASSWORD, PAWL_ENCRYPTION_KEY as needed

@@ -65,6 +65,11 @@ func Fail(eng engine.Engine, s engine.Session) error {
 // Archive returns the side of an engine of [Open] that makes and restores backups.
 func Archive(eng engine.Engine) engine.Archive { return eng.(*opened).Engine.(engine.Archive) }
 
+// Checkpoint makes an engine of [Open] save its state, and drop the files of its journal that are past their retention.
+func Checkpoint(eng engine.Engine) error {
+	return eng.(*opened).Engine.(interface{ Checkpoint() error }).Checkpoint()
+}
+
 // SkipCycles moves the positions of an engine of [Open] ahead, as n files of journal would.
 func SkipCycles(eng engine.Engine, n int) error {
 	return eng.(*opened).Engine.(interface{ SkipCycles(int) error }).SkipCycles(n)

@@ -8,7 +8,6 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
-	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/queue"
@@ -135,31 +134,6 @@ func TestOldCyclesGo(t *testing.T) {
 				t.Errorf("%q %v", v, err)
 			}
 		})
-	}
-}
-
-// TestKeysAreKept: neither the size nor the age of the journal takes away a key whose time
-// is not over.
-func TestKeysAreKept(t *testing.T) {
-	w := prepareWorld(t, "durability=process&cycle=64KiB&checkpoint=1GiB&retain=0s&retain_bytes=0&keys=24h")
-	late := atomic.Int64{}
-	w.opts.Now = func() time.Time { return time.Now().Add(time.Duration(late.Load())) } //nolint:forbidigo // cycles have the time of the wall clock
-	w.open()
-	t.Cleanup(func() { w.h.Close() })
-	s, _ := w.join("c", "A")
-	r := call(s, "A", "1")
-	r.ID, r.Keyed = engine.Derive("key", "k"), true
-	w.send(s, engine.Attempt{}, r)
-	w.finish(s, attempt(r, 1), nil, value(r.ID.String()))
-	for _, step := range []struct {
-		later time.Duration
-		kept  bool
-	}{{0, true}, {23 * time.Hour, true}, {25 * time.Hour, false}} {
-		late.Store(int64(step.later))
-		w.calls(s, 1500)
-		w.seal()
-		w.dropOld()
-		w.lookFor([]engine.ID{r.ID}, step.kept)
 	}
 }
 

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -21,12 +22,12 @@ func (s *settings) keyLife() time.Duration { return max(s.keys, s.retain) }
 // journal comes first, since it drops a key only after the ledger has got it. mu is not held.
 func (e *Engine) lookBack(id engine.ID) (*views.EndedRecord, error) {
 	l, err := e.views.LookBack(id)
-	if err != nil || l.At != 0 || !id.Derived() {
+	if err == nil && l.At != 0 || !id.Derived() {
 		return l, err
 	}
-	k, err := e.ledger.EndedKey(id)
+	k, unread := e.ledger.EndedKey(id) // also if the journal is damaged
 	if k == nil {
-		return l, err
+		return l, cmp.Or(err, unread)
 	}
 	return &views.EndedRecord{At: engine.Position(e.last.Load()), Ending: k.Ending}, nil
 }

@@ -40,13 +40,16 @@ func (w *world) order(key string, charges bool) engine.ID {
 		w.dropOld()
 	}
 	w.lookFor([]engine.ID{id}, false)
+	for w.storedKeys() > 0 {
+		<-time.After(time.Millisecond)
+	}
 	w.reopen()
 	return charge
 }
 
 func TestGenerationsOfAKey(t *testing.T) {
 	t.Parallel()
-	const parameters = "durability=process&cycle=64KiB&retain=0s"
+	const parameters = "durability=process&cycle=64KiB&retain=0s&keys=0s"
 	w := newWorld(t, parameters)
 	first := w.order("k", true)
 	if id := w.e.origin.KeyID(engine.Actor{Type: "A", ID: "1"}, "k"); first != engine.ActionID(id, 2, "charge") {

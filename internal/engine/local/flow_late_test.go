@@ -107,7 +107,7 @@ func TestManyTellsTakeShortHolds(t *testing.T) {
 			if got.seen > flow.PerHold {
 				t.Errorf("one hold of the mutex has looked at %d entries", got.seen)
 			}
-			if got.n > 3*many { // a look-up for each key, but no new beginning after each
+			if got.n > 5*many { // the look-ups of each key, but no new beginning after each
 				t.Errorf("%d holds of the mutex", got.n)
 			}
 			if n := len(w.e.mu.flow.Requests); n != 2*many {

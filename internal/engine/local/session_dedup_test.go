@@ -43,6 +43,7 @@ func TestKeysOutlastTrafficAndPauses(t *testing.T) {
 					w.traffic(s, random.IntN(14))
 					<-time.After(time.Duration(random.IntN(2)*random.IntN(12)) * time.Minute)
 					r := keyed(s, "A", "1", fmt.Sprint(round))
+					r.BriefKey = seed < 2
 					w.send(s, engine.Attempt{}, r)
 					w.finish(s, attempt(r, 1), nil, value(r.ID.String()))
 					ended[r.ID] = w.e.set.Now()
@@ -72,7 +73,9 @@ func (w *world) knowsKeys(ended map[engine.ID]time.Time) {
 	}
 	for id, when := range ended {
 		if w.e.set.Now().Sub(when) <= 10*time.Minute {
-			w.lookFor([]engine.ID{id}, true)
+			if l, err := w.e.lookBack(id); err != nil || l.At == 0 || string(l.Outcome.Value) != id.String() {
+				w.t.Fatalf("the key of %v gives %+v, %v", id, l, err)
+			}
 		}
 		if !when.Before(since) && !slices.Contains(listed, id) {
 			w.t.Fatalf("an invocation that ended %v ago is not among those of the last 20 minutes", w.e.set.Now().Sub(when))

@@ -25,7 +25,7 @@ func (*till) Fill(context.Context, string) (pawl.None, error) { return pawl.None
 
 func TestKeyThatComesAgainAfterItsRetention(t *testing.T) {
 	t.Parallel()
-	app, err := pawl.Open(t.Context(), engineURL(t.TempDir())+"&cycle=64KiB&checkpoint=64KiB&retain=0s", pawl.Config{App: "test"})
+	app, err := pawl.Open(t.Context(), engineURL(t.TempDir())+"&cycle=64KiB&checkpoint=64KiB&retain=0s&keys=0s", pawl.Config{App: "test"})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -39,7 +39,7 @@ func BadDays(t *testing.T, empty func(*testing.T) string) {
 }
 
 func killed(t *testing.T, url string) {
-	s := Open(t, url+"&keys=1h", 1)
+	s := Open(t, url, 1)
 	s.Start("&keeper=prefer")
 	s.Start("&keeper=prefer")
 	for range 2 { // the key is in memory at first, and then on the shelf
@@ -146,12 +146,13 @@ func (s *Site) AwaitTrim() {
 
 func trimmed(t *testing.T, url string) {
 	s := Open(t, url+Trimming, 2)
-	s.Counts("asleep", 1)
+	s.Counts("asleep", 1, pawl.Key("k"))
 	s.AwaitTrim()
 	s.Leader().Kill() // the next one has read the cycles that are gone
 	s.Works()
 	s.Start("") // this one knows them from a mark
 	s.Leader().Kill()
+	s.Counts("asleep", 1, pawl.Key("k")) // only the store has the key
 	s.Counts("asleep", 2)
 	s.Remembers("asleep", 2)
 	s.Check()

@@ -1,7 +1,6 @@
 package program
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -352,7 +351,7 @@ func (c *checker) checkUsed(s *stamp) {
 func (c *checker) readOutcomes() error {
 	c.listed = map[engine.Actor]bool{}
 	c.failures, c.failed, c.done = map[engine.ID]*engine.Failure{}, map[string]bool{}, map[string]bool{}
-	for in, err := range c.life.checker.Operator().Invocations(context.Background(), engine.Query{Since: c.since}) {
+	for in, err := range c.everListed() {
 		if err != nil {
 			return err
 		}

@@ -19,7 +19,7 @@ func (w *world) client(i int) {
 	name := fmt.Sprintf("client%d", i+1)
 	for n, r := range w.p.Clients[i] {
 		a := &asking{w: w, slot: len(w.p.Workers) + i, name: name, number: n, Request: r}
-		if !a.ask() {
+		if !a.ask() || !a.askAgain() {
 			break
 		}
 	}
@@ -187,7 +187,7 @@ func (a *asking) answer(o *engine.Outcome) {
 	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	w.answers[fmt.Sprintf("%s, request %d", a.name, a.number+1)] = ans
+	w.answers[a.String()] = ans
 }
 
 // living waits for a worker of a slot; nil when the world has ended.

@@ -273,6 +273,7 @@ type Request struct {
 	Offers bool          // the tell to a workflow is an offer that starts the run
 	Within time.Duration // its deadline; 0 for none
 	After  time.Duration // the time for which the client waits first
+	Again  time.Duration // the time after which the client repeats it with its key; 0 for never
 }
 
 // Trouble is a kind of failure.

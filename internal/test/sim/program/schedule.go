@@ -280,6 +280,8 @@ func (w *world) trouble(f Failure, c *worker, h *sim.Held) error {
 		return w.operate(f)
 	case Purge:
 		return w.purge()
+	case Tidying:
+		return w.dropOldJournal()
 	default:
 		return w.intervene(f, c)
 	}

@@ -40,7 +40,7 @@ func (p *Program) String() string {
 			}
 			key := ""
 			if c.Key != "" {
-				key = " with key " + c.Key
+				key = " with key " + c.Key + when(c.Again > 0, " and again after %v", c.Again)
 			}
 			fmt.Fprintf(&b, "  %s%s ", c.Verb, key+when(c.Offers, " by an offer")+when(c.Within > 0, " within %v", c.Within)+when(c.After > 0, " after %v", c.After))
 			p.write(&b, c.Script, "  ")

@@ -133,6 +133,7 @@ type world struct {
 	clients   int                       // still at it
 	changed   chan struct{}             // closed when a worker has joined, or a life has ended
 	answers   map[string]answer         // by client and number of its request
+	dropped   map[engine.ID]engine.Info // see everListed
 	told      []told                    // by clients, acknowledged
 	full      bool                      // the disk
 	filled    bool                      // it was, at any time

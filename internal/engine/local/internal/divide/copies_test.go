@@ -209,7 +209,7 @@ func checkParts(t *testing.T, whole records, parts []records) {
 	for fact := range want.facts {
 		kind, _, _ := strings.Cut(fact, " ")
 		n := 1
-		if slices.Contains([]string{"shared", "g", "r", "eras"}, kind) || kind == "d" && strings.HasSuffix(fact, ` "r"`) {
+		if slices.Contains([]string{"shared", "g", "r", "eras"}, kind) || kind == "d" && (strings.HasSuffix(fact, ` "r"`) || strings.HasSuffix(fact, ` "kt"`)) {
 			n = len(parts)
 		}
 		if times[fact] != n {

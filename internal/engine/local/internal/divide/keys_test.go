@@ -15,13 +15,14 @@ func TestKeyIsFoundInTheShardOfItsFirstActor(t *testing.T) {
 		return pawl.Call(s.ctx, desk(first), (*Desk).Forward, to, pawl.Key(key))
 	}
 	var openID string
-	whole := copyAfter(t, func(s *shop) {
+	work := func(s *shop) {
 		_, err := forward(s, ended, "ended")
 		must(t, err)
 		s.pause(open)
 		s.tell(first, (*Desk).Forward, open, pawl.Key("open"))
 		openID = s.has("Desk", open, pawl.StatusQueued)
-	})
+	}
+	whole := copyAfter(t, work)
 	four := divided(t, whole, 4)
 	for i := range four {
 		four[i] = exported(t, restored(t, "shop", four[i]))
@@ -52,7 +53,12 @@ func TestKeyIsFoundInTheShardOfItsFirstActor(t *testing.T) {
 		}
 		must(t, s.Close())
 	}
-	s := openShop(t, restored(t, "shop", divided(t, whole, 4)[0])+"&retain=1ms", true)
+	const brief = "&keys=1s&retain=1s"
+	url := newURL(t) + brief
+	s := openShop(t, url, false)
+	work(s)
+	must(t, s.Close())
+	s = openShop(t, restored(t, "shop", divided(t, exported(t, url), 4)[0])+brief, true)
 	s.until("the end of the key", func() bool {
 		_, err := forward(s, first, "ended")
 		return err == nil

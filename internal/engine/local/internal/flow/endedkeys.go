@@ -35,7 +35,8 @@ func (f *Flow) keepKey(p *Pending, x *record.Ending) {
 
 // HasOldKeys reports whether the journal may have keys that the ledger lacks, since an earlier release has recorded their ends.
 func (f *Flow) HasOldKeys() bool {
-	return f.Ledger.EndedKeys.AreInJournal || f.Last != 0 && f.Format < keysInLedgerFrom
+	isFirstRecord := f.Last == 0 || f.Epoch == 0 // a replay meets its op format behind its op opened, and the engine before
+	return f.Ledger.EndedKeys.AreInJournal || !isFirstRecord && f.Format < keysInLedgerFrom
 }
 
 // RaiseFormat applies the op format.
