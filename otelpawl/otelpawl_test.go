@@ -199,3 +199,16 @@ func TestLaterLabelsWin(t *testing.T) {
 		return nil
 	})
 }
+
+// An instrumented server puts the header baggage of any caller into the context.
+func TestBaggageSetsNoPriority(t *testing.T) {
+	bag, err := baggage.Parse("priority=high,tenant=acme")
+	must(t, err)
+	ctx := baggage.ContextWithBaggage(t.Context(), bag)
+	for _, own := range []string{"", "low"} {
+		ctx := otelpawl.Inject(pawl.WithLabel(ctx, "priority", own))
+		if got := pawl.Label(ctx, "priority"); got != own || pawl.Label(ctx, "tenant") != "acme" {
+			t.Errorf("the priority %q becomes %q, with the tenant %q", own, got, pawl.Label(ctx, "tenant"))
+		}
+	}
+}

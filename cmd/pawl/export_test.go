@@ -66,6 +66,22 @@ func TestExportKeepsTextAsText(t *testing.T) {
 	s.says("use table, json, jsonl or id", "runs cancel subscription/Zoë -o csv")
 }
 
+// A spreadsheet that expects semicolons or tabs ignores the quotes, and begins a cell after each of those and each line break.
+func TestExportHasNoFormulaAfterASeparator(t *testing.T) {
+	s := openSubscriptions(t, freshEngine(t), "v1")
+	ids := map[string]string{"a;=1+1": "a;'=1+1", "a\n@A1": "a\n'@A1", "a\t +1": "a\t' +1", `a;"-1`: `a;'"-1`, "a;'b": "a;''b", "a; b": "a; b"}
+	for id := range ids {
+		s.start(id, "bo;=1+1")
+	}
+	s.reaches(`waiting +6\n`, "invocations count")
+	rows := exported(t, s.url, "--values")
+	for id, cell := range ids {
+		if row := rows[cell]; row["input"] != `"bo\u003b=1+1"` || row["labels"] != `{"customer":"bo\u003b=1+1"}` {
+			t.Errorf("the run %q has the row %q", id, row)
+		}
+	}
+}
+
 func TestExportHasRunsThatChangeBetweenPages(t *testing.T) {
 	s := openSubscriptions(t, freshEngine(t), "v1")
 	const runs = 60
