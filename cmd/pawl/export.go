@@ -52,11 +52,11 @@ func cellsOfRun(in *v1.Invocation) []string {
 		b, _ := exactjson.ShowUnescaped(in.Labels) // a map of strings always encodes
 		labels = string(b)
 	}
-	cells := []string{human.CSVText(in.Type), human.CSVText(in.Actor), string(in.Status), timeCell(in.Created), ended}
-	for _, text := range []string{strings.Join(in.At, ", "), in.Release, labels, in.Why, string(in.Input), string(in.Value)} {
-		cells = append(cells, human.CSVText(text))
+	return []string{
+		human.CSVText(in.Type), human.CSVText(in.Actor), string(in.Status), timeCell(in.Created), ended,
+		human.CSVText(strings.Join(in.At, ", ")), human.CSVText(in.Release), human.CSVJSON(labels), human.CSVText(in.Why),
+		human.CSVJSON(string(in.Input)), human.CSVJSON(string(in.Value)),
 	}
-	return cells
 }
 
 // timeCell has a fixed width, so that times sort as text.

@@ -40,7 +40,7 @@ func exported(t *testing.T, url string, flags ...string) map[string]map[string]s
 
 func TestExportKeepsTextAsText(t *testing.T) {
 	s := openSubscriptions(t, freshEngine(t), "1.10")
-	guarded := []string{"007", "1e5", "=1+1", "+49 30", "-2", "@SUM(A1)", "\t=1", " =1", "＝1", "'x", "2027-01-02", "true", "SEPT2", "Mar-1", "$5", "#N/A"}
+	guarded := []string{"007", "1e5", "=1+1", "+49 30", "-2", "@SUM(A1)", "\tx", " =1", "＝1", "'x", "2027-01-02", "true", "SEPT2", "Mar-1", "$5", "#N/A"}
 	want := []string{"ann", "a,b", `a "b"`, "a\nb", "Zoë", "東京", "market-1", "123e4567-e89b-12d3-a456-426614174000"}
 	for _, id := range slices.Concat(guarded, want) {
 		s.start(id, "bo")

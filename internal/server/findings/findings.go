@@ -47,7 +47,7 @@ func Form(questions []Question) string {
 	return text.String()
 }
 
-// nameCell returns the cell for a name that is only shown. A spreadsheet may split a row at a semicolon, and run the rest as a formula.
+// nameCell returns the cell for a name that is only shown. A spreadsheet may split a row at a semicolon, and so shift the columns that are read.
 func nameCell(name string) string {
 	return human.CSVText(strings.ReplaceAll(human.Visible(name, ""), ";", ","))
 }
