@@ -21,7 +21,7 @@ import (
 // with into its argument instead.
 //
 // [App.Middleware] and the HTTP API turn the headers traceparent and tracestate, and each entry of the header baggage,
-// into labels. A request with more than 8 KiB of labels fails with [ErrTooLarge].
+// into labels, except for the entry "priority". A request with more than 8 KiB of labels fails with [ErrTooLarge].
 func WithLabel(ctx context.Context, key, value string) context.Context {
 	return dispatch.WithLabels(ctx, dispatch.LabelsOf(ctx).With(key, value))
 }

@@ -80,13 +80,14 @@ func attributes(op *pawl.Op) []attribute.KeyValue {
 // those were set later, and take precedence over the span and the baggage of the context.
 type injectedKey struct{}
 
-// Inject returns a context whose labels contain the span and the baggage of ctx. You need it only for the functions of
+// Inject returns a context whose labels contain the span and the baggage of ctx, except for a priority. You need it only for the functions of
 // package outbox, which run no hooks. For all other requests, [Hook] does this for you.
 func Inject(ctx context.Context) context.Context {
 	labels := propagation.MapCarrier{}
 	for _, m := range baggage.FromContext(ctx).Members() {
 		labels[m.Key()] = m.Value()
 	}
+	delete(labels, "priority") // any caller of an instrumented server can set baggage
 	propagation.TraceContext{}.Inject(ctx, labels)
 	for _, k := range slices.Sorted(maps.Keys(labels)) {
 		ctx = pawl.WithLabel(ctx, k, labels[k])

@@ -21,7 +21,7 @@ func labelFlag(cmd *cobra.Command) *engine.Labels {
 		labels = labels.With(key, value)
 		header := http.Header{}
 		labels.SetHeader(header)
-		if arriving := engine.Labels("").WithHeader(header); len(arriving) < len(labels) {
+		if arriving := engine.Labels("").WithHeader(header).WithPriorityHeader(header); len(arriving) < len(labels) {
 			return errors.New("the server would drop a label: use at most 64 labels, of 7 KiB in all")
 		}
 		return nil

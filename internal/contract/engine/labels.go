@@ -17,6 +17,13 @@ const (
 	mostLabels = 64
 )
 
+// LabelPriority is the key of the label that orders the work under a limit. Proxies and instrumented servers pass on
+// the baggage of any caller, so over HTTP this label has a header of its own, which only /v1 reads.
+const (
+	LabelPriority  = "priority"
+	HeaderPriority = "Pawl-Priority"
+)
+
 var traceHeaders = []string{"traceparent", "tracestate"}
 
 // All yields the keys and values. It skips malformed members, and drops their properties.
@@ -65,7 +72,7 @@ func (l Labels) UpdatedBy(others Labels) Labels {
 func escapeLabel(s string) string { return strings.ReplaceAll(url.QueryEscape(s), "+", "%20") }
 
 // WithHeader returns the labels with those of the HTTP headers traceparent, tracestate and
-// baggage. It drops members beyond the limits, as W3C allows, and leaves room for a trace
+// baggage, except for a priority. It drops members beyond the limits, as W3C allows, and leaves room for a trace
 // context that is added later.
 func (l Labels) WithHeader(h map[string][]string) Labels {
 	const room = 1 << 10
@@ -80,14 +87,22 @@ func (l Labels) WithHeader(h map[string][]string) Labels {
 	}
 	n := 0
 	for k, v := range Labels(strings.Join(h["Baggage"], ",")).All {
-		if n++; n <= mostLabels && !slices.Contains(traceHeaders, k) {
+		if n++; n <= mostLabels && k != LabelPriority && !slices.Contains(traceHeaders, k) {
 			add(k, v)
 		}
 	}
 	return l
 }
 
-// SetHeader sets the HTTP headers traceparent, tracestate and baggage, as far as there are
+// WithPriorityHeader returns the labels with the priority of the HTTP header Pawl-Priority, if there is one.
+func (l Labels) WithPriorityHeader(h map[string][]string) Labels {
+	if v := h[HeaderPriority]; len(v) > 0 {
+		return l.With(LabelPriority, Labels(LabelPriority+"="+v[0]).Get(LabelPriority))
+	}
+	return l
+}
+
+// SetHeader sets the HTTP headers traceparent, tracestate, Pawl-Priority and baggage, as far as there are
 // labels for them.
 func (l Labels) SetHeader(h interface{ Set(key, value string) }) {
 	for _, name := range traceHeaders {
@@ -95,6 +110,10 @@ func (l Labels) SetHeader(h interface{ Set(key, value string) }) {
 			h.Set(name, v)
 			l = l.With(name, "")
 		}
+	}
+	if v := l.Get(LabelPriority); v != "" {
+		h.Set(HeaderPriority, escapeLabel(v))
+		l = l.With(LabelPriority, "")
 	}
 	if l != "" {
 		h.Set("baggage", string(l))

@@ -145,7 +145,7 @@ func (l *Limit) Permit(invocation ID, labels Labels) Permit {
 	if l.Share != "" {
 		p.Share = labels.Get(l.Share)
 	}
-	switch labels.Get("priority") {
+	switch labels.Get(LabelPriority) {
 	case "high":
 		p.Priority = PriorityHigh
 	case "low":

@@ -61,7 +61,7 @@ func (c *Worker) shareOf(e *entry, m *Method) *share {
 		w.crowd.Type, w.crowd.Method, k.rooms[m] = k.Name, m.Name, w
 	}
 	labels := e.d.Request.Labels
-	key := shareKey{priority: labels.Get("priority")}
+	key := shareKey{priority: labels.Get(engine.LabelPriority)}
 	if w.share != "" {
 		key.share = labels.Get(w.share)
 	}

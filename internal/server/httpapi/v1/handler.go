@@ -163,7 +163,11 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			limit = mostSettleBody
 		}
 		r.Body = http.MaxBytesReader(w, r.Body, limit)
-		if ctx := dispatch.WithHeader(r.Context(), r.Header); ctx != r.Context() {
+		ctx := dispatch.WithHeader(r.Context(), r.Header)
+		if r.Header[engine.HeaderPriority] != nil {
+			ctx = dispatch.WithLabels(ctx, dispatch.LabelsOf(ctx).WithPriorityHeader(r.Header))
+		}
+		if ctx != r.Context() {
 			r = r.WithContext(ctx)
 		}
 		err = serve(w, withGaps(w, r))
