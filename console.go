@@ -2,7 +2,6 @@ package pawl
 
 import (
 	"fmt"
-	"net"
 	"net/http"
 	"reflect"
 
@@ -15,14 +14,14 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/secret"
 )
 
-// ConsoleOption is an option of [App.Console].
+// ConsoleOption says how people log in to [App.Console]: it is [WithLogin] or [WithPeople].
 type ConsoleOption func(*consoleConfig)
 
-// WithPeople makes the console require a login, and admits only the people listed in a file, from any address. Each
+// WithPeople admits only the people listed in a file to the console. Each
 // line has a name, a role (operator, viewer or monitor) and a token; see docs/operate/console.md. While the file cannot
 // be read, the console rejects every login, and logs the reason.
 func WithPeople(file string) ConsoleOption {
-	return func(c *consoleConfig) { c.login, c.people = true, file }
+	return func(c *consoleConfig) { c.people = file }
 }
 
 // WithLogin puts the console behind your application's own login, in place of [WithPeople]. For each request, identify
@@ -36,24 +35,18 @@ func WithLogin(identify func(*http.Request) (name, role string)) ConsoleOption {
 // Console returns a handler that serves the web console under /ui/, with the API /v1 that it uses,
 // and /metrics. It shows the whole application, not only this worker.
 //
-//	mux.Handle("/pawl/", http.StripPrefix("/pawl", app.Console()))
+//	mux.Handle("/pawl/", http.StripPrefix("/pawl", app.Console(pawl.WithPeople("people"))))
 //
-// Without [WithPeople] or [WithLogin] it asks for no login, and therefore answers only requests for localhost that
-// come from this machine and that no proxy has marked as forwarded. Before [App.Start] and after
+// The login is required, since behind a proxy every request seems to come from this machine. Before [App.Start] and after
 // [App.Close] its API answers with status 503.
-func (a *App) Console(opts ...ConsoleOption) http.Handler {
+func (a *App) Console(login ConsoleOption) http.Handler {
 	var cfg consoleConfig
-	for _, opt := range opts {
-		opt(&cfg)
-	}
+	login(&cfg)
 	if cfg.identify != nil {
 		return v1.Behind(&a.api, func(r *http.Request) access.Person {
 			name, role := cfg.identify(r)
 			return access.Person{Name: name, Role: access.Role(role)}
 		})
-	}
-	if !cfg.login {
-		return web.Gate(onlyLocal(&a.api), web.Config{})
 	}
 	door, err := access.NewDoor("", cfg.people, a.cfg.Logger)
 	if err != nil {
@@ -66,20 +59,8 @@ func (a *App) Console(opts ...ConsoleOption) http.Handler {
 }
 
 type consoleConfig struct {
-	login    bool
 	people   string
 	identify func(*http.Request) (name, role string)
-}
-
-func onlyLocal(h http.Handler) http.Handler {
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		host, _, _ := net.SplitHostPort(r.RemoteAddr)
-		if !secret.Local(host) || r.Header.Get("Forwarded")+r.Header.Get("X-Forwarded-For")+r.Header.Get("X-Real-Ip") != "" {
-			http.Error(w, "this console asks for no login, so it answers only on its own machine: pass pawl.WithPeople(file) to App.Console", http.StatusForbidden)
-			return
-		}
-		h.ServeHTTP(w, r)
-	})
 }
 
 // checkWrite returns an error if the durable field of an actor type that a write names cannot

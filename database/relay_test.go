@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
@@ -60,7 +61,7 @@ func (r relay) has(want int, actor string) {
 func (r relay) metrics() string {
 	request, err := http.NewRequestWithContext(r.Context(), http.MethodGet, "http://"+r.address+"/metrics", nil)
 	r.must(err)
-	response, err := http.DefaultClient.Do(request)
+	response, err := owner.Client(nil).Do(request)
 	r.must(err)
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)

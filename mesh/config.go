@@ -9,6 +9,7 @@ import (
 	"net"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/mesh/internal/wire"
 )
 
@@ -35,7 +36,8 @@ type Config struct {
 	Members Membership
 
 	// Secret is shared by all nodes of the mesh; nodes that do not prove it are
-	// refused. It authenticates and does not encrypt; TLS does both.
+	// refused. It authenticates and does not encrypt; TLS does both. Without either, the
+	// nodes of one user on this machine share a secret through the file ~/.pawl/token.
 	Secret []byte
 	// TLS holds the node's certificate and the root certificates for the other nodes.
 	// Both sides of each connection show a certificate for their node's name. Version
@@ -114,8 +116,8 @@ func (c *Config) validate() error {
 	if c.TLS != nil && len(c.TLS.Certificates) == 0 && c.TLS.GetCertificate == nil {
 		return fmt.Errorf("config: TLS has no certificate: each node shows one, when it dials too")
 	}
-	if c.Network == nil && c.TLS == nil && len(c.Secret) == 0 && !loopback(c.Listen) {
-		return fmt.Errorf("config: Listen %q can be reached from other machines: set TLS or Secret", c.Listen)
+	if err := c.chooseSecret(); err != nil {
+		return err
 	}
 	if c.CallTimeout == 0 {
 		c.CallTimeout = 30 * time.Second
@@ -188,6 +190,22 @@ func (t *Timing) validate() error {
 		return fmt.Errorf("config: Timing.RedialMax %v is less than RedialMin %v", t.RedialMax, t.RedialMin)
 	}
 	t.FailAfter = cmp.Or(t.FailAfter, 30*time.Second)
+	return nil
+}
+
+// chooseSecret gives a node on TCP that has no credential the secret of this user, which serves only on this machine.
+func (c *Config) chooseSecret() error {
+	if c.Network != nil || c.TLS != nil || len(c.Secret) > 0 {
+		return nil
+	}
+	if !loopback(c.Listen) {
+		return fmt.Errorf("config: Listen %q can be reached from other machines: set TLS or Secret", c.Listen)
+	}
+	token, err := owner.Make()
+	if err != nil {
+		return fmt.Errorf("config: set TLS or Secret: %w", err)
+	}
+	c.Secret = []byte(token.For("mesh"))
 	return nil
 }
 

@@ -54,7 +54,8 @@
 // Package internal/roster, which uses no clock or network, decides which nodes are members, when to dial them, and which of two links
 // stays. An actor has a goroutine only while it has work.
 //
-// Nodes authenticate each other by a shared secret or by TLS certificates. With neither, a node listens only on loopback.
+// Nodes authenticate each other by a shared secret or by TLS certificates. With neither, a node listens only on loopback,
+// and admits only the nodes of the same user.
 //
 // # Errors
 //

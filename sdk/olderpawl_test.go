@@ -38,11 +38,12 @@ func TestOtherVersionOfTheProtocolIsRefused(t *testing.T) {
 
 // eachWayTo returns the environments in which an SDK starts the command as its child, and in which it connects to a server.
 func eachWayTo(t *testing.T, command string) []func(*testing.T) []string {
-	server := rig.Start(t, "serve", nil, command, "serve", "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--durability", "process")
+	const token = "PAWL_TOKEN=0123456789abcdef0123456789abcdef" // an old SDK finds none
+	server := rig.Start(t, "serve", []string{token}, command, "serve", "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--durability", "process")
 	address := "http://" + strings.Fields(server.Line(" tcp="))[0]
 	return []func(*testing.T) []string{
 		func(t *testing.T) []string { return []string{"PAWL_BIN=" + command, "PAWL_ENGINE=" + t.TempDir()} },
-		func(*testing.T) []string { return []string{"PAWL_ENGINE=" + address} },
+		func(*testing.T) []string { return []string{"PAWL_ENGINE=" + address, token} },
 	}
 }
 

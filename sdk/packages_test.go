@@ -178,7 +178,7 @@ pawl.wait()
 	}
 	save(1, "sum", "add", "")
 	dev := p.start(`"$PAWL_BIN" dev --listen 127.0.0.1:0 -- python3 cart.py`)
-	console := dev.Line("console at ")
+	console, _, _ := strings.Cut(dev.Line("console at "), "#")
 	dev.Line("version 1: 1")
 	p.sh(`node -e 'fetch(process.argv[1]).then(page => process.exit(page.ok ? 0 : 1))' ` + console)
 	save(2, "total", "grow", "")

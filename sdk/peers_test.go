@@ -153,6 +153,18 @@ func TestServerIsKilled(t *testing.T) {
 	}
 }
 
+// TestOnlyTheOwnersProgramsConnect: with no setting, a program finds the token that pawl serve has made for its user.
+func TestOnlyTheOwnersProgramsConnect(t *testing.T) {
+	t.Parallel()
+	home := "HOME=" + t.TempDir()
+	server := rig.Start(t, "serve", []string{home}, rig.Pawl(t), "serve", "--data", t.TempDir(), "--listen", "127.0.0.1:0", "--durability", "process")
+	engine := "PAWL_ENGINE=http://" + strings.Replace(server.Line(" tcp="), "127.0.0.1", "localhost", 1)
+	for typ := range peers {
+		startPeer(t, typ, []string{engine}).Line("401 Unauthorized: check PAWL_TOKEN")
+		startPeer(t, typ, []string{engine, home}, "20").Line("counted 20.")
+	}
+}
+
 // TestProcessesShareADirectory: the second process uses the engine of the first one, and takes
 // the directory over when that is killed.
 func TestProcessesShareADirectory(t *testing.T) {

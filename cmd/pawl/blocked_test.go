@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 const hearing pawl.Workflow[string, string] = "hearing"
@@ -45,7 +46,7 @@ func openCourt(t *testing.T, url, version string) *court {
 	pawl.RegisterWorkflow(app, hearing, c.hear, pawl.LimitRuns(pawl.Limit{Name: "rooms", AtOnce: 2}))
 	succeeds(t, app.Start(t.Context()))
 	t.Cleanup(func() { app.Close() })
-	c.ctx, c.console = app.Context(t.Context()), httptest.NewServer(app.Console())
+	c.ctx, c.console = app.Context(t.Context()), httptest.NewServer(app.Console(login.Anyone))
 	t.Cleanup(c.console.Close)
 	return c
 }

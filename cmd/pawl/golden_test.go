@@ -13,6 +13,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
@@ -117,7 +118,7 @@ func goldenHosts(t *testing.T, dir string) *trio {
 func describeAPI(t *testing.T, addr string) (facts []string) {
 	r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, "http://"+addr+"/v1/openapi.json", nil)
 	r.Close = true
-	answer, err := http.DefaultClient.Do(r)
+	answer, err := owner.Client(nil).Do(r)
 	succeeds(t, err)
 	defer answer.Body.Close()
 	var document any

@@ -19,6 +19,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/hosts"
 	"github.com/pawl-go/pawl/internal/engine/remote"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/system"
 )
 
@@ -30,14 +31,18 @@ func (h *trio) age(pick func([]string) string) {
 	var running sync.WaitGroup
 	defer running.Wait()
 	defer stop()
+	own, err := owner.Make()
+	succeeds(t, err)
 	for i, addr := range h.addrs {
 		l, err := v1.ListenTCP(ctx, addr, "", nil)
 		if err != nil {
 			t.Fatal(err)
 		}
 		defer l.Close()
+		tokens := []string{own.For("hosts"), own.At(l.Addr())}
 		host := hosts.New(hosts.Config{
-			Hosts: h.addrs, Self: i, Options: engine.Options{App: "orders", Logger: log}, Server: remote.ServerConfig{App: "orders", Logger: log},
+			Hosts: h.addrs, Self: i, Options: engine.Options{App: "orders", Logger: log},
+			Token: tokens[0], Server: remote.ServerConfig{App: "orders", Logger: log, Tokens: func() []string { return tokens }},
 			Engine: &url.URL{Scheme: "local", Opaque: url.PathEscape(h.data(i)), RawQuery: "checkpoint=2MiB&retain_bytes=0"},
 		})
 		go serve.Splitter{Host: host.ReceiveHost, Worker: func(c net.Conn) { host.ReceiveWorker(ctx, c) }}.Accept(l)

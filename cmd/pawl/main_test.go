@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"path/filepath"
 	"runtime"
+	"slices"
 	"strconv"
 	"strings"
 	"syscall"
@@ -46,6 +47,12 @@ func runScripts(t *testing.T, dir string) {
 	testscript.Run(t, testscript.Params{
 		Dir:                 dir,
 		RequireExplicitExec: true,
+		Setup: func(env *testscript.Env) error { // servers write the user's token
+			home := t.TempDir()
+			env.Setenv("HOME", home)
+			env.Setenv("USERPROFILE", home)
+			return nil
+		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"ready": ready, "exits": exits, "sees": sees, "readnode": readnode, "port": port, "certificates": certificates,
 			"hosted": hosted, "settles": settles, "requests": requests, "keep": keep, "shows": shows, "random": random, "files": files,
@@ -147,9 +154,9 @@ func exits(ts *testscript.TestScript, _ bool, args []string) {
 	}
 }
 
-// keep puts what the last command has printed into a variable: keep ID.
+// keep puts what the last command has printed into a variable: keep ID. A further argument names a file instead.
 func keep(ts *testscript.TestScript, _ bool, args []string) {
-	ts.Setenv(args[0], strings.TrimSpace(ts.ReadFile("stdout")))
+	ts.Setenv(args[0], strings.TrimSpace(ts.ReadFile(slices.Concat(args, []string{"stdout"})[1])))
 }
 
 // requests sends an HTTP request with headers, and an empty object if it has a body, and

@@ -18,6 +18,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 const (
@@ -215,7 +216,7 @@ func TestABulkResumeToleratesAnEarlierResume(t *testing.T) {
 		if r.Method == http.MethodPost && posts.Add(1) == 2 { // between the dry run and the act
 			s.says("resumed", "invocations resume --id bo --yes")
 		}
-		s.app.Console().ServeHTTP(w, r)
+		s.app.Console(login.Anyone).ServeHTTP(w, r)
 	}))
 	defer slow.Close()
 	prints(t, v1.ExitDone, "resumed", "invocations", "resume", "--status", "parked", "--yes", "--engine", slow.URL)

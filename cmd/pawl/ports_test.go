@@ -74,7 +74,7 @@ func TestNoPortWorksWithoutACredential(t *testing.T) {
 			expect(401, "GET", "/v1/backup", "", "")
 			expect(401, "PUT", "/v1/actors/Account/a/state/balance", "5", "")
 			expect(200, "GET", "/v1/health/live", "", "")
-			prints(t, v1.ExitFailed, "needs a token", "ps", "--engine", at)
+			prints(t, v1.ExitRefused, "needs a token", "ps", "--engine", at)
 
 			if owner := rig.Start(t, "ps", env, "pawl", "ps", "--engine", strings.Replace(at, "127.0.0.1", "localhost", 1)); owner.Wait() != 0 {
 				t.Error("a command of the owner does not find the token")
@@ -89,7 +89,7 @@ func TestNoPortWorksWithoutACredential(t *testing.T) {
 
 			link, err := url.Parse(consoleLink.FindString(server.Line("console")))
 			succeeds(t, err)
-			code := strings.TrimPrefix(link.Fragment, "login=")
+			code := strings.TrimPrefix(link.Fragment, "login-")
 			if link.Host != addrs[0] || code == "" || strings.Contains(string(token), code) {
 				t.Fatalf("the link is %v", link)
 			}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 func TestRedoOfManyRunsCanBeRepeated(t *testing.T) {
@@ -53,7 +54,7 @@ func TestClearProgress(t *testing.T) {
 		}, policy)
 	})
 	succeeds(t, app.Start(t.Context()))
-	s := &subscriptions{T: t, app: app, url: url, console: httptest.NewServer(app.Console())}
+	s := &subscriptions{T: t, app: app, url: url, console: httptest.NewServer(app.Console(login.Anyone))}
 	t.Cleanup(func() { s.console.Close(); app.Close() })
 	for _, id := range []string{"a", "b", "c", "parks"} {
 		succeeds(t, render.Start(app.Context(t.Context()), id, id).Err())

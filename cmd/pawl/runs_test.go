@@ -20,6 +20,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 const subscription pawl.Workflow[string, string] = "subscription"
@@ -42,7 +43,7 @@ func openSubscriptions(t *testing.T, engineURL, version string) *subscriptions {
 	pawl.Register[Invoice](app)
 	pawl.RegisterWorkflow(app, subscription, s.code)
 	succeeds(t, app.Start(t.Context()))
-	s.console = httptest.NewServer(app.Console())
+	s.console = httptest.NewServer(app.Console(login.Anyone))
 	t.Cleanup(func() { s.console.Close(); app.Close() })
 	return s
 }
@@ -153,7 +154,7 @@ func TestActAppliesOnlyAsShown(t *testing.T) {
 					s.down.Store(0)
 					s.reaches(`waiting +5\n`, "invocations count")
 				}
-				s.app.Console().ServeHTTP(w, r)
+				s.app.Console(login.Anyone).ServeHTTP(w, r)
 			}))
 			defer slow.Close()
 			prints(t, v1.ExitRefused, "it is waiting: its state has changed", strings.Fields("invocations "+line+" --yes --engine "+slow.URL)...)

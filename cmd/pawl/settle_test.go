@@ -11,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
@@ -25,7 +26,7 @@ func TestSettle(t *testing.T) {
 		return pawl.Act(ctx, "wire", func(context.Context) (string, error) { return "", errors.New("the bank answers 500") })
 	})
 	succeeds(t, app.Start(t.Context()))
-	s := &subscriptions{T: t, app: app, url: url, console: httptest.NewServer(app.Console())}
+	s := &subscriptions{T: t, app: app, url: url, console: httptest.NewServer(app.Console(login.Anyone))}
 	t.Cleanup(func() { s.console.Close(); app.Close() })
 	id, err := engine.ParseID(payout.Start(app.Context(t.Context()), "ann", 100).ID())
 	succeeds(t, err)
@@ -71,7 +72,7 @@ func TestNoTextPromisesToRepeatAnUnconfirmedAction(t *testing.T) {
 	pawl.RegisterWorkflow(app, announce, postOnce)
 	pawl.Register[Wall](app)
 	succeeds(t, app.Start(t.Context()))
-	s := &subscriptions{T: t, app: app, url: url, console: httptest.NewServer(app.Console())}
+	s := &subscriptions{T: t, app: app, url: url, console: httptest.NewServer(app.Console(login.Anyone))}
 	t.Cleanup(func() { s.console.Close(); app.Close() })
 	announce.Start(app.Context(t.Context()), "ann", 1)
 	s.says("", "tell Wall/bob Post 1")

@@ -15,6 +15,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -122,7 +123,7 @@ func TestCommandsCoverAllShards(t *testing.T) {
 	shows(tenants-3, `t\d+:main`, "actors ls Till")
 	shows(tenants-3, `Till/t\d+:main`, "invocations ls --method Add")
 
-	response, err := http.Get("http://" + addr + "/metrics") //nolint:noctx // the test has a time limit
+	response, err := owner.Client(nil).Get("http://" + addr + "/metrics") //nolint:noctx // the test has a time limit
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 	"github.com/pawl-go/pawl/internal/test/kit/servers"
 )
 
@@ -38,7 +39,7 @@ func withoutHistory(t *testing.T, k *servers.Kafka, r *servers.Redis, topic stri
 func get(s *leadertest.Site, path string) string {
 	r, w := httptest.NewRequestWithContext(context.Background(), http.MethodGet, "http://localhost"+path, http.NoBody), httptest.NewRecorder()
 	r.RemoteAddr = "127.0.0.1:1"
-	s.App.Console().ServeHTTP(w, r)
+	s.App.Console(login.Anyone).ServeHTTP(w, r)
 	return w.Body.String()
 }
 

@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/system"
 	"github.com/pawl-go/pawl/internal/test/kit/faultnet"
 	"github.com/pawl-go/pawl/internal/test/kit/leadertest"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -218,7 +219,7 @@ func TestAMetricCountsRelayedWorkers(t *testing.T) {
 	s := leadertest.Open(t, emptyURL(p.Addr())+leadertest.Apart, 2)
 	answer, request := httptest.NewRecorder(), httptest.NewRequestWithContext(t.Context(), http.MethodGet, "http://localhost/metrics", nil)
 	request.RemoteAddr = "127.0.0.1:1"
-	s.App.Console().ServeHTTP(answer, request)
+	s.App.Console(login.Anyone).ServeHTTP(answer, request)
 	if text := answer.Body.String(); !strings.Contains(text, "\npawl_components 3\n") || !strings.Contains(text, "\npawl_components_relayed 2\n") {
 		t.Errorf("the standby and the caller are relayed:\n%s", text)
 	}

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -57,7 +58,7 @@ func TestStateView(t *testing.T) {
 	act := httptest.NewRequestWithContext(ctx, http.MethodPost, "http://localhost/v1/actors/Cart/c/unpause", nil) // the view lacks the audit trail
 	act.RemoteAddr = "127.0.0.1:1"
 	answer := httptest.NewRecorder()
-	if app.Console().ServeHTTP(answer, act); answer.Code != http.StatusNoContent {
+	if app.Console(login.Anyone).ServeHTTP(answer, act); answer.Code != http.StatusNoContent {
 		t.Fatal(answer.Body)
 	}
 	must(pawl.Call(ctx, pawl.Actor[*Cart]("a"), (*Cart).Fill, "Ada"))

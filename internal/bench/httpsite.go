@@ -16,6 +16,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/devtools/counter"
 	"github.com/pawl-go/pawl/internal/devtools/measure"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
 
@@ -116,7 +117,7 @@ type target struct {
 const maxClients = 1024
 
 func newTarget(path string, pids ...int) *target {
-	return &target{path: path, pids: pids, client: &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: maxClients}}}
+	return &target{path: path, pids: pids, client: owner.Client(&http.Transport{MaxIdleConnsPerHost: maxClients})}
 }
 
 // cpu returns the processor time of the other processes.

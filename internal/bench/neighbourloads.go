@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"log/slog"
 	"net"
+	"net/http"
 	"net/url"
 	"strconv"
 	"time"
@@ -15,6 +17,8 @@ import (
 	"github.com/pawl-go/pawl/internal/bench/viewers"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/devtools/counter"
+	"github.com/pawl-go/pawl/internal/server/httpapi/access"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 )
 
@@ -227,7 +231,8 @@ func (n *neighbourhood) view(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	server := web.Serve(l, n.app.Console(), web.Config{})
+	console := n.app.Console(pawl.WithLogin(func(*http.Request) (name, role string) { return "", "operator" }))
+	server := web.Serve(l, v1.Guard(console, access.DoorOf(l.Addr(), "", slog.Default())), web.Config{})
 	crowd := viewers.Crowd{URL: "http://" + l.Addr().String(), Type: absent, Actor: "Counter/quiet", Invocation: n.wait[0].String()}
 	return errors.Join(crowd.Watch(n.round), server.Close())
 }

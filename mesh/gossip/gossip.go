@@ -16,6 +16,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/pawl-go/pawl/internal/sys/backoff"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/mesh"
 )
 
@@ -33,7 +34,7 @@ type Config struct {
 	// Node.Join.
 	Seeds []string
 	// Secret is shared by all nodes of the mesh and encrypts gossip. It may be the same
-	// as mesh.Config.Secret.
+	// as mesh.Config.Secret. Without it, only the nodes of the same user can join.
 	Secret []byte
 	// Logger is slog.Default() if nil.
 	Logger *slog.Logger
@@ -255,10 +256,15 @@ func (c *Config) memberlist() (*memberlist.Config, error) {
 		}
 		conf.AdvertiseAddr, conf.AdvertisePort = host.String(), port
 	}
-	if len(c.Secret) > 0 {
-		if conf.SecretKey, err = hkdf.Key(sha256.New, c.Secret, nil, "pawl mesh gossip 1", 32); err != nil {
-			return nil, err
+	if len(c.Secret) == 0 {
+		token, err := owner.Make()
+		if err != nil {
+			return nil, fmt.Errorf("config: set Secret: %w", err)
 		}
+		c.Secret = []byte(token.For("mesh"))
+	}
+	if conf.SecretKey, err = hkdf.Key(sha256.New, c.Secret, nil, "pawl mesh gossip 1", 32); err != nil {
+		return nil, err
 	}
 	conf.Label = "pawl mesh"          // ignores memberlist clusters that are no mesh
 	conf.DeadNodeReclaimTime = 1      // a dead node may return at another address at once

@@ -9,6 +9,8 @@ import (
 	"net/http"
 	"sync"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/sys/owner"
 )
 
 // poll is a request that a screen repeats, with the arguments of its useLive in seconds.
@@ -48,7 +50,7 @@ func (c *Crowd) screens() [][]poll {
 // Watch polls as the pages do until ctx ends. The viewers arrive within the first 1.5 seconds.
 func (c *Crowd) Watch(ctx context.Context) error {
 	const viewers = 20
-	client := &http.Client{Transport: &http.Transport{MaxIdleConnsPerHost: 3 * viewers}}
+	client := owner.Client(&http.Transport{MaxIdleConnsPerHost: 3 * viewers})
 	defer client.CloseIdleConnections()
 	polling, fail := context.WithCancelCause(ctx)
 	defer fail(nil)

@@ -22,6 +22,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 	"github.com/pawl-go/pawl/internal/sys/handshake"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
@@ -53,6 +54,7 @@ type Client struct {
 	token         secret.Token
 	tokens        func() []string // reads its file again; nil: there is no token
 	tls           *tls.Config
+	mutualTLS     bool // the client shows a certificate, so the server may have no token
 	app           string
 	log           *slog.Logger
 	fatal         fatalRequests
@@ -207,7 +209,7 @@ func (c *Client) secure(authority tlsfiles.Authority, own tlsfiles.Pair) error {
 		c.token = secret.Token{} // the server asks for none on its socket
 		return nil
 	}
-	c.tokens = c.token.Renewing("")
+	c.tokens, c.mutualTLS = c.token.Renewing(""), own.Cert != ""
 	c.token.Host, c.token.TLS = host, c.tls != nil
 	for _, why := range c.token.Exposed() {
 		c.log.Warn("others could join the engine", "server", c.addr, "error", why)
@@ -246,7 +248,14 @@ func (c *Client) dial(ctx context.Context) (conn net.Conn, token string, err err
 	if c.tokens != nil {
 		return conn, c.tokens()[0], err
 	}
-	return conn, c.token.Text, err
+	if err != nil || c.mutualTLS || !owner.Reaches(conn) {
+		return conn, "", err
+	}
+	// The file is read now, since the server may have made it while this client waited.
+	if own := owner.Find(); own != "" {
+		token = own.At(conn.RemoteAddr())
+	}
+	return conn, token, nil
 }
 
 func (c *Client) dialAddress(ctx context.Context) (net.Conn, error) {
@@ -313,7 +322,7 @@ func (c *Client) shake(conn net.Conn, token string, hello []byte) error {
 	}
 	switch {
 	case errors.Is(err, handshake.ErrSecret):
-		return unavailable("the token is missing or wrong: set PAWL_TOKEN, or token_file in the engine's URL, to the server's token, or set neither if the server has none: %w", err)
+		return unavailable("the token is missing or wrong: set PAWL_TOKEN, or token_file in the engine's URL, to the server's token. A server that was given none has that in ~/.pawl/token of its user: %w", err)
 	case errors.Is(err, handshake.ErrPlaintext):
 		return unavailable("%w: add ?ca=FILE (and &cert=FILE&key=FILE for mutual TLS) to the engine's URL", err)
 	case err != nil:

@@ -10,7 +10,7 @@
 //	pawl://h1:7070,h2:7070,h3:7070   the leader among the hosts of pawl serve --hosts (finder.go, lobby.go)
 //
 //	token_file    the file that contains the server's token (default: the token in the environment variable
-//	              PAWL_TOKEN)
+//	              PAWL_TOKEN, or on loopback the one in ~/.pawl/token)
 //	rejoin        how long a worker or client keeps trying to reconnect after it loses its server (default: 5m)
 //	shards        set shards=1 to enforce the rule of several shards without having them: an invocation and all
 //	              that it calls must stay in one group of actors

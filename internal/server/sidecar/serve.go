@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/server/httpapi/access"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 	"github.com/pawl-go/pawl/internal/server/sidecar/kar"
@@ -29,11 +30,15 @@ func (s *sidecar) serve(ctx context.Context) {
 		Worker: s.member.Worker, Host: s.host, Name: s.member.Name, Actors: s.cfg.Actors, Logger: s.cfg.Logger,
 		Shutdown: func() { s.end(ending{byItself: true}) },
 	})
-	s.server = v1.Serve(s.listener, paths(s.kar, s.member.API, s.metrics()), web.Config{
+	door := access.DoorOf(s.listener.Addr(), s.cfg.Token, s.cfg.Logger)
+	s.server = v1.Serve(s.listener, paths(s.kar, v1.Guard(s.member.API, door), s.metrics()), web.Config{
 		Hosts:      s.cfg.Hosts,
 		ReadHeader: s.cfg.timeouts.header, Read: s.cfg.timeouts.body, Idle: s.cfg.timeouts.idle,
 		Streams: maxStreams, Logger: s.cfg.Logger,
 	})
+	if s.cfg.Token == "" {
+		s.cfg.Logger.Info(access.LinkMessage, "link", door.Link("http://"+s.listener.Addr().String()+"/ui/"))
+	}
 	for _, name := range s.cfg.Actors {
 		go s.check(ctx, name)
 	}
@@ -44,7 +49,7 @@ func (s *sidecar) serve(ctx context.Context) {
 func paths(karFace, face, metrics http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch {
-		case strings.HasPrefix(r.URL.Path, "/v1/"):
+		case strings.HasPrefix(r.URL.Path, "/v1/"), strings.HasPrefix(r.URL.Path, "/ui/"):
 			face.ServeHTTP(w, r)
 		case r.URL.Path == "/metrics":
 			metrics.ServeHTTP(w, r)

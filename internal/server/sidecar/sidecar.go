@@ -54,6 +54,8 @@ type Config struct {
 	AppPort, RuntimePort int // 0: a free one
 	// Hosts are names by which the runtime may be asked for, beside localhost and addresses.
 	Hosts web.Hosts
+	// Token is demanded under /v1; empty: that of the user (package owner). KAR's clients send none, so its routes need none.
+	Token string
 
 	Stdin          io.Reader
 	Stdout, Stderr io.Writer

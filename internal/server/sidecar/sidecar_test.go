@@ -18,6 +18,7 @@ import (
 	_ "github.com/pawl-go/pawl/internal/engine/local" // scheme local:
 	"github.com/pawl-go/pawl/internal/server/sidecar"
 	"github.com/pawl-go/pawl/internal/server/sidecar/pair"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/test/kit/platform"
 )
@@ -77,7 +78,7 @@ func start(t *testing.T, changes ...func(*sidecar.Config)) *running {
 		change(&cfg)
 	}
 	ctx, stop := context.WithCancel(t.Context())
-	p := &running{t: t, stop: stop, ended: make(chan struct{}), scratch: &http.Client{}}
+	p := &running{t: t, stop: stop, ended: make(chan struct{}), scratch: owner.Client(nil)}
 	go func() {
 		p.code, p.err = sidecar.Run(ctx, cfg)
 		w.Close()

@@ -53,7 +53,7 @@ func (r *round) run(ctx context.Context) (err error) {
 		return err
 	}
 	if r.plan.verbose {
-		fmt.Printf("The console: %s/ui/\n", r.servers.HTTP(0))
+		fmt.Printf("The console, with the token in ~/.pawl/token: %s/ui/\n", r.servers.HTTP(0))
 	}
 	err = r.work(ctx)
 	for _, c := range r.workers {

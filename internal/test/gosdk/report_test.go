@@ -20,6 +20,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 // Kitchen has methods whose times are exact on a virtual clock.
@@ -89,7 +90,7 @@ func openKitchen(t *testing.T, dir string) kitchen {
 func (k kitchen) get(path string, h http.Header) *httptest.ResponseRecorder {
 	r, w := httptest.NewRequestWithContext(k.t.Context(), "GET", "http://localhost"+path, nil), httptest.NewRecorder()
 	r.RemoteAddr, r.Header = "127.0.0.1:1", h
-	if k.Console().ServeHTTP(w, r); w.Code >= 400 {
+	if k.Console(login.Anyone).ServeHTTP(w, r); w.Code >= 400 {
 		k.t.Errorf("%s: %s", path, w.Body)
 	}
 	return w

@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/report"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 	"github.com/pawl-go/pawl/internal/test/kit/platform"
 )
 
@@ -54,7 +55,7 @@ func openBanquet(t *testing.T) kitchen {
 func postTo[T any](k kitchen, path, body string) (v T) {
 	r, w := httptest.NewRequestWithContext(k.t.Context(), "POST", "http://localhost/v1/"+path, strings.NewReader(body)), httptest.NewRecorder()
 	r.RemoteAddr = "127.0.0.1:1"
-	if k.Console().ServeHTTP(w, r); w.Code >= 400 {
+	if k.Console(login.Anyone).ServeHTTP(w, r); w.Code >= 400 {
 		k.t.Errorf("%s: %s", path, w.Body)
 	}
 	json.Unmarshal(w.Body.Bytes(), &v)

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -221,7 +222,7 @@ func TestAnOutsideCallerMaySendFurtherFields(t *testing.T) {
 		r.RemoteAddr = "127.0.0.1:1"
 		r.Header.Set("Content-Type", "application/json")
 		answer := httptest.NewRecorder()
-		if deployTill[euroTill](w, "v2").App().Console().ServeHTTP(answer, r); answer.Code != http.StatusOK {
+		if deployTill[euroTill](w, "v2").App().Console(login.Anyone).ServeHTTP(answer, r); answer.Code != http.StatusOK {
 			w.Fatalf("%d %s", answer.Code, answer.Body)
 		}
 		w.wantSum(7)

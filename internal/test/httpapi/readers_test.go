@@ -18,6 +18,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
@@ -27,7 +28,7 @@ const (
 )
 
 // boxConsole serves an application over TCP. The function appends to the log of a box.
-func boxConsole(t *testing.T, opts ...pawl.ConsoleOption) (url string, note func(box, text string)) {
+func boxConsole(t *testing.T, admitted pawl.ConsoleOption) (url string, note func(box, text string)) {
 	app, err := pawl.Open(t.Context(), "local:"+shortDir(t)+"?durability=process", pawl.Config{App: "boxes", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
@@ -36,7 +37,7 @@ func boxConsole(t *testing.T, opts ...pawl.ConsoleOption) (url string, note func
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	server := httptest.NewServer(app.Console(opts...))
+	server := httptest.NewServer(app.Console(admitted))
 	t.Cleanup(func() { server.CloseClientConnections(); server.Close(); app.Close() })
 	return server.URL, func(box, text string) {
 		if _, err := pawl.Call(app.Context(t.Context()), pawl.Actor[*Box](box), (*Box).Note, text); err != nil {
@@ -71,7 +72,7 @@ func firstField(resp *http.Response, name string) string {
 
 func TestAFollowerHasACursorAtOnce(t *testing.T) {
 	t.Parallel()
-	url, note := boxConsole(t)
+	url, note := boxConsole(t, login.Anyone)
 	for _, text := range []string{"into an empty log", "behind an entry"} {
 		cursor := firstField(begin(t, "GET", url+boxLog+"?after=-0", ""), "id")
 		note("a", text)
@@ -84,7 +85,7 @@ func TestAFollowerHasACursorAtOnce(t *testing.T) {
 // The command follows a log in this way. Its connection breaks before the first entry.
 func TestTheClientKeepsACursorWithoutAnUpdate(t *testing.T) {
 	t.Parallel()
-	url, note := boxConsole(t)
+	url, note := boxConsole(t, login.Anyone)
 	breaking := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Content-Type", "text/event-stream")
 		fmt.Fprintf(w, "id: %s\n\n", firstField(begin(t, "GET", url+r.URL.RequestURI(), ""), "id"))
@@ -112,7 +113,7 @@ func TestFollowersThatDoNotReadHaveABudget(t *testing.T) {
 	}
 	t.Parallel()
 	const size, followers = 4_000_000, 50
-	url, note := boxConsole(t)
+	url, note := boxConsole(t, login.Anyone)
 	for range 6 { // more than the buffers of a connection take
 		note("a", strings.Repeat("x", size))
 	}
@@ -148,7 +149,7 @@ func TestTheBudgetOfFollowersCountsEscapedText(t *testing.T) {
 	}
 	t.Parallel()
 	const size, followers = 4_000_000, 7
-	url, note := boxConsole(t)
+	url, note := boxConsole(t, login.Anyone)
 	note("a", strings.Repeat("x", size))
 	// Go would record the text escaped, unlike the other languages.
 	if put := begin(t, "PUT", url+"/v1/actors/Box/a/state/kept/"+live.Key(1), `"`+strings.Repeat("<", size)+`"`); put.StatusCode != http.StatusNoContent {

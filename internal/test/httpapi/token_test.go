@@ -8,6 +8,7 @@ import (
 	"net/http/httptest"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/server/httpapi/access"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
@@ -15,7 +16,7 @@ import (
 )
 
 func TestTokenIsAskedFor(t *testing.T) {
-	h := v1.Protect(face(t, newFake()), "secret")
+	h := v1.Guard(face(t, newFake()), access.DoorOf(nil, "secret", slog.New(slog.DiscardHandler)))
 	for header, want := range map[string]int{"": 401, "Bearer wrong": 401, "secret": 401, "Bearer secret": 200} {
 		r := httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/v1/components", nil)
 		r.Header.Set("Authorization", header)

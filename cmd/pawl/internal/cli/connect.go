@@ -69,7 +69,7 @@ func (c *CLI) open(ctx context.Context, name string) (*client.Client, error) {
 	}
 	cl.User = c.systemUser()
 	if cl.Token.Text == "" {
-		cl.Token.Text = strings.TrimSpace(c.Getenv("PAWL_TOKEN"))
+		cl.Token.Text = c.TokenOfEnvironment()
 	}
 	if c.TokenFile != "" {
 		if err := cl.Token.Read(c.TokenFile); err != nil {
@@ -78,6 +78,9 @@ func (c *CLI) open(ctx context.Context, name string) (*client.Client, error) {
 	}
 	return cl, nil
 }
+
+// TokenOfEnvironment returns the value of PAWL_TOKEN.
+func (c *CLI) TokenOfEnvironment() string { return strings.TrimSpace(c.Getenv("PAWL_TOKEN")) }
 
 // ActorArg reads TYPE/ID: the first slash divides, so an id may have others.
 // In the type %2F stands for a slash.

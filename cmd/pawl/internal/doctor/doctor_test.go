@@ -13,6 +13,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/server/httpapi/access"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 	"github.com/pawl-go/pawl/internal/sys/ports"
@@ -103,7 +104,7 @@ func TestDoctorOfPorts(t *testing.T) {
 	if l, err = v1.ListenTCP(t.Context(), "127.0.0.1:0", "", nil); err != nil {
 		t.Fatal(err)
 	}
-	s := v1.Serve(l, v1.Protect(http.NotFoundHandler(), "token"), web.Config{Logger: slog.New(slog.DiscardHandler)})
+	s := v1.Serve(l, v1.Guard(http.NotFoundHandler(), access.DoorOf(nil, "token", slog.New(slog.DiscardHandler))), web.Config{Logger: slog.New(slog.DiscardHandler)})
 	defer func() { _ = s.Close() }()
 	if f := examinePort(t.Context(), l.Addr().String()); f.OK {
 		t.Errorf("an HTTP server that is not Pawl's: %+v", f)

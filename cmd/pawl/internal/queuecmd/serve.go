@@ -13,6 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
+	"github.com/pawl-go/pawl/internal/server/httpapi/access"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 	"github.com/pawl-go/pawl/queue/replica"
 	"github.com/pawl-go/pawl/queue/replica/config"
@@ -26,7 +28,6 @@ type queueServeFlags struct {
 	insecure   bool
 	cycleBytes int64
 	metrics    string
-	hosts      web.Hosts
 }
 
 func (q *queues) serve() *cobra.Command {
@@ -46,8 +47,7 @@ func (q *queues) serve() *cobra.Command {
 	fl.StringVar(&s.listen, "listen", "", "address to accept other hosts at (the host's connectUri)")
 	fl.BoolVar(&s.insecure, "insecure", false, "connect without secretFile and tls: every program that can reach the port can change the queues")
 	fl.Int64Var(&s.cycleBytes, "cycle-bytes", 0, "size of new cycle files (0: 64 MiB); must be the same at all hosts")
-	fl.StringVar(&s.metrics, "metrics", "", "address at which to serve gauges for Prometheus, under /metrics (default none)")
-	fl.Var(&s.hosts, "allow-host", "host name that requests for --metrics may use, besides localhost and addresses; can be repeated")
+	fl.StringVar(&s.metrics, "metrics", "", "address at which to serve gauges for Prometheus, under /metrics, with the token $PAWL_TOKEN or ~/.pawl/token (default none)")
 	return c
 }
 
@@ -71,7 +71,7 @@ func (s *queueServeFlags) run(c *cobra.Command) (err error) {
 	}
 	metrics := ""
 	if s.metrics != "" {
-		at, end, err := serveMetrics(c.Context(), s.metrics, s.hosts, host.Host)
+		at, end, err := s.serveMetrics(c.Context(), host.Host, options.Logger)
 		if err != nil {
 			return err
 		}
@@ -85,17 +85,17 @@ func (s *queueServeFlags) run(c *cobra.Command) (err error) {
 	return err
 }
 
-// serveMetrics serves the gauges of a host at /metrics until stop is called.
-func serveMetrics(ctx context.Context, addr string, hosts web.Hosts, host *replica.Host) (at net.Addr, stop func(), err error) {
-	var lc net.ListenConfig
-	ln, err := lc.Listen(ctx, "tcp", addr)
+// serveMetrics serves the gauges of a host at /metrics until stop is called, to callers with the token.
+func (s *queueServeFlags) serveMetrics(ctx context.Context, host *replica.Host, log *slog.Logger) (at net.Addr, stop func(), err error) {
+	token := s.TokenOfEnvironment()
+	ln, err := v1.ListenTCP(ctx, s.metrics, token, nil)
 	if err != nil {
-		return nil, nil, fmt.Errorf("serve metrics: %w", err)
+		return nil, nil, fmt.Errorf("serve metrics, whose token is $PAWL_TOKEN: %w", err)
 	}
 	reg := prometheus.NewRegistry()
 	reg.MustRegister(gauges.New(host))
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", promhttp.HandlerFor(reg, promhttp.HandlerOpts{}))
-	s := web.Serve(ln, mux, web.Config{Hosts: hosts})
-	return ln.Addr(), func() { _ = s.Abort() }, nil
+	server := web.Serve(ln, v1.Guard(mux, access.DoorOf(ln.Addr(), token, log)), web.Config{AnyHost: true})
+	return ln.Addr(), func() { _ = server.Abort() }, nil
 }

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/replica/control"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/queue"
 	"github.com/pawl-go/pawl/queue/replica"
@@ -152,23 +153,22 @@ func TestServeMetrics(t *testing.T) {
 	if !ok {
 		t.Fatal(one.said)
 	}
-	for host, want := range map[string]string{
-		"":             `pawl_queue_role{queue="orders",role="sink"} 1`,
-		"evil.example": "DNS rebinding",
+	for client, want := range map[*http.Client]string{
+		owner.Client(nil):  `pawl_queue_role{queue="orders",role="sink"} 1`,
+		http.DefaultClient: "this server needs a token",
 	} {
 		req, err := http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)
 		if err != nil {
 			t.Fatal(err)
 		}
-		req.Host = host
-		resp, err := http.DefaultClient.Do(req)
+		resp, err := client.Do(req)
 		if err != nil {
 			t.Fatal(err)
 		}
 		b, err := io.ReadAll(resp.Body)
 		_ = resp.Body.Close()
 		if err != nil || !strings.Contains(string(b), want) {
-			t.Errorf("request for %q: %v\n%s", host, err, b)
+			t.Errorf("want %s: %v\n%s", want, err, b)
 		}
 	}
 	one.end(t)

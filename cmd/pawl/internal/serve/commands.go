@@ -52,6 +52,7 @@ func (c *commands) runCommand() *cobra.Command {
 				return err
 			}
 			cfg.Command, cfg.Watcher = args, []string{self, "run", "--watch"}
+			cfg.Token = c.TokenOfEnvironment()
 			cfg.Stdin, cfg.Stdout, cfg.Stderr = c.childInput(), c.Out, c.Errs
 			cfg.Logger = slog.New(slog.NewTextHandler(c.Errs, nil))
 			defer c.tuneRuntime(memory.Application)()

@@ -19,6 +19,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/devtools/dev"
 	"github.com/pawl-go/pawl/internal/engine/remote"
+	"github.com/pawl-go/pawl/internal/server/httpapi/access"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/lines"
 	"github.com/pawl-go/pawl/internal/server/member"
@@ -69,6 +70,7 @@ func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (e
 		return err
 	}
 	defer tcp.Close()
+	s.door = access.DoorOf(tcp.Addr(), s.TokenOfEnvironment(), s.log)
 	eng, err := s.open(ctx)
 	if err != nil {
 		return err
@@ -113,6 +115,6 @@ func (s *serveCLI) develop(ctx context.Context, loop *dev.Loop, anyPort bool) (e
 	if runtime.GOOS == "windows" {
 		loop.Dismiss = func() bool { return dev.DrainJava(context.WithoutCancel(ctx), m.Worker.Session(), v1.QuestionDrain) }
 	}
-	loop.Say("console at http://%s/ui/", tcp.Addr())
+	loop.Say("console at %s", s.door.Link(s.consoleURL(tcp)))
 	return loop.Run(ctx)
 }

@@ -27,6 +27,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/human"
 	"github.com/pawl-go/pawl/internal/sys/inlet"
 	"github.com/pawl-go/pawl/internal/sys/memory"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/internal/sys/system"
@@ -57,14 +58,14 @@ type serveCLI struct {
 	outbox    *sql.DB // nil: this process relays none
 
 	people string
-	door   *access.Door // nil: the port asks for no token
+	door   *access.Door // nil: there is no port, or it has only mutual TLS
+	owners owner.Token  // of this user; empty unless the port has no other credential
 
 	peers        []string // all hosts
 	host, peerCA string
 	self         int // index in peers
 }
 
-// allowHostHelp is for ports that ask for no token and speak no TLS.
 const allowHostHelp = "a host name that a proxy or a web page may use for this server, NAME or NAME:PORT; may be repeated"
 
 // serveCommand hosts the embedded engine for the processes of a machine.
@@ -77,6 +78,9 @@ func (c *commands) serveCommand() *cobra.Command {
 Processes of this machine reach it as pawl:DIR, over a socket that only its owner may use.
 Other machines reach it as pawl://HOST:PORT, with a token, TLS or both. Both addresses
 also serve the HTTP API (/v1) and the web console (/ui/).
+
+If you give no token, the port is on loopback and has the token in ~/.pawl/token, which your
+commands and workers find. The server makes that file, and logs a link that opens the console.
 
 With --hosts the server is one of three or more hosts, each with a copy of the data. One is the
 leader ("keeper" in pawl ps); if it fails, another takes over. Give your workers all addresses:
@@ -111,7 +115,7 @@ With --engine pawl://... it is a relay: it serves /v1 of that engine, and follow
 	f.StringSliceVar(&s.peers, "hosts", nil, "HOST:PORT of three or more hosts that take over from each other, in the same order on each")
 	f.StringVar(&s.host, "host", "", "which of --hosts this is, as HOST or HOST:PORT; it listens on that port (default: the name of the machine)")
 	f.StringVar(&s.peerCA, "host-ca", "", "with --hosts and TLS: the file of the authority of their certificates (default: --client-ca, or those of the machine)")
-	f.StringVar(&s.token.File, "token-file", "", "a file with the token for TCP, read again when it changes; default $PAWL_TOKEN")
+	f.StringVar(&s.token.File, "token-file", "", "a file with the token for TCP, read again when it changes; default $PAWL_TOKEN, or ~/.pawl/token")
 	f.StringVar(&s.alsoTokens, "also-tokens", "", "a file with further tokens that are accepted while the token is replaced, one of 16 or more characters on each line; it may be missing")
 	f.StringVar(&s.people, "people", "", "a file with NAME ROLE TOKEN on each line, for the console and /v1; roles: operator, viewer, monitor, proxy")
 	f.StringVar(&s.own.Cert, "tls-cert", "", "with TLS: the file of the certificate")
@@ -220,16 +224,16 @@ func (s *serveCLI) run(ctx context.Context) (err error) {
 // listenTCP listens, on loopback only unless there is a token or mutual TLS.
 func (s *serveCLI) listenTCP(ctx context.Context) (net.Listener, error) {
 	if s.token.File == "" {
-		s.token.Text = strings.TrimSpace(s.Getenv("PAWL_TOKEN"))
+		s.token.Text = s.TokenOfEnvironment()
 	} else if err := s.token.Read(s.token.File); err != nil {
 		return nil, cli.Usagef("--token-file: %v", err)
-	}
-	if err := s.openDoor(); err != nil {
-		return nil, err
 	}
 	cfg, err := tlsfiles.Server(s.own, tlsfiles.Authority(s.clients))
 	if err != nil {
 		return nil, cli.Usagef("--tls-cert, --tls-key and --client-ca: %v", err)
+	}
+	if err := s.openDoor(s.clients != ""); err != nil {
+		return nil, err
 	}
 	if s.listen == "" {
 		return nil, nil
@@ -249,6 +253,7 @@ func (s *serveCLI) listenTCP(ctx context.Context) (net.Listener, error) {
 			s.log.Warn("others could come in", "error", why)
 		}
 	}
+	s.admitOwner(l)
 	return l, nil
 }
 
@@ -310,6 +315,7 @@ func (s *serveCLI) face(ctx context.Context, eng remote.Host, server *remote.Ser
 		defer s.serveHTTP(requests, m.API).Close()
 	}
 	s.log.Info("sizing caches and open runs", "memory", memory.Current().String())
+	s.logLink(tcp)
 	s.log.Info("serving", "app", s.app, "data", s.data, "console", s.consoleURL(tcp), "tcp", addressOf(tcp)) // scripts read the address at the end of this line
 	select {
 	case <-ctx.Done():
@@ -324,7 +330,7 @@ func (s *serveCLI) serveHTTP(l net.Listener, api http.Handler) *web.Server {
 	if s.door != nil {
 		api = v1.Guard(api, s.door)
 	}
-	return v1.Serve(l, api, web.Config{Hosts: s.hosts, AnyHost: s.token.Text != "" || s.own.Cert != "", Logger: s.log})
+	return v1.Serve(l, api, web.Config{Hosts: s.hosts, AnyHost: true, Logger: s.log})
 }
 
 func addressOf(tcp net.Listener) string {

@@ -7,6 +7,7 @@ import (
 	"net/url"
 	"strconv"
 	"strings"
+	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
@@ -68,6 +69,7 @@ func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine
 	defer func() { err = errors.Join(err, eng.Close()) }()
 	defer databasecmd.Relay(ctx, s.outbox, eng, s.app, s.log)()
 	defer s.startWebhook(eng, s.app, s.log)()
+	var link sync.Once
 	for ctx.Err() == nil {
 		m, err := cli.Join(ctx, eng, s.app, s.log)
 		if err != nil {
@@ -82,6 +84,7 @@ func (s *serveCLI) relay(ctx context.Context, open func(context.Context) (engine
 			continue
 		}
 		api.To(m.API)
+		link.Do(func() { s.logLink(tcp) })
 		s.log.Info("serving", "app", s.app, "console", s.consoleURL(tcp), "tcp", addressOf(tcp))
 		s.collectActs(ctx, m.Session())
 		select {

@@ -45,7 +45,7 @@ type recovery struct {
 // fly runs the airline through its kills, and audits it.
 func fly(ctx context.Context, o options) (r *report, err error) {
 	show := newProgress(os.Stderr, o.flights, o.kills)
-	fmt.Fprintf(os.Stderr, "The console: http://%s/ui/\n", o.console)
+	fmt.Fprintf(os.Stderr, "The console: %s\n", flightsrun.Link(o.console, ""))
 	show.begin(o)
 	job := crash.Job{Dir: o.dir, Durability: o.durability, Rate: o.rate, Console: o.console}
 	if o.trace {
@@ -91,7 +91,7 @@ func stay(ctx context.Context, o options) error {
 	if o.durability == "replicated" {
 		job = crash.Job{Dir: filepath.Join(o.dir, "stay"), Durability: "process"}
 	}
-	fmt.Fprintf(os.Stderr, "\nThe airline flies on, with one airport closed: http://%s/ui/waits (Ctrl-C ends it)\n", o.console)
+	fmt.Fprintf(os.Stderr, "\nThe airline flies on, with one airport closed: %s (Ctrl-C ends it)\n", flightsrun.Link(o.console, "waits"))
 	return flightsrun.Stay(ctx, job.Engine(), o.console)
 }
 

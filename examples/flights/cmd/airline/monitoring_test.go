@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/sys/ports"
+	"github.com/pawl-go/pawl/internal/test/examples/flightsrun"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -45,7 +46,7 @@ func TestDashboardAndAlerts(t *testing.T) {
 	must(err)
 	config, alerts := filepath.Join(dir, "prometheus.yml"), filepath.Join(files, "alerts.yml")
 	must(os.WriteFile(config, fmt.Appendf(nil, `{global: {scrape_interval: 1s, evaluation_interval: 1s}, rule_files: [%q],
-  scrape_configs: [{job_name: pawl, static_configs: [{targets: [%q]}]}]}`, alerts, o.console), 0o600))
+  scrape_configs: [{job_name: pawl, authorization: {credentials: %q}, static_configs: [{targets: [%q]}]}]}`, alerts, flightsrun.Key(o.console), o.console), 0o600))
 	rig.Start(t, "Prometheus", nil, "prometheus", "--config.file", config, "--storage.tsdb.path", filepath.Join(dir, "series"),
 		"--web.listen-address", addrs[0]).Line("ready to receive")
 
@@ -95,6 +96,7 @@ func TestDashboardAndAlerts(t *testing.T) {
 
 func fetch(t *testing.T, address string) string {
 	r, _ := http.NewRequestWithContext(t.Context(), http.MethodGet, address, nil)
+	r.Header.Set("Authorization", "Bearer "+flightsrun.Key(r.Host)) // Prometheus ignores it
 	resp, err := http.DefaultClient.Do(r)
 	if err != nil {
 		t.Fatal(err)

@@ -70,7 +70,9 @@ func serve(b *testing.B, quiet *slog.Logger) string {
 		*l, err = new(net.ListenConfig).Listen(b.Context(), "tcp", "127.0.0.1:0")
 		check(b, err)
 	}
-	server.Serve(far, "")
+	token := rand.Text()
+	b.Setenv("PAWL_TOKEN", token)
+	server.Serve(far, token)
 	var proxy sync.WaitGroup
 	proxy.Go(func() { distance.Serve(b.Context(), near, far.Addr().String(), roundTrip/2) })
 	b.Cleanup(func() {

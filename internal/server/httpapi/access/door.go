@@ -41,6 +41,7 @@ type Door struct {
 	Tokens func() []string
 
 	token, file string
+	nonce       string // see AdmitOwner
 	log         *slog.Logger
 
 	mu      sync.Mutex
@@ -49,6 +50,7 @@ type Door struct {
 	logins  map[digest]login    // by cookie
 	cookies map[digest][]digest // by token, the oldest first
 	wrong   map[string]guesses  // by address
+	link    login               // see Link
 
 	failures failures
 }
@@ -136,11 +138,13 @@ func (d *Door) login(w http.ResponseWriter, r *http.Request, token string) (Pers
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	maps.DeleteFunc(d.wrong, func(_ string, g guesses) bool { return now.After(g.until) })
-	p := d.holder(key)
-	switch g := d.wrong[address]; {
-	case g.n >= wrongTokens:
+	g := d.wrong[address]
+	if g.n >= wrongTokens {
 		return Person{}, ErrTooMany
-	case p.Role == "" || p.Role == proxy:
+	}
+	key = d.redeem(key, now)
+	p := d.holder(key)
+	if p.Role == "" || p.Role == proxy {
 		d.wrong[address] = guesses{g.n + 1, cmp.Or(g.until, now.Add(time.Minute))}
 		return Person{}, ErrWrongToken
 	}

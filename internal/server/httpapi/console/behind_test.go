@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 // Till is slow, and has a field that its stored values do not have.
@@ -30,7 +31,7 @@ func TestAHotActorAndARenamedFieldAreShown(t *testing.T) {
 	t.Cleanup(func() { app.Close() })
 	pawl.Register[Till](app)
 	s.must(app.Start(t.Context()))
-	server := httptest.NewServer(app.Console())
+	server := httptest.NewServer(app.Console(login.Anyone))
 	t.Cleanup(server.Close)
 	s.ctx, s.url = app.Context(t.Context()), server.URL
 

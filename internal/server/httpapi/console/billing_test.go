@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 // Run bills a month.
@@ -75,7 +76,7 @@ func billing(t *testing.T) *shop {
 	pawl.RegisterWorkflow(app, "payout", payout)
 	pawl.RegisterWorkflow(app, "closed", closed)
 	s.must(app.Start(t.Context()))
-	server := httptest.NewServer(app.Console())
+	server := httptest.NewServer(app.Console(login.Anyone))
 	t.Cleanup(server.Close)
 	s.url = server.URL
 	return s

@@ -12,6 +12,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 // The tests of package leader cause the faults themselves.
@@ -22,7 +23,7 @@ func TestAFaultOfTheEngineIsShown(t *testing.T) {
 	t.Cleanup(func() { app.Close() })
 	s.must(app.Start(t.Context()))
 	routes := http.NewServeMux()
-	routes.Handle("/", app.Console())
+	routes.Handle("/", app.Console(login.Anyone))
 	routes.HandleFunc("/v1/problems", func(w http.ResponseWriter, _ *http.Request) {
 		problems := new(report.Census).Problems()
 		problems.Faults = []report.Fault{{Cause: "state_full", Error: "there is no room", Remedy: "Raise maxmemory.", Since: time.Unix(1e9, 0)}}

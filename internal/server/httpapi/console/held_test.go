@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 // Purse has a method that fails after the money has left.
@@ -44,7 +45,7 @@ func withPurses(t *testing.T) *shop {
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: time.Minute})
 	pawl.Register[Purse](app)
 	s.must(app.Start(t.Context()))
-	server := httptest.NewServer(app.Console())
+	server := httptest.NewServer(app.Console(login.Anyone))
 	t.Cleanup(server.Close)
 	s.ctx, s.url = app.Context(t.Context()), server.URL
 	return s

@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 func TestLimitIsChangedInAnOutage(t *testing.T) {
@@ -69,7 +70,7 @@ func TestPlacesAndSkippedFiringsAreShown(t *testing.T) {
 		return pawl.Receive[int](ctx, "verdict")
 	}, pawl.LimitRuns(limit))
 	s.must(app.Start(t.Context()))
-	server := httptest.NewServer(app.Console())
+	server := httptest.NewServer(app.Console(login.Anyone))
 	t.Cleanup(server.Close)
 	s.ctx, s.url = app.Context(t.Context()), server.URL
 

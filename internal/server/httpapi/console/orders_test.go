@@ -18,6 +18,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/examples/orders"
 	"github.com/pawl-go/pawl/internal/test/kit/browser"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 // partners plays the bank and the mail service of an orderActor.
@@ -53,7 +54,7 @@ func badDayOfOrders(t *testing.T, traffic time.Duration) (*shop, *partners) {
 	pawl.RegisterFunc(app, func(id string) *orderActor { return &orderActor{id: id, outside: outside} })
 	pawl.Register[orders.Stock](app)
 	s.must(app.Start(t.Context()))
-	server := httptest.NewServer(http.StripPrefix("/admin", app.Console()))
+	server := httptest.NewServer(http.StripPrefix("/admin", app.Console(login.Anyone)))
 	t.Cleanup(server.Close)
 	s.url, s.ctx = server.URL+"/admin", app.Context(t.Context())
 

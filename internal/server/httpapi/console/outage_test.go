@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 var (
@@ -49,7 +50,7 @@ func impatientShop(t *testing.T) *shop {
 	})
 	pawl.RegisterWorkflow(app, "announce", announce)
 	s.must(app.Start(t.Context()))
-	server := httptest.NewServer(app.Console())
+	server := httptest.NewServer(app.Console(login.Anyone))
 	t.Cleanup(server.Close)
 	s.url, s.ctx = server.URL, app.Context(t.Context())
 	return s

@@ -125,16 +125,13 @@ func TestForeignPagesAreRefused(t *testing.T) {
 func TestConsoleOfAnApp(t *testing.T) {
 	s := &shop{T: t}
 	app := s.join("local:"+t.TempDir(), "shop-1")
-	open, guarded, broken := app.Console(), app.Console(pawl.WithPeople(s.file(people))), app.Console(pawl.WithPeople(s.file(people+"x")))
+	guarded, broken := app.Console(pawl.WithPeople(s.file(people))), app.Console(pawl.WithPeople(s.file(people+"x")))
 	const here, away, alice = "127.0.0.1:1", "192.0.2.1:1", "Bearer token-of-alice-0000"
 	for i, c := range []struct {
 		h                   http.Handler
 		from, header, value string
 		want                int
 	}{
-		{open, here, "", "", 200},
-		{open, away, "", "", 403},
-		{open, here, "X-Forwarded-For", "192.0.2.1", 403},
 		{guarded, here, "", "", 401},
 		{guarded, here, "Authorization", "Bearer ", 401},
 		{guarded, away, "Authorization", alice, 200},

@@ -5,6 +5,7 @@ package console_test
 import (
 	"fmt"
 	"os"
+	"strings"
 	"testing"
 	"time"
 
@@ -228,9 +229,22 @@ func TestOnePollWithoutAnswer(t *testing.T) {
 	p.Shows("nav", "live")
 }
 
+func TestTheLinkOfAServerLogsIn(t *testing.T) {
+	s := &shop{T: t}
+	server := rig.Start(t, "server", nil, command(t), "serve", "--app", "roastery", "--listen", "127.0.0.1:0", "--data", t.TempDir())
+	link := server.Line(" link=")
+	s.url, _, _ = strings.Cut(link, "/ui/")
+	p := s.open("")
+	p.Shows(".say", "This console needs your token.")
+	p.Go("about:blank")
+	p.Go(link)
+	p.Shows("nav", "roastery")
+	p.Wait(`location.hash === ""`)
+}
+
 // With shards the console says which process keeps each.
 func TestShards(t *testing.T) {
-	s := &shop{T: t}
+	s := &shop{T: t, asOwner: true}
 	server := rig.Start(t, "server", nil, command(t), "serve", "--app", "roastery", "--listen", "127.0.0.1:0", "--engine", rig.Postgres(t, "").URL()+"?shards=3")
 	s.url = "http://" + server.Line("/ui/ tcp=")
 	p := s.open("components")
@@ -242,7 +256,7 @@ func TestShards(t *testing.T) {
 
 // The console of a host that is not the leader shows the hosts, and the leader's reports.
 func TestHosts(t *testing.T) {
-	s := &shop{T: t}
+	s := &shop{T: t, asOwner: true}
 	servers, err := rig.Fleet(t, "hosts").Serve(command(t), "roastery", t.TempDir())
 	s.must(err)
 	t.Cleanup(func() { servers.Close() })

@@ -19,8 +19,10 @@ import (
 
 	"github.com/pawl-go/pawl"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/test/kit/browser"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
@@ -45,6 +47,8 @@ type shop struct {
 
 	server *rig.Process // nil if the engine is embedded
 	args   []string
+
+	asOwner bool // the server has the token of this user
 }
 
 func (s *shop) must(err error) {
@@ -68,15 +72,15 @@ func (s *shop) join(engine, name string) *pawl.App {
 func embedded(t *testing.T) *shop {
 	s := &shop{T: t}
 	app := s.join("local:"+t.TempDir()+"?durability=process", "shop-1")
-	server := httptest.NewServer(http.StripPrefix("/admin", app.Console()))
+	server := httptest.NewServer(http.StripPrefix("/admin", app.Console(login.Anyone)))
 	t.Cleanup(server.Close)
 	s.url = server.URL + "/admin"
 	return s
 }
 
-// served has the console in a process of pawl serve, with a login or without.
+// served has the console in a process of pawl serve, with a file of people, or with no setting.
 func served(t *testing.T, login bool) *shop {
-	s, dir := &shop{T: t}, t.TempDir()
+	s, dir := &shop{T: t, asOwner: !login}, t.TempDir()
 	addrs, err := ports.Addresses(1)
 	s.must(err)
 	s.url, s.args = "http://"+addrs[0], []string{"serve", "--app", "roastery", "--data", dir, "--listen", addrs[0], "--durability", "process", "--heartbeat-timeout", "1m", "--resume-timeout", "30s"}
@@ -117,7 +121,7 @@ func (s *shop) send(method, path, body string, headers ...string) (*http.Respons
 		r.Header.Set(headers[i], headers[i+1])
 	}
 	r.Host = r.Header.Get("Host")
-	resp, err := http.DefaultClient.Do(r)
+	resp, err := owner.Client(nil).Do(r)
 	s.must(err)
 	defer resp.Body.Close()
 	b, err := io.ReadAll(resp.Body)
@@ -188,6 +192,10 @@ func (s *shop) checkouts(from, to int) {
 
 func (s *shop) open(screen string) *browser.Page {
 	p := browser.Open(s.T)
+	if s.asOwner { // a cookie would end with the server
+		p.Do("Network.enable", nil, nil)
+		p.Do("Network.setExtraHTTPHeaders", browser.Params{"headers": browser.Params{"Authorization": "Bearer " + owner.Find()}}, nil)
+	}
 	p.Go(s.url + "/ui/" + screen)
 	return p
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 // The store has three releases. v42 is bad: its carrier refuses parcels for abroad, it panics for gifts, it charges
@@ -100,7 +101,7 @@ func (s *store) deploy(version string) {
 	pawl.RegisterUndo(app, restock, func(context.Context, string, string, *string) error { s.effect("restock", "", 1); return nil })
 	s.must(app.Start(s.Context()))
 	s.app, s.ctx = app, app.Context(s.Context())
-	s.console.Store(new(app.Console()))
+	s.console.Store(new(app.Console(login.Anyone)))
 }
 
 type release struct {

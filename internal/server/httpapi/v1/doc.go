@@ -35,6 +35,6 @@
 //
 // [Handler] is the face over a [Runtime]; [Serve] serves it, but not to strangers' web
 // pages; [ListenTCP] keeps to loopback unless there is mutual TLS or a token, for which
-// [Protect] asks; [ServeShared] serves at the socket in a data directory. Package client
+// [Guard] asks; [ServeShared] serves at the socket in a data directory. Package client
 // is the other end.
 package v1

@@ -10,6 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/server/httpapi/access"
 	"github.com/pawl-go/pawl/internal/server/httpapi/console"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 )
 
 // visitor is the sender of a request that has passed a door.
@@ -28,21 +29,15 @@ func visitorOf(r *http.Request) visitor {
 	return visitor{Person: access.Person{Role: access.Operator}}
 }
 
-// Protect is [Guard] for one token, which is not empty.
-func Protect(h http.Handler, token string) http.Handler {
-	if token == "" {
-		panic("v1: Protect without a token")
-	}
-	door, _ := access.NewDoor(token, "", nil) // only a file can fail
-	return Guard(h, door)
-}
-
 // Guard passes on to h the requests whose sender the door knows, and those for the health checks,
 // the login and the files of the console. The [Handler] behind it enforces the sender's role.
 func Guard(h http.Handler, door *access.Door) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		v := visitor{door: door}
 		v.Person, v.cookie = door.Identify(r)
+		if nonce := door.Nonce(); nonce != "" {
+			w.Header().Set(owner.HeaderNonce, nonce)
+		}
 		login := r.URL.Path == "/v1/session" && r.Method == http.MethodPost
 		if v.Role != "" || login || strings.HasPrefix(r.URL.Path, "/v1/health/") || console.Serves(r) {
 			serveWhileKnown(h, w, r, v, doorRecheck, func(r *http.Request) access.Person {
@@ -51,10 +46,18 @@ func Guard(h http.Handler, door *access.Door) http.Handler {
 			})
 			return
 		}
+		if err := checkCommand(r); err != nil { // an older command finds no token, and one would not help it
+			p := problemOf(err)
+			write(w, p.Status, "application/problem+json", p)
+			return
+		}
 		if r.Header.Get("Authorization") != "" {
 			door.LogFailure(r, access.ErrWrongToken)
 		}
 		p := problem(CodeUnauthorized, "this server needs a token, and yours is missing or wrong. On the command line, set PAWL_TOKEN or --token-file. Over HTTP, send Authorization: Bearer TOKEN")
+		if door.Nonce() != "" {
+			p.Detail += ". The token is in ~/.pawl/token of the user who started the server. That user's commands find it if PAWL_TOKEN is not set"
+		}
 		w.Header().Set("WWW-Authenticate", `Bearer realm="pawl"`)
 		write(w, p.Status, "application/problem+json", p)
 	})

@@ -20,7 +20,7 @@ const CodeUnauthorized engine.Code = "unauthorized"
 
 // ListenTCP listens on host:port, with TLS if secure is not nil. It refuses any
 // address but a loopback one unless secure asks clients for certificates (mutual
-// TLS), or there is a token: the caller gives it to [Protect].
+// TLS), or a token was set, since that of the owner is for one machine. The caller demands it with [Guard].
 func ListenTCP(ctx context.Context, address, token string, secure *tls.Config) (net.Listener, error) {
 	host, _, err := net.SplitHostPort(address)
 	if err != nil {
@@ -28,7 +28,7 @@ func ListenTCP(ctx context.Context, address, token string, secure *tls.Config) (
 	}
 	mutual := secure != nil && secure.ClientAuth == tls.RequireAndVerifyClientCert
 	if token == "" && !mutual && !secret.Local(host) {
-		return nil, fmt.Errorf("listen on %s: anyone who can reach this address would have full access: give a token or mutual TLS, or listen on 127.0.0.1", address)
+		return nil, fmt.Errorf("listen on %s: other machines can reach this address, and need a credential: give a token or mutual TLS, or listen on 127.0.0.1", address)
 	}
 	var lc net.ListenConfig
 	l, err := lc.Listen(ctx, "tcp", address)

@@ -2,6 +2,7 @@ package v1
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/http"
@@ -124,7 +125,19 @@ func (h *Handler) live(w http.ResponseWriter, _ *http.Request) error {
 const readyWait = 900 * time.Millisecond
 
 // ready serves GET /v1/health/ready: it is a member and its engine records, at least in one shard.
+// A probe needs no token, and then learns no reason, which may name files and addresses.
 func (h *Handler) ready(w http.ResponseWriter, r *http.Request) error {
+	err := h.checkReady(w, r)
+	switch {
+	case err == nil:
+		return respond(w, http.StatusOK, map[string]string{"status": "ready"})
+	case visitorOf(r).Role == "":
+		return errors.Join(problem(problemOf(err).Code, "this process is not ready: its log says why"), err) // only the first is sent
+	}
+	return err
+}
+
+func (h *Handler) checkReady(w http.ResponseWriter, r *http.Request) error {
 	s := h.rt.Session()
 	select {
 	case <-s.Fenced():
@@ -134,8 +147,5 @@ func (h *Handler) ready(w http.ResponseWriter, r *http.Request) error {
 	late := &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the engine has not confirmed a write for %v: its disk, its file system or the connection to it hangs", readyWait)}
 	ctx, cancel := context.WithTimeoutCause(namingGaps(r.Context(), w), readyWait, late)
 	defer cancel()
-	if err := s.Operator().Ready(ctx); err != nil {
-		return err
-	}
-	return respond(w, http.StatusOK, map[string]string{"status": "ready"})
+	return s.Operator().Ready(ctx)
 }

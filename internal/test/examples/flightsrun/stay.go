@@ -24,7 +24,7 @@ func serveConsole(ctx context.Context, app *pawl.App, address string) (stop func
 		slog.Error("no console", "error", err)
 		return func() {}
 	}
-	server := web.Serve(l, app.Console(), web.Config{})
+	server := web.Serve(l, admitOwner(app, address), web.Config{})
 	return func() { _ = server.Abort() } // its viewers ask again
 }
 

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
 // Crash stops the callers, and kills all candidates.
@@ -31,7 +32,7 @@ func (s *Site) ReportsLoss() {
 	s.Await("the metric of the loss", func() bool {
 		r, w := httptest.NewRequestWithContext(s.t.Context(), http.MethodGet, "http://localhost/metrics", http.NoBody), httptest.NewRecorder()
 		r.RemoteAddr = "127.0.0.1:1"
-		s.App.Console().ServeHTTP(w, r)
+		s.App.Console(login.Anyone).ServeHTTP(w, r)
 		return lost.MatchString(w.Body.String())
 	})
 }

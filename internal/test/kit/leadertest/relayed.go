@@ -2,9 +2,13 @@ package leadertest
 
 import (
 	"bytes"
+	"crypto/rand"
 	"io"
 	"log/slog"
 	"net"
+	"net/url"
+	"os"
+	"path/filepath"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -78,9 +82,13 @@ func (h *relayedHarness) connect(t *testing.T) engine.Engine {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server.Serve(door, "")
+	token, file := rand.Text(), filepath.Join(t.TempDir(), "token")
+	if err := os.WriteFile(file, []byte(token), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	server.Serve(door, token)
 	h.server = server
-	c, err := engine.Open(t.Context(), "pawl://"+h.bridge(t, door.Address()), engine.Options{App: h.options.App})
+	c, err := engine.Open(t.Context(), "pawl://"+h.bridge(t, door.Address())+"?token_file="+url.QueryEscape(file), engine.Options{App: h.options.App})
 	if err != nil {
 		t.Fatal(err)
 	}

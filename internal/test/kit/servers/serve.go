@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/ports"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 )
@@ -132,7 +133,7 @@ func askForLeaders(ctx context.Context, addr string) ([]listedLeader, error) {
 		return nil, err
 	}
 	r.Close = true
-	answer, err := http.DefaultClient.Do(r)
+	answer, err := owner.Client(nil).Do(r)
 	if err != nil {
 		return nil, err
 	}

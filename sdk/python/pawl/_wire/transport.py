@@ -149,6 +149,20 @@ def dial(engine: str | None, token: str | None, outbox: str | None = None) -> Co
             "the option outbox is for an engine that this process starts, but this process connects to a server: "
             "give --outbox to pawl serve",
         )
+    try:
+        return _server(engine, token)
+    except _TicketNeededError as e:
+        return _server(engine, token, e.nonce)
+
+
+class _TicketNeededError(Exception):
+    """The server has the token of its owner, and has named the nonce for a ticket."""
+
+    def __init__(self, nonce: str) -> None:
+        self.nonce = nonce
+
+
+def _server(engine: str, token: str, nonce: str = "") -> Connection:
     with contextlib.ExitStack() as on_error:
         if engine.startswith("unix:"):
             sock = on_error.enter_context(socket.socket(socket.AF_UNIX))
@@ -157,7 +171,11 @@ def dial(engine: str | None, token: str | None, outbox: str | None = None) -> Co
         else:
             url = urllib.parse.urlsplit(engine)
             sock = on_error.enter_context(_tcp(url))
-            _upgrade(sock, url.netloc, token)
+            if nonce:
+                from .owner import ticket  # most programs reach no port
+
+                token = ticket(sock.getpeername(), nonce)
+            _upgrade(sock, url.netloc, token, may_ask=not token and not nonce)
         on_error.pop_all()
     return Connection(sock)
 
@@ -191,7 +209,7 @@ def _tcp(url: urllib.parse.SplitResult) -> socket.socket:
     return secure(sock, url.hostname, dict(urllib.parse.parse_qsl(url.query)))
 
 
-def _upgrade(sock: socket.socket, host: str, token: str) -> None:
+def _upgrade(sock: socket.socket, host: str, token: str, *, may_ask: bool = False) -> None:
     proof = f"Authorization: Bearer {token}\r\n" if token else ""
     sock.sendall(f"GET /v1/lines HTTP/1.1\r\nHost: {host}\r\nConnection: Upgrade\r\nUpgrade: pawl-lines\r\n{proof}\r\n".encode())
     head = b""
@@ -202,5 +220,7 @@ def _upgrade(sock: socket.socket, host: str, token: str) -> None:
     status = head.splitlines()[0].partition(b" ")[2].decode(errors="replace")
     if status.startswith("5"):
         raise ConnectionError(f"{host} answers {status}")
+    if may_ask and status.startswith("401") and (nonce := re.search(rb"(?im)^pawl-nonce: *(\w+)", head)):
+        raise _TicketNeededError(nonce[1].decode())
     if not status.startswith("101"):
         raise PawlError("no_app", f"{host} answers {status}: check {'PAWL_TOKEN' if status.startswith('401') else 'PAWL_ENGINE'}")

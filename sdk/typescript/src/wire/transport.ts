@@ -9,6 +9,7 @@ import { PawlError } from './errors.js'
 import { installed, pathOfDependency } from './home.js'
 import { logLine } from './logging.js'
 import type { Options } from './messages.js'
+import { ticketFor, type Ticket } from './owner.js'
 import { setImmediate, setTimeout } from './timers.js'
 
 export interface Connection {
@@ -128,13 +129,22 @@ function server(address: string, token?: string): Dial {
   const socketPath = /^unix:(.*)/.exec(address)?.[1]
   const url = new URL(socketPath ? 'http://localhost' : address)
   const files = Object.fromEntries([...url.searchParams].filter(([name]) => ['ca', 'cert', 'key'].includes(name)).map(([name, file]) => [name, readFileSync(file)]))
-  const headers = { connection: 'Upgrade', upgrade: 'pawl-lines', ...(token && { authorization: `Bearer ${token}` }) }
   const http = url.protocol === 'https:' ? process.getBuiltinModule('node:https') : process.getBuiltinModule('node:http')
-  return receiver => {
-    const request = http.get(new URL('/v1/lines', url), { socketPath, headers, agent: false, timeout: silence, ...files })
+  const port = url.port || (url.protocol === 'https:' ? '443' : '80')
+  const open = (receiver: Receiver, ticket?: Ticket): void => {
+    const bearer = ticket?.token ?? token
+    const headers = { host: url.host, connection: 'Upgrade', upgrade: 'pawl-lines', ...(bearer && { authorization: `Bearer ${bearer}` }) }
+    const target = new URL('/v1/lines', url)
+    if (ticket) target.hostname = ticket.hostname.includes(':') ? `[${ticket.hostname}]` : ticket.hostname // a name may have several addresses
+    const request = http.get(target, { socketPath, headers, agent: false, timeout: silence, ...files })
     request.on('timeout', () => request.destroy(new Error(`${url.host} does not answer`)))
     request.on('error', e => receiver.closed(e))
-    request.on('response', ({ statusCode = 0, statusMessage }) => {
+    request.on('response', ({ statusCode = 0, statusMessage, headers: { 'pawl-nonce': nonce }, socket }) => {
+      const own = !bearer && statusCode === 401 && typeof nonce === 'string' && ticketFor(socket.remoteAddress ?? '127.0.0.1', port, nonce)
+      if (own) {
+        request.removeAllListeners('error').on('error', () => {}).destroy()
+        return open(receiver, own)
+      }
       const says = `${socketPath ?? url.origin} answers ${statusCode} ${statusMessage}`
       request.destroy(statusCode >= 500 ? new Error(says) : new PawlError('no_app', `${says}: check ${statusCode === 401 ? 'PAWL_TOKEN' : 'PAWL_ENGINE'}`))
     })
@@ -150,4 +160,5 @@ function server(address: string, token?: string): Dial {
       receiver.opened({ write: text => socket.write(text), end: () => socket.destroy(), hold: on => (on ? socket.ref() : socket.unref()) })
     })
   }
+  return receiver => open(receiver)
 }

@@ -139,6 +139,7 @@ function Login() {
         <${Field} label="Token" name="token" type="password" autocomplete="current-password" required autofocus />
         ${error && html`<p class="red" role="alert">${error.message}</p>`}
         <div class="buttons"><button class="button main">Log in</button></div>
+        <p class="third">If the server was given no token, open the link that it has printed, or enter the content of ~/.pawl/token.</p>
         <p class="third">A login lasts 12 hours, or until the server starts again.</p>
       </form>
     </main>`
@@ -176,4 +177,13 @@ function App() {
     </main>`
 }
 
-render(html`<${App} />`, document.getElementById('app'))
+/** Logs in with the code of a link that a server has printed. If the code is spent, the earlier login or the form remains. */
+async function followLink() {
+  const token = /^#login-(.+)/.exec(location.hash)?.[1]
+  if (!token) return
+  go(location.pathname + location.search, { replace: true })
+  await request('POST', 'session', { body: { token } }).then(a => (session.value = a.value), () => {})
+}
+
+addEventListener('hashchange', followLink)
+followLink().then(() => render(html`<${App} />`, document.getElementById('app')))

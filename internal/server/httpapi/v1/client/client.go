@@ -27,6 +27,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/secret"
 	"github.com/pawl-go/pawl/internal/sys/socket"
 	"github.com/pawl-go/pawl/internal/sys/tlsfiles"
@@ -40,7 +41,7 @@ type Client struct {
 	http   *http.Client
 
 	// Token is sent with each request, if it has a text: that of the parameter token_file of
-	// pawl://, or one that is set before the first request.
+	// pawl://, or one that is set before the first request. Without it, the user's own servers admit the client (package owner).
 	Token secret.Token
 
 	// User, if it is set before the first request, marks each request as one of the command line, and names its user for the audit trail.
@@ -149,7 +150,7 @@ func (c *Client) overTCP(name string) error {
 		c.bases = append(c.bases, u.Scheme+"://"+u.Host+strings.TrimSuffix(u.EscapedPath(), "/"))
 	}
 	c.Token.Host, c.Token.TLS = u.Hostname(), u.Scheme == "https"
-	c.http = &http.Client{Transport: &http.Transport{TLSClientConfig: c.noteExpiry(secure), ForceAttemptHTTP2: true}}
+	c.http = owner.Client(&http.Transport{TLSClientConfig: c.noteExpiry(secure), ForceAttemptHTTP2: true})
 	return nil
 }
 
