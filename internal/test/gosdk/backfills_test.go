@@ -1,6 +1,7 @@
 package gosdk
 
 import (
+	"errors"
 	"strings"
 	"testing"
 	"time"
@@ -104,5 +105,43 @@ func TestABackfillLeavesACanceledRedoAlone(t *testing.T) {
 		m.cancel(-2) // while it waits for its place again
 		m.backfills(-2*time.Hour, 0, 0, 2)
 		m.hasSent(-2, -1)
+	})
+}
+
+// refusesBackfill checks that a backfill starts nothing, since some of its firings may have run.
+func (m *mailRoom) refusesBackfill(from, until time.Duration, want string) {
+	m.Helper()
+	started, _, err := m.Admin().BackfillSchedule(m.Context(), "digest", "acme", "s", m.began.Add(from), m.began.Add(until))
+	if len(started) > 0 || !errors.Is(err, pawl.ErrBadPayload) || !strings.Contains(err.Error(), want) {
+		m.Fatalf("started %d runs: %v, want %q", len(started), err, want)
+	}
+}
+
+func TestABackfillRefusesTimesThatMayHaveRun(t *testing.T) {
+	const day = 24 * time.Hour
+	inMailRoom(t, func(m *mailRoom) {
+		m.set(pawl.Every(day), 0)
+		m.Advance(6*day + time.Hour)
+		m.pause()
+		m.Advance(9 * day)
+		m.refusesBackfill(day, 8*day, "6 firing(s) may have run")
+		m.hasSent(24, 48, 72, 96, 120, 144)
+		m.backfills(7*day, 8*day, 1, 0)
+	})
+}
+
+func TestABackfillRefusesTimesThatTheFormerTimesCovered(t *testing.T) {
+	const day = 24 * time.Hour
+	inMailRoom(t, func(m *mailRoom) {
+		m.set(pawl.Cron("0 2 * * *", ""), 0)
+		m.Advance(day + 10*time.Hour)
+		m.set(pawl.Cron("0 3 * * *", ""), 0)
+		m.pause()
+		m.Advance(2 * day)
+		m.set(pawl.Cron("0 3 * * *", ""), time.Second) // another input leaves the times as they are
+		m.Crash()
+		m.refusesBackfill(0, 3*day, "2 firing(s) may have run")
+		m.backfills(2*day, 3*day, 1, 0)
+		m.hasSent(2, 26, 51)
 	})
 }

@@ -195,19 +195,26 @@ func (c *claim) receive() error {
 	if err != nil {
 		return err
 	}
+	end := c.beginRest(stepEvidence)
 	o, err := q.Wait(c.attempt)
-	if err == nil && c.counts() && !c.Tailed {
+	if end(err); err == nil && c.counts() && !c.Tailed {
 		c.w.checkEvidence(c.run, o.Failure)
 	}
 	return err
 }
 
-func (c *claim) rest() error { return c.sleep(stepWork, c.seconds(4)) }
+func (c *claim) rest() error {
+	end := c.beginRest(stepWork)
+	err := c.sleep(stepWork, c.seconds(4))
+	end(err)
+	return err
+}
 
 func (c *claim) audit() error { return c.work(stepAudit, func() error { return c.w.audit(c.seed, 0) }) }
 
 func (c *claim) meetBug() error {
 	if !c.attempt.Rehearsed() && c.w.audit(c.seed, 1) != nil {
+		c.beginRest("bug")
 		panic(scripted("the bug of a claim"))
 	}
 	return nil
@@ -262,6 +269,7 @@ func (c *claim) undo() error {
 		if err := c.w.linger(c.attempt, takes); err != nil || !isRefused {
 			return err
 		}
+		c.beginRest("refused undo")
 		return c.w.audit(c.seed, 2)
 	})
 }

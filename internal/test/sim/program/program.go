@@ -138,7 +138,7 @@ type Program struct {
 	BriefKeep     bool // its digests keep their ids for less time than their undos take: see WithDigests
 
 	OpenRuns  map[string]*engine.Limit // by workflow; workflows that share their places have the same pointer. See WithTurns
-	Schedules []engine.Reminder        // that do not overlap
+	Schedules []engine.Reminder        // whose runs take turns
 	// TendsSchedules lets the client pause, trigger and backfill the Schedules.
 	TendsSchedules bool
 	LateLimits     bool // the first build has none of OpenRuns

@@ -30,6 +30,7 @@ func WithTurns(p *Program) *Program {
 			Misfire: []engine.Misfire{engine.FireOnce, engine.FireOnce, engine.FireAll, engine.FireAll, engine.FireNone}[r.IntN(5)],
 		})
 	}
+	p.withPlainSchedule()
 	p.withTending()
 	p.Clients, p.RehearsesLess = append(p.Clients, []Request{{Verb: FileClaims}}), true
 	longer := 2 + r.IntN(8) // the claims make the schedule longer
@@ -38,6 +39,16 @@ func WithTurns(p *Program) *Program {
 	}
 	p.Linger, p.LateSweeps = []time.Duration{time.Second, time.Second, never}[r.IntN(3)], r.IntN(3) == 0
 	return p
+}
+
+// withPlainSchedule gives half of the programs a schedule without the option overlap.
+func (p *Program) withPlainSchedule() {
+	if r := rand.New(rand.NewPCG(p.Seed, 0x7a24)); r.IntN(2) == 0 {
+		p.Schedules = append(p.Schedules, engine.Reminder{
+			Actor: engine.Actor{Type: claimTickType, ID: fmt.Sprint("g", r.IntN(2))}, Name: "plain", Method: engine.WorkflowMethod,
+			Every: 2*time.Second + someSeconds(r, 6), Misfire: []engine.Misfire{engine.FireOnce, engine.FireAll}[r.IntN(2)],
+		})
+	}
 }
 
 // RandomTurns makes a program that has nothing but claims. It has failures, outages and restores, and a third have releases.

@@ -8,9 +8,10 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// This file checks the schedules that do not overlap.
+// This file checks the schedules.
 //
-//   - The runs of a schedule are open one at a time, and begin in the order of their times.
+//   - The runs of a schedule begin in the order of their times. With the option overlap they are open one at a time.
+//   - Without that option no firing is skipped, and none begins beside a run that has worked ever since the firing was due (turnrests.go).
 //   - A skipped firing runs no code, and has a cause: an open run, and with OverlapWait also a waiting one.
 //   - With FireAll each time of the schedule has a run, and with OverlapWait none of those is skipped.
 //   - A paused schedule fires only by hand, and a trigger fires once.
@@ -32,9 +33,15 @@ func (p *Program) firing(t *turn) (_ *engine.Reminder, due time.Time) {
 func (c *checker) checkFiringBegins(s *stay, earlier []*stay) {
 	schedule, due := c.p.firing(s.turn)
 	for _, o := range earlier {
-		switch other, otherDue := c.p.firing(o.turn); {
-		case schedule == nil || other != schedule:
-		case o.last > s.first:
+		other, otherDue := c.p.firing(o.turn)
+		if schedule == nil || other != schedule {
+			continue
+		}
+		if schedule.Overlap == 0 {
+			c.checkPassing(s, o, cmp.Or(c.turns.byHand[s.actor].made, due))
+		}
+		switch {
+		case o.last > s.first && schedule.Overlap != 0:
 			c.wrong("turns: two firings overlap: %s begins at sign %d beside %s", s.key, s.first, o.key)
 		case otherDue.After(due) && !s.isAgain && c.turns.byHand[s.actor] == c.turns.byHand[o.actor]:
 			c.wrong("turns: a firing begins after a later one: %s at sign %d after %s", s.key, s.first, o.key)
@@ -50,7 +57,7 @@ func (c *checker) checkFiring(t *turn) {
 	}
 	overlap := schedule.OverlapOfFirings()
 	open, backfilled := c.firingsBefore(t)
-	if c.turns.byHand[t.actor].backfill != "" {
+	if c.turns.byHand[t.actor].backfill != "" || schedule.Overlap == 0 {
 		overlap = engine.OverlapQueue
 	}
 	c.meets("a skipped firing", t.skipped && overlap == engine.OverlapSkip)

@@ -40,6 +40,8 @@ type turn struct {
 	stay   *stay     // the present one; nil before the first action, and when the run may have to wait again
 	join   engine.ID // of a child; a renewal changes it
 
+	rests []rest // of its tree, if it is a root
+
 	ran, acted, returned bool
 	isAlone              bool // it answers no parent, as a child that has answered that it is parked
 
@@ -65,10 +67,11 @@ type turn struct {
 // stay is a time for which a run must have had a place.
 type stay struct {
 	*turn
-	first, last int
-	shards      int  // of the engine at its beginning
-	isAgain     bool // the run has had a stay before, or a redo may have sent it to the end of the queue
-	inPause     bool // it has begun while turn.isPaused was true
+	first, last     int
+	firstAt, lastAt time.Time // of these signs
+	shards          int       // of the engine at its beginning
+	isAgain         bool      // the run has had a stay before, or a redo may have sent it to the end of the queue
+	inPause         bool      // it has begun while turn.isPaused was true
 	// isBound is false if the run may have begun before its limit. Such a run counts against the others until its code ends.
 	isBound bool
 }
@@ -129,12 +132,12 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *worker) {
 		t.ran, t.returned, t.isAlone = true, s == signReturn, r.Delegation == nil
 	}
 	if s == signAction && t.stay == nil {
-		t.stay = &stay{turn: t, first: x.signs, shards: host.shards(), isAgain: t.acted || t.redone, inPause: t.isPaused, isBound: host.binds(r)}
+		t.stay = &stay{turn: t, first: x.signs, firstAt: time.Now(), shards: host.shards(), isAgain: t.acted || t.redone, inPause: t.isPaused, isBound: host.binds(r)}
 		t.acted, x.stays = true, append(x.stays, t.stay)
 	}
 	for above := t; above != nil; above = above.parent {
 		if open := above.stay; open != nil && (open.isBound || above == t && s != signUndo) {
-			open.last = x.signs
+			open.last, open.lastAt = x.signs, time.Now()
 		}
 		if above.purged || w.exempt(resumedAlone, above.key, above.isAlone && above.parent != nil) { // its parent no longer knows of it
 			break

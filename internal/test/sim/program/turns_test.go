@@ -1,9 +1,11 @@
 package program_test
 
 import (
+	"slices"
 	"sync"
 	"testing"
 
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/test/sim/program"
 )
 
@@ -46,6 +48,7 @@ func runTurns(t *testing.T, n int, random func(uint64) *program.Program) *tally 
 		"a skipped firing", "a firing that is skipped behind a waiting one", "firings that pile up", "a lent place",
 		"a trigger", "a backfill of a skipped firing", "a firing after a pause", "an expired firing",
 		"a firing that waits behind a backfill", "a report of skipped firings", "a backfill of a canceled firing",
+		"a firing that waits for a run at work", "a firing that passes a waiting run",
 	} {
 		c.require(t, thing, met[thing])
 	}
@@ -80,10 +83,11 @@ func randomTurnsOfLeaders(seed uint64) *program.Program {
 	return with(p)
 }
 
-// untendedTurns is randomTurns without deadlines and acts on schedules, which would change the course of the rare seeds.
+// untendedTurns is randomTurns without deadlines, acts on schedules and the plain schedule, which would change the course of the rare seeds.
 func untendedTurns(seed uint64) *program.Program {
 	p := randomTurns(seed)
 	p.TendsSchedules = false
+	p.Schedules = slices.DeleteFunc(p.Schedules, func(s engine.Reminder) bool { return s.Overlap == 0 })
 	for i := range p.Schedules {
 		p.Schedules[i].Within = 0
 	}
