@@ -35,9 +35,12 @@ type Overlap int
 
 // The values of Overlap. A skipped firing is a run that ends as canceled, before its code begins.
 const (
-	OverlapAllow Overlap = iota // begin the run; the default
-	OverlapSkip                 // skip the firing
-	OverlapWait                 // wait; except with FireAll, further firings are skipped while one firing waits
+	// OverlapInOrder is the default. The firing waits while an earlier run, or one of its calls, children or undos, executes or retries.
+	// It does not wait for a run that is parked, or waits for an event or a timer. No firing is skipped, and they begin in order.
+	OverlapInOrder = Overlap(engine.OverlapUnset)
+	OverlapAllow   = Overlap(engine.OverlapAllow) // begin the run at once
+	OverlapSkip    = Overlap(engine.OverlapSkip)  // skip the firing
+	OverlapWait    = Overlap(engine.OverlapWait)  // wait for the end of that run; except with FireAll, further firings are skipped meanwhile
 )
 
 // Periodic is the schedule of a reminder that repeats.
@@ -98,7 +101,7 @@ func (p Periodic) From(t time.Time) Periodic { p.from = t; return p }
 // Misfire sets what happens to missed firings. The default is [FireOnce].
 func (p Periodic) Misfire(m Misfire) Periodic { p.misfire = m; return p }
 
-// Overlap sets what happens to a firing of a workflow while an earlier run of the schedule is open. The default is [OverlapAllow].
+// Overlap sets what happens to a firing of a workflow while an earlier run of the schedule is open. The default is [OverlapInOrder].
 func (p Periodic) Overlap(o Overlap) Periodic { p.overlap = o; return p }
 
 // Within gives each firing a deadline, at which Pawl cancels it as with [Within]. The time counts from when the firing

@@ -151,12 +151,22 @@ func (r *Reminder) Declare(from time.Time) {
 	if !r.Repeats() {
 		return
 	}
-	options := fmt.Sprint(int64(r.Every), int(r.Misfire), from.UnixMicro()) + r.Overlap.Name()
+	options := fmt.Sprint(int64(r.Every), int(r.Misfire), from.UnixMicro())
+	if r.Overlap.MaySkip() {
+		options += r.Overlap.Name()
+	}
 	if r.Within != 0 { // a reminder without the option has the digest that older formats have stored
 		options += " " + r.Within.String()
 	}
 	r.Declared = Derive("declared", r.Method, string(r.Payload), r.Cron, r.Zone, options).Lo | 1
+	if r.Overlap == OverlapAllow {
+		r.Declared ^= allowsOverlap
+	}
 }
+
+// allowsOverlap is the difference between two digests whose declarations differ only in OverlapAllow. Adding that option must not shift the
+// times, and up to format 47 a declaration with that option had the digest of the default.
+const allowsOverlap = 2
 
 // Replacing returns the reminder that is in force when r is set in the place of old, and whether
 // that is a change. The same declaration adds and changes labels, but removes none: its sender may be an older replica, or a request without them.
@@ -170,6 +180,11 @@ func (r Reminder) Replacing(old *Reminder) (_ Reminder, changed bool) {
 	}
 	if r.Declared != 0 && r.Declared == old.Declared {
 		return *old, false
+	}
+	if r.Declared^old.Declared == allowsOverlap {
+		kept := *old
+		kept.Overlap, kept.Declared, kept.Labels, kept.RelabeledBy = r.Overlap, r.Declared, r.Labels, r.RelabeledBy
+		return kept, true
 	}
 	if r.Paused, r.Last = old.Paused, old.Last; r.Edited {
 		r.Declared = old.Declared

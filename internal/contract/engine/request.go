@@ -132,7 +132,7 @@ type Request struct {
 	// Repeats is true for a request to a workflow that starts its run under an id of its own: the firing of a repeating
 	// reminder, or an undo that has found its id taken.
 	Repeats bool
-	// Overlap is set for the firing of a schedule that does not overlap, and for the run that the firing starts.
+	// Overlap is set for the firing of a workflow's schedule, unless that has OverlapAllow, and for the run that the firing starts.
 	Overlap Overlap `cbor:",omitempty"`
 	// InPlace is true if the step was entered by a tail call to its own actor that kept
 	// the lock: it takes the place of the step before it.

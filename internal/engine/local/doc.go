@@ -104,7 +104,7 @@
 //   - Requests to runs, and replies to starts: sweep_requests.go, sweep_request_ends.go, sweep_startreplies.go.
 //   - Starting and canceling runs, and the next run of an id: sweep_runs.go, sweep_newruns.go, sweep_nextruns.go.
 //   - Waits for children: sweep_joins.go, sweep_losers.go.
-//   - Concurrency slots: sweep_places.go, sweep_lenders.go, sweep_openruns.go, sweep_overlap.go.
+//   - Concurrency slots: sweep_places.go, sweep_lenders.go, sweep_openruns.go, sweep_overlap.go, sweep_resting.go.
 //   - Undos, and the work that waits for them: sweep_undos.go, sweep_setaside.go.
 //   - Invocations that a restore moved to another shard: sweep_departures.go.
 //

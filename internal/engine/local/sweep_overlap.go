@@ -18,7 +18,7 @@ type runsAhead struct {
 // lookAhead reads the runs before p, if p is a firing that may be skipped. Their tickets do not say how they were started.
 func (u usher) lookAhead(p *flow.Pending) (ahead runsAhead, err error) {
 	pool, misses := u.f.MissingPlace(p)
-	if !misses || pool.Limit != "" || makesUp(p) {
+	if !misses || pool.Limit != "" || makesUp(p) || p.Request.Overlap == engine.OverlapInOrder {
 		return ahead, nil
 	}
 	holder, last := u.table.EndsOfSchedule(pool)
@@ -54,7 +54,8 @@ func (u usher) skipFiring(p *flow.Pending, pool ledger.Pool, ahead runsAhead) *e
 	if p.Request.Overlap == engine.OverlapWait {
 		usuallyWaiting = 1
 	}
-	if makesUp(p) || ahead.lastMakesUp || others < usuallyWaiting {
+	isFree := others == 0 && u.table.Blockers(pool, 1) == nil // the firings of other schedules get their places first
+	if isFree || makesUp(p) || ahead.lastMakesUp || others < usuallyWaiting {
 		return nil
 	}
 	why := u.table.Why(pool)

@@ -55,7 +55,10 @@ func (e *Engine) givePlaces() error {
 		return u.load()
 	}
 	defer e.saveMoves()
-	err := u.changeTickets()
+	err := u.lookAtHolders()
+	if err == nil {
+		err = u.changeTickets()
+	}
 	for n := 0; n < decidedApplicants && err == nil && u.isCurrent(); n++ {
 		x, found := f.NextApplicant()
 		if !found || u.awaitsSecondLook(x.Pending) {
@@ -101,6 +104,7 @@ func (u usher) load() error {
 func (u usher) changeTickets() (err error) {
 	var again []*places.Entry
 	for n := 0; n < changedTickets && err == nil && u.isCurrent(); n++ {
+		u.table.StirDue(u.f.Now())
 		x := u.table.Next()
 		if x == nil {
 			break
@@ -169,7 +173,7 @@ func (u usher) freeIfOver(x *places.Entry) error {
 // awaitsSecondLook reports whether p is a firing whose place the next turn will probably free: see freeIfOver. This turn must not skip the firing.
 func (u usher) awaitsSecondLook(p *flow.Pending) bool {
 	pool, misses := u.f.MissingPlace(p)
-	if !misses || pool.Limit != "" {
+	if !misses || pool.Limit != "" || p.Request.Overlap == engine.OverlapInOrder {
 		return false
 	}
 	last := u.table.Blockers(pool, 1)
@@ -208,9 +212,9 @@ func (u usher) answer(x flow.Applicant) error {
 // issue records a new ticket, unless the run is a firing that would have to wait and must not.
 func (u usher) issue(p *flow.Pending, t ledger.Ticket, ahead runsAhead) error {
 	var skipped *engine.Failure
-	if u.table.Add(t) {
+	if u.table.StirDue(u.f.Now()); u.table.Add(t) {
 		t.State = ledger.TicketTaken
-	} else if t.Limit == "" {
+	} else if t.Limit == "" && !t.Passes {
 		skipped = u.skipFiring(p, t.Pool, ahead)
 	}
 	if skipped == nil {

@@ -1,7 +1,6 @@
 package lines
 
 import (
-	"cmp"
 	"context"
 	"time"
 
@@ -50,7 +49,7 @@ func listSchedules(ctx context.Context, c *dispatch.Worker, f *scheduleFilter) (
 	for _, r := range list {
 		page.Schedules = append(page.Schedules, listedSchedule{
 			ID: r.Actor.ID, Name: r.Name, Paused: r.Paused, Next: r.Next().UTC(), Last: r.Last.UTC(),
-			Every: r.Every.Seconds(), Cron: r.Cron, Zone: r.Zone, Overlap: cmp.Or(r.Overlap.Name(), "allow"), Within: r.Within.Seconds(),
+			Every: r.Every.Seconds(), Cron: r.Cron, Zone: r.Zone, Overlap: r.Overlap.FullName(), Within: r.Within.Seconds(),
 		})
 	}
 	return page, err

@@ -111,12 +111,14 @@ func (c *Worker) startFirings(ctx context.Context, b *Backfill, r *engine.Remind
 	return nil
 }
 
-// queuedBehind returns the reminder for a backfilled firing that follows some open runs. If the schedule does not overlap, the firing waits
-// for these runs in any case, so its deadline leaves each of them its time.
+// queuedBehind returns the reminder for a backfilled firing that follows some open runs. Unless the schedule allows overlap, the firing may wait
+// for these runs, so its deadline leaves each of them its time.
 func queuedBehind(r engine.Reminder, ahead int) *engine.Reminder {
-	if r.Overlap != engine.OverlapAllow {
-		turns := time.Duration(ahead + 1)
-		r.Overlap, r.Within = engine.OverlapQueue, min(r.Within, longestWait/turns)*turns
+	if turns := time.Duration(ahead + 1); r.Overlap != engine.OverlapAllow {
+		r.Within = min(r.Within, longestWait/turns) * turns
+	}
+	if r.Overlap.MaySkip() {
+		r.Overlap = engine.OverlapQueue
 	}
 	return &r
 }

@@ -41,7 +41,7 @@ type SetReminder struct {
 	Cron    string          `json:"cron,omitempty"`    // five fields, in place of every
 	Zone    string          `json:"zone,omitempty"`    // of cron; empty: UTC
 	Misfire string          `json:"misfire,omitempty"` // once (the default), all, none
-	Overlap string          `json:"overlap,omitempty"` // allow, skip or wait; empty: as before, also with a method
+	Overlap string          `json:"overlap,omitempty"` // in_order, allow, skip or wait; empty: as before, also with a method
 	Within  string          `json:"within,omitempty"`  // from each firing to its deadline; 0: none; empty: as before
 }
 

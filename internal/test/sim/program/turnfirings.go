@@ -37,11 +37,11 @@ func (c *checker) checkFiringBegins(s *stay, earlier []*stay) {
 		if schedule == nil || other != schedule {
 			continue
 		}
-		if schedule.Overlap == 0 {
+		if schedule.Overlap == engine.OverlapUnset {
 			c.checkPassing(s, o, cmp.Or(c.turns.byHand[s.actor].made, due))
 		}
 		switch {
-		case o.last > s.first && schedule.Overlap != 0:
+		case o.last > s.first && schedule.Overlap != engine.OverlapUnset:
 			c.wrong("turns: two firings overlap: %s begins at sign %d beside %s", s.key, s.first, o.key)
 		case otherDue.After(due) && !s.isAgain && c.turns.byHand[s.actor] == c.turns.byHand[o.actor]:
 			c.wrong("turns: a firing begins after a later one: %s at sign %d after %s", s.key, s.first, o.key)
@@ -57,7 +57,7 @@ func (c *checker) checkFiring(t *turn) {
 	}
 	overlap := schedule.OverlapOfFirings()
 	open, backfilled := c.firingsBefore(t)
-	if c.turns.byHand[t.actor].backfill != "" || schedule.Overlap == 0 {
+	if c.turns.byHand[t.actor].backfill != "" || schedule.Overlap == engine.OverlapUnset {
 		overlap = engine.OverlapQueue
 	}
 	c.meets("a skipped firing", t.skipped && overlap == engine.OverlapSkip)

@@ -87,7 +87,7 @@ func randomTurnsOfLeaders(seed uint64) *program.Program {
 func untendedTurns(seed uint64) *program.Program {
 	p := randomTurns(seed)
 	p.TendsSchedules = false
-	p.Schedules = slices.DeleteFunc(p.Schedules, func(s engine.Reminder) bool { return s.Overlap == 0 })
+	p.Schedules = slices.DeleteFunc(p.Schedules, func(s engine.Reminder) bool { return s.Overlap == engine.OverlapUnset })
 	for i := range p.Schedules {
 		p.Schedules[i].Within = 0
 	}

@@ -70,6 +70,7 @@ func (f *Flow) enter(p *Pending) {
 func (f *Flow) Begin(id engine.ID, n uint32) {
 	if p := f.Requests[id]; p != nil && p.Status == InFlow {
 		f.Rows.touch(p)
+		f.stir(p)
 		p.Attempts, p.Begun, p.idle, p.Timing.waited = n, true, 0, 0
 		p.Announced, p.Retrying = 0, false
 		p.endStay()
@@ -94,6 +95,7 @@ func (f *Flow) ApplyOutcome(p *Pending, x *record.Ending, at engine.Position) {
 // tail makes t the present step of p: in place, at the end of the flow, or asleep.
 func (f *Flow) tail(p *Pending, t *engine.Request, at engine.Position) {
 	f.Rows.touch(p)
+	f.stir(p)
 	f.release(p, false)
 	f.Reminders.forgetFiring(p)
 	f.Reminders.forgetLast(p)
@@ -263,6 +265,7 @@ func (f *Flow) complete(r *engine.Request, at engine.Position) {
 
 // tally adds p to the requests of a status (by = 1), or takes it away (by = -1).
 func (f *Flow) tally(p *Pending, s Status, by int) {
+	f.stir(p)
 	f.Count[s] += by
 	f.Bytes[s] += by * len(p.Request.Payload)
 	if by < 0 {

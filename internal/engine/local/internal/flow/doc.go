@@ -99,7 +99,7 @@
 //   - Waits for events and for children: questions.go, asleep.go, joins.go, runjoins.go.
 //   - Events, and the requests that get a reply from a run: offers.go, offersinmemory.go, events.go, requests.go, sentrequests.go.
 //   - The work that is left to the sweep: chores.go.
-//   - Limits, and the concurrency slots (tickets) of runs: limits.go, runlimits.go, tickets.go, applicants.go, recount.go.
+//   - Limits, and the concurrency slots (tickets) of runs: limits.go, runlimits.go, tickets.go, applicants.go, resting.go, recount.go.
 //   - How fast runs start and wake, and how many stay in memory: intake.go, intakesize.go, heldorder.go, woken.go, residents.go.
 //
 // Repairs:

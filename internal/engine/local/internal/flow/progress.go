@@ -148,6 +148,7 @@ func (f *Flow) progress(x *record.ProgressOp, at engine.Position) error {
 		return nil
 	}
 	f.Rows.touch(p)
+	f.stir(p)
 	if x.Workflow == record.AdoptsUndo {
 		return p.adoptUndo(x, &f.Names)
 	}

@@ -58,14 +58,14 @@ func (p *Pending) IsReopened() bool { return p.owed != nil && p.owed.reopened }
 // MissingPlace returns the pool in which p needs its next place. An undo or a clean-up needs none, since it belongs to the place of its own run.
 func (f *Flow) MissingPlace(p *Pending) (_ ledger.Pool, misses bool) {
 	r := p.Request
-	if len(f.runLimits) == 0 && r.Overlap == engine.OverlapAllow || !r.IsRun() || p.CleansUp() {
+	if len(f.runLimits) == 0 && r.Overlap == engine.OverlapUnset || !r.IsRun() || p.CleansUp() {
 		return ledger.Pool{}, false
 	}
 	lacks := func(pool ledger.Pool) bool {
 		t := p.ticketLike(pool)
 		return t == nil || t.Pool != pool || t.State != ledger.TicketTaken
 	}
-	if end := strings.LastIndexByte(r.Actor.ID, '@'); r.Overlap != engine.OverlapAllow && end >= 0 { // the time of the firing follows
+	if end := strings.LastIndexByte(r.Actor.ID, '@'); r.Overlap != engine.OverlapUnset && end >= 0 { // the time of the firing follows
 		if pool := (ledger.Pool{Share: r.Actor.Type + "/" + r.Actor.ID[:end]}); lacks(pool) {
 			return pool, true
 		}
@@ -99,6 +99,8 @@ func (f *Flow) NewTicket(p *Pending, pool ledger.Pool) ledger.Ticket {
 	t := ledger.Ticket{Number: f.Places + 1, Run: r.ID, Actor: r.Actor, Pool: pool, Priority: engine.PriorityNormal, State: ledger.TicketWaits, Since: f.Now()}
 	if pool.Limit != "" {
 		t.Priority, t.Share = priorityOf(r), strings.Clone(t.Share) // else the ticket keeps all labels in memory
+	} else {
+		t.Passes = r.Overlap == engine.OverlapInOrder
 	}
 	return t
 }

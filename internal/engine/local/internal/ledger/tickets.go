@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
-// Ticket is the claim of a run to a place: under a limit on open runs, or in a schedule that does not overlap.
+// Ticket is the claim of a run to a place: under a limit on open runs, or in a schedule.
 type Ticket struct {
 	Number uint64 // identifies the ticket, and rises in the order of arrival
 	Run    engine.ID
@@ -24,6 +24,8 @@ type Ticket struct {
 	Lenders []uint64
 	// Skipped counts the firings that were skipped for this place of a schedule. The row of the run lacks the count, so the end of the run resets it.
 	Skipped int
+	// Passes is true if the run waits only for those earlier runs of its schedule that are at work.
+	Passes bool
 }
 
 // Pool names the places for which a ticket competes.
@@ -63,6 +65,7 @@ func (t *Ticket) Encode() []byte {
 		w.Uint(90, number)
 	}
 	w.Uint(91, uint64(t.Skipped))
+	w.Flag(92, t.Passes)
 	return w.Value()
 }
 
@@ -97,6 +100,8 @@ func DecodeTicket(b []byte, names *record.Names) (t Ticket, _ error) {
 			t.Lenders = append(t.Lenders, d.Num)
 		case 91:
 			t.Skipped = int(d.Num)
+		case 92:
+			t.Passes = d.Num != 0
 		}
 	}
 	return t, d.Err

@@ -1,8 +1,9 @@
-// Package places decides which run gets the next place under a limit on open runs, or in a schedule that does not overlap.
+// Package places decides which run gets the next place under a limit on open runs, or in a schedule.
 //
 // The ledger has a ticket for each run that has a place or waits for a place. A [Table] is the index of these tickets in memory. Each limit
 // is a line of package permits, so places follow the same priorities and shares as permits, and freeing a place costs constant time. The
-// schedules are the shares of one further line, with one place each. A run can lend its place to a descendant (loans.go). See decision 210.
+// schedules are the shares of one further line, with one place each, which a resting run gives up (rests.go).
+// A run can lend its place to a descendant (loans.go). See decision 210.
 //
 // The package is pure, and not safe for concurrent use.
 package places
@@ -26,6 +27,7 @@ type Table struct {
 	watches map[engine.ID][]*Entry // has the ended tickets, by the undo or child for which they wait
 	due     []*Entry               // see Next
 	newest  time.Time              // keeps the lines in order if the clock is set back
+	rests
 
 	// LoadFrom is the number of the first ticket that is not loaded.
 	LoadFrom uint64
@@ -49,6 +51,7 @@ type Entry struct {
 	// Passed counts the first of the Aftermath that the sweep has seen ended. Quiet is true if that holds for all, and chores were waiting then.
 	Passed int
 	Quiet  bool
+	Look
 
 	permit         engine.Permit
 	inLine         permits.Ticket
@@ -69,7 +72,7 @@ type line struct {
 func New(f Flow) *Table {
 	return &Table{
 		flow: f, entries: map[uint64]*Entry{}, holders: map[engine.ID][]*Entry{}, watches: map[engine.ID][]*Entry{},
-		changed: map[uint64]ledger.Ticket{},
+		changed: map[uint64]ledger.Ticket{}, rests: rests{schedules: map[string]*schedule{}, observers: map[engine.ID][]*Entry{}},
 	}
 }
 
@@ -134,6 +137,9 @@ func (t *Table) line(name string) *line {
 func (t *Table) Add(x ledger.Ticket) (hasPlace bool) {
 	e, l := &Entry{Ticket: x}, t.line(x.Limit)
 	t.findLenders(e)
+	if x.Limit == "" && x.State == ledger.TicketWaits && !x.Passes {
+		t.stirAll(x.Share)
+	}
 	e.permit = engine.Permit{For: x.Run, Share: x.Share, Priority: x.Priority, Held: x.State != ledger.TicketWaits || l.mayBorrow(e)}
 	if e.inLine.Permit, t.entries[x.Number] = &e.permit, e; !e.permit.Held && x.Since.After(t.newest) {
 		t.newest = x.Since
@@ -141,6 +147,7 @@ func (t *Table) Add(x ledger.Ticket) (hasPlace bool) {
 	if l.Add(&e.inLine, t.newest) == engine.GrantLater {
 		l.waiting[&e.inLine] = e
 		l.askLenders(e)
+		t.countPasser(e, 1)
 		return false
 	}
 	if t.take(l, e); x.State == ledger.TicketEnded {
@@ -150,14 +157,35 @@ func (t *Table) Add(x ledger.Ticket) (hasPlace bool) {
 }
 
 func (t *Table) take(l *line, e *Entry) {
-	if l.byShare[e.Share] == nil {
-		l.byShare[e.Share] = list.New()
-	}
-	delete(l.waiting, &e.inLine)
-	e.inAll, e.inShare = l.taken.PushBack(e), l.byShare[e.Share].PushBack(e)
+	t.endWait(l, e)
+	l.list(e)
 	t.holders[e.Run] = append(t.holders[e.Run], e)
 	l.stopAsking(e)
 	l.countBorrower(e, 1)
+	t.review(e)
+}
+
+func (t *Table) endWait(l *line, e *Entry) {
+	if l.waiting[&e.inLine] != nil {
+		delete(l.waiting, &e.inLine)
+		t.countPasser(e, -1)
+	}
+}
+
+// list adds an entry to those that have the places of the line, and unlist removes it.
+func (l *line) list(e *Entry) {
+	if l.byShare[e.Share] == nil {
+		l.byShare[e.Share] = list.New()
+	}
+	e.inAll, e.inShare = l.taken.PushBack(e), l.byShare[e.Share].PushBack(e)
+}
+
+func (l *line) unlist(e *Entry) {
+	l.taken.Remove(e.inAll)
+	if l.byShare[e.Share].Remove(e.inShare); l.byShare[e.Share].Len() == 0 {
+		delete(l.byShare, e.Share)
+	}
+	e.inAll, e.inShare = nil, nil
 }
 
 // Change follows a recorded change of a ticket. The table may be nil.
@@ -176,6 +204,7 @@ func (t *Table) Change(x ledger.Ticket) {
 	if e.Skipped = x.Skipped; countsSkip {
 		return
 	}
+	t.stir(e)
 	switch e.State, e.Since, e.Aftermath = x.State, x.Since, x.Aftermath; x.State {
 	case ledger.TicketGone:
 		t.remove(e)
@@ -191,21 +220,18 @@ func (t *Table) remove(e *Entry) {
 	l := t.line(e.Limit)
 	l.endLoans(e)
 	l.Remove(&e.inLine)
-	if delete(l.waiting, &e.inLine); e.inAll == nil {
+	if t.endWait(l, e); e.inAll == nil {
 		return
 	}
-	l.taken.Remove(e.inAll)
-	if l.byShare[e.Share].Remove(e.inShare); l.byShare[e.Share].Len() == 0 {
-		delete(l.byShare, e.Share)
-	}
+	l.unlist(e)
 	if t.holders[e.Run] = slices.DeleteFunc(t.holders[e.Run], func(x *Entry) bool { return x == e }); len(t.holders[e.Run]) == 0 {
 		delete(t.holders, e.Run)
 	}
 }
 
-// HasNext reports whether Next would return an entry.
+// HasNext reports whether Next or NextLook may return an entry.
 func (t *Table) HasNext() bool {
-	return len(t.due) > 0 || slices.ContainsFunc(t.lines, func(l *line) bool {
+	return len(t.due)+len(t.looks) > 0 || slices.ContainsFunc(t.lines, func(l *line) bool {
 		_, mayGrant := l.Due(t.newest)
 		return mayGrant || l.nextBorrower() != nil
 	})
