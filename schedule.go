@@ -276,20 +276,31 @@ func (a *Admin) TriggerSchedule(ctx context.Context, typ, id, name, key string) 
 // returns the ids of the runs that it started, and of those that already existed. After an error, repeat the call to
 // start the rest.
 //
-// A firing gets a new run if it was skipped for overlap, or canceled before its code started. It also gets one, with a
-// warning in the log, if Pawl no longer keeps its old run ([Keep]); `pawl schedules backfill --dry-run` names those
-// beforehand. Unless the schedule has [OverlapAllow], the runs execute one at a time, oldest first.
+// A firing gets a new run if it was skipped for overlap, or canceled before its code started. The runs begin oldest
+// first, and wait for each other as the schedule's [Overlap] says.
 //
-// The error is [ErrBadPayload] if the range has a firing in the future or over 1,000 firings, or if the reminder fires
-// only once or calls an actor.
-func (a *Admin) BackfillSchedule(ctx context.Context, typ, id, name string, from, until time.Time) (started, found []string, _ error) {
+// The error is [ErrBadPayload], and nothing starts, if the range has a firing that may have run before (see
+// [RepeatFirings]), a firing in the future or over 1,000 firings, or if the reminder fires only once or calls an actor.
+func (a *Admin) BackfillSchedule(ctx context.Context, typ, id, name string, from, until time.Time, opts ...BackfillOption) (started, found []string, _ error) {
 	comp, err := a.workerForSchedules(ctx)
 	if err != nil {
 		return nil, nil, err
 	}
-	done, err := comp.Backfill(ctx, dispatch.Backfill{Actor: engine.Actor{Type: typ, ID: id}, Name: name, From: from, Until: until})
+	b := dispatch.Backfill{Actor: engine.Actor{Type: typ, ID: id}, Name: name, From: from, Until: until}
+	for _, o := range opts {
+		b.Repeat = b.Repeat || o.repeats
+	}
+	done, err := comp.Backfill(ctx, b)
 	return done.Started, done.Found, err
 }
+
+// BackfillOption is an option of [Admin.BackfillSchedule].
+type BackfillOption struct{ repeats bool }
+
+// RepeatFirings lets a backfill also start the firings that may have run before: those whose runs were purged or are no
+// longer kept ([Keep]), and those from before a change of the schedule's times. The new runs have new idempotency keys,
+// so their effects happen again.
+func RepeatFirings() BackfillOption { return BackfillOption{repeats: true} }
 
 func (d Delay) schedule(r *engine.Reminder) error { r.Due = d.moment(); return nil } //nolint:unparam // it implements When
 

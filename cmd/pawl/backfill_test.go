@@ -21,7 +21,7 @@ var errNoFigures = errors.New("the figures are missing")
 
 func init() { pawl.RegisterError("no_figures", errNoFigures) }
 
-// newsDesk is an application with a daily schedule that does not overlap.
+// newsDesk is an application with a daily schedule.
 type newsDesk struct {
 	outage
 	ctx context.Context
@@ -44,7 +44,7 @@ func openNewsDesk(t *testing.T, url string, opts ...pawl.TypeOption) *newsDesk {
 	t.Cleanup(func() { app.Close() })
 	d.ctx = app.Context(t.Context())
 	from := pawl.Now(d.ctx).AddDate(1, 0, 0)
-	succeeds(t, pawl.Schedule(d.ctx, summary.Ref("Ann Lee"), "daily", summary.Run, pawl.None{}, pawl.Cron("@daily", "").From(from).Overlap(pawl.OverlapSkip)))
+	succeeds(t, pawl.Schedule(d.ctx, summary.Ref("Ann Lee"), "daily", summary.Run, pawl.None{}, pawl.Cron("@daily", "").From(from)))
 	return d
 }
 
@@ -109,11 +109,11 @@ func TestABackfillNamesTheTimesThatMayHaveRun(t *testing.T) {
 			})
 			d.has(d.backfill(2, "--dry-run", "-o", "json"), `"unknown":`)
 			if parameter == "" {
-				d.has(d.backfill(3, "--dry-run"), "@2020-01-03T00:00:00Z\n", "Pawl does not know whether 2 of these firings have run")
+				d.has(d.backfill(3, "--dry-run"), "@2020-01-03T00:00:00Z\n")
 			}
 			d.hasSent(2)
 
-			d.has(d.backfill(2), "started summary/Ann Lee@daily@2020-01-01T00:00:00Z (may have run before)\n") // nobody is there to ask
+			d.has(d.backfill(2, "--repeat"), "started summary/Ann Lee@daily@2020-01-01T00:00:00Z (may have run before)\n")
 			d.hasSent(4)
 		})
 	}

@@ -42,13 +42,18 @@ func (c *commands) schedulesLs() *cobra.Command {
 		return showReportWith(c, cmd, "/v1/schedules", p, func(cl *client.Client, l *cli.List, all *report.Schedules) {
 			drawSchedules(l, all)
 			for _, s := range all.Items {
-				if s.Overlap != "" && c.Format == "" {
+				if maySkip(s.Overlap) && c.Format == "" {
 					noteSkipped(cmd.Context(), cl, l, &s)
 				}
 			}
 		})
 	}
 	return cmd
+}
+
+func maySkip(overlap string) bool {
+	o, _ := engine.ParseOverlap(overlap) // the engine has written the name
+	return o.MaySkip()
 }
 
 func drawSchedules(l *cli.List, all *report.Schedules) {
@@ -110,7 +115,7 @@ func (c *commands) schedulesSet() *cobra.Command {
 	cmd.Flags().StringVar(&in.At, "at", "", "when it first fires, such as 2026-01-02T15:04:05Z")
 	cmd.Flags().StringVar(&in.Every, "every", "", "the period, if it repeats")
 	cmd.Flags().StringVar(&in.Misfire, "misfire", "", "how many missed firings run after an outage: once (the default), all or none")
-	cmd.Flags().StringVar(&in.Overlap, "overlap", "", "what a firing of a workflow does while an earlier run is open: allow, skip or wait")
+	cmd.Flags().StringVar(&in.Overlap, "overlap", "", "what a firing of a workflow does while an earlier run is open: in_order, allow, skip or wait")
 	cmd.Flags().StringVar(&in.Within, "within", "", "deadline: cancel each firing after this time; 0 for none")
 	cli.AnywayFlag(cmd, &anyway)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
@@ -181,7 +186,7 @@ func (c *commands) schedulesVerb(verb, done, short string) *cobra.Command {
 
 // didToReminder reports a command's success. A firing that obeys the option overlap need not start anything.
 func (c *commands) didToReminder(verb, done string, a engine.Actor, r *v1.Reminder) error {
-	if verb == "run" && r.Overlap != "" {
+	if verb == "run" && maySkip(r.Overlap) {
 		done = "fired"
 		fmt.Fprintf(c.Errs, "the schedule has overlap: %s, so this firing may be skipped. Check with: pawl runs ls --workflow %s --prefix %s\n",
 			r.Overlap, shell.Word(a.Type), shell.Word(a.ID+"@"+r.Name+"@"))

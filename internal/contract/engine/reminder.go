@@ -64,6 +64,8 @@ type Reminder struct {
 	Edited   bool      // an operator has set it, and the code has not changed it since
 	Paused   bool      // by Operator.PauseReminder; it stays so when it is set again
 	Last     time.Time // when the last firing was due; the engine sets it
+	// Retimed is the time up to which the reminder has fired at other times than its present ones; zero for never. The engine sets it.
+	Retimed time.Time `cbor:",omitzero"`
 
 	Replaced *Replacement `cbor:",omitempty"` // the engine sets it; nil unless a release has changed the declaration
 	// RelabeledBy is the release whose start has last changed the labels in place; empty if that change was data. The engine sets it.
@@ -142,6 +144,11 @@ func (r *Reminder) FiringAt(id ID, due, now time.Time) Request {
 	}
 }
 
+// HasTimesOf reports whether two repeating reminders have the same times, apart from their beginnings.
+func (r *Reminder) HasTimesOf(other *Reminder) bool {
+	return r.Every == other.Every && r.Cron == other.Cron && r.Zone == other.Zone && (r.Every == 0 || r.Due.Round(0).Sub(other.Due.Round(0))%r.Every == 0)
+}
+
 // ByMonths reports whether Cron counts calendar months from a time.
 func (r *Reminder) ByMonths() bool { return strings.HasPrefix(r.Cron, "@every ") }
 
@@ -186,7 +193,7 @@ func (r Reminder) Replacing(old *Reminder) (_ Reminder, changed bool) {
 		kept.Overlap, kept.Declared, kept.Labels, kept.RelabeledBy = r.Overlap, r.Declared, r.Labels, r.RelabeledBy
 		return kept, true
 	}
-	if r.Paused, r.Last = old.Paused, old.Last; r.Edited {
+	if r.Paused, r.Last, r.Retimed = old.Paused, old.Last, old.Retimed; r.Edited {
 		r.Declared = old.Declared
 	}
 	return r, true

@@ -2,6 +2,7 @@ package local
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -66,7 +67,9 @@ func (e *Engine) resolveReminders(by *flow.Pending, client *flow.Member, ef *eng
 			if err := e.fireOverdue(old, now); err != nil {
 				return nil, err
 			}
-			c.Last = old.LastDue()
+			if c.Last = old.LastDue(); !c.Last.IsZero() && !c.HasTimesOf(&old.Reminder) {
+				c.Retimed = slices.MinFunc([]time.Time{old.Due, now}, time.Time.Compare) // a paused reminder is due in the past
+			}
 		}
 		if !c.Remove && c.Repeats() && !c.Due.After(c.Last) && !c.Due.After(now) { // it reaches back into the time of the old one
 			c.Due = (&flow.Reminder{Reminder: c.Reminder}).After(now)

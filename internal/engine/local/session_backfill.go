@@ -58,25 +58,28 @@ func (e *Engine) pastFirings(ctx context.Context, workflow string, ids [][]byte)
 // pastFiring relies on the counter that each id of a run leaves, since that counter outlasts Keep and a purge.
 func (e *Engine) pastFiring(run engine.Actor) (_ engine.PastFiring, err error) {
 	id, l := e.origin.RunID(run), &found{}
-	var open *flow.Pending
+	var past engine.PastFiring
 	var era uint64
 	var keep time.Duration
 	e.mu.read(func() {
-		open, err = e.find(id)
+		var open *flow.Pending
+		if open, err = e.find(id); open != nil {
+			past = engine.PastFiring{HasRun: true, IsOpen: true, StartToken: open.Request.StartToken}
+		}
 		era = e.mu.flow.Ledger.Eras.First(run.Type)
 		keep = min(cmp.Or(e.mu.flow.KeepOfHosts(run.Type), engine.DefaultKeep), engine.DefaultKeep) // an earlier release may have had the default
 	})
-	if open == nil && err == nil {
+	if !past.HasRun && err == nil {
 		err = e.lookRun(id, l)
 	}
-	if open != nil || err != nil {
-		return engine.PastFiring{HasRun: true}, err
+	if past.HasRun || err != nil {
+		return past, err
 	}
 	hasHadRun := l.generation > 0
 	if l.isUnbegunFiring(run) {
 		hasHadRun = l.generation > era+1 // the counter includes the firing that has not begun
 	} else if l.Outcome != nil {
-		return engine.PastFiring{HasRun: true, Canceled: l.isCanceled()}, nil
+		return engine.PastFiring{HasRun: true, Canceled: l.isCanceled(), StartToken: l.StartToken}, nil
 	}
 	_, due := engine.FiringOfRun(run)
 	mayLackCounter := era > 0 && e.set.Now().Sub(due) >= cmp.Or(e.set.forgetIDs, keep) // format 43 has deleted each counter after Keep

@@ -87,11 +87,12 @@ func triggerSchedule(ctx context.Context, c *dispatch.Worker, in *triggerInput) 
 
 type backfillInput struct {
 	triggerInput
-	From  time.Time `json:"from"`
-	Until time.Time `json:"until"`
+	From   time.Time `json:"from"`
+	Until  time.Time `json:"until"`
+	Repeat bool      `json:"repeat"`
 }
 
 func backfillSchedule(ctx context.Context, c *dispatch.Worker, in *backfillInput) (any, error) {
-	done, err := c.Backfill(ctx, dispatch.Backfill{Actor: in.actor(), Name: in.Name, From: in.From, Until: in.Until, Key: in.Key})
+	done, err := c.Backfill(ctx, dispatch.Backfill{Actor: in.actor(), Name: in.Name, From: in.From, Until: in.Until, Key: in.Key, Repeat: in.Repeat})
 	return dispatch.Backfilled{Started: done.Started, Found: done.Found}, err // the protocol has these two lists
 }

@@ -127,6 +127,7 @@ func TestABackfillRefusesTimesThatMayHaveRun(t *testing.T) {
 		m.refusesBackfill(day, 8*day, "6 firing(s) may have run")
 		m.hasSent(24, 48, 72, 96, 120, 144)
 		m.backfills(7*day, 8*day, 1, 0)
+		m.backfills(6*day, 8*day, 1, 1, pawl.RepeatFirings())
 	})
 }
 

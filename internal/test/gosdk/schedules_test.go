@@ -58,9 +58,9 @@ func (m *mailRoom) set(when pawl.When, takes time.Duration) {
 
 func (m *mailRoom) pause() { m.must(m.Admin().PauseSchedule(m.Context(), "digest", "acme", "s")) }
 
-func (m *mailRoom) backfills(from, until time.Duration, started, found int) {
+func (m *mailRoom) backfills(from, until time.Duration, started, found int, opts ...pawl.BackfillOption) {
 	m.Helper()
-	s, f, err := m.Admin().BackfillSchedule(m.Context(), "digest", "acme", "s", m.began.Add(from), m.began.Add(until))
+	s, f, err := m.Admin().BackfillSchedule(m.Context(), "digest", "acme", "s", m.began.Add(from), m.began.Add(until), opts...)
 	if err != nil || len(s) != started || len(f) != found {
 		m.Fatalf("started %v and found %v, want %d and %d: %v", s, f, started, found, err)
 	}
@@ -90,7 +90,7 @@ func TestBackfillMakesUpForSkippedFiringsInOrder(t *testing.T) {
 			m.hasSent(1, 4, -1, 0, 2, 3, 5)
 			m.backfills(-time.Hour, 6*time.Hour, 0, 7)
 			m.Advance(8 * 24 * time.Hour)
-			m.backfills(time.Hour, 2*time.Hour, 1, 0) // its Keep is over
+			m.backfills(time.Hour, 2*time.Hour, 1, 0, pawl.RepeatFirings()) // its Keep is over
 		})
 	}
 }

@@ -23,6 +23,7 @@ type Backfill struct {
 	Name        string
 	From, Until time.Time // Until is not part of the range
 	Key         string    // if set, a repetition with this key reports the runs of the first attempt as started
+	Repeat      bool      // also start the firings that may have run before; otherwise they make the backfill fail
 	DryRun      bool      // start nothing, and return the plan
 }
 
@@ -31,7 +32,7 @@ type Backfilled struct {
 	Started []string `json:"started"`
 	Found   []string `json:"found"` // these firings had their runs already
 
-	Unknown  []string `json:"unknown,omitempty"`  // those of Started that may have had a run before, which is purged or whose Keep is over
+	Unknown  []string `json:"unknown,omitempty"`  // those of Started that may have run before: see Backfill.Repeat
 	Canceled []string `json:"canceled,omitempty"` // those of Found that were canceled after their code had begun
 }
 
@@ -73,38 +74,67 @@ func (c *Worker) Backfill(ctx context.Context, b Backfill) (Backfilled, error) {
 		}
 		return done, nil
 	}
-	err = c.startFirings(ctx, &b, r, times, plan, &done)
-	if n := len(done.Unknown); n > 0 {
-		c.log.Warn("a backfill started firings that may have run before: Pawl cannot tell, because their runs were purged or are no longer kept",
-			"workflow", r.Actor.Type, "count", n, "first", done.Unknown[0], "last", done.Unknown[n-1])
+	if err := b.refuseRepetition(times, plan); err != nil {
+		return done, err
 	}
+	err = c.startFirings(ctx, &b, r, times, plan, &done)
 	return done, err
 }
 
-// pastFirings returns what the engine knows of some times of a schedule.
+// pastFirings returns what the engine knows of some times of a schedule, once that is committed.
 func (c *Worker) pastFirings(ctx context.Context, r *engine.Reminder, times []time.Time) ([]engine.PastFiring, error) {
-	q := engine.Inquiry{Subject: engine.SubjectFirings, Query: engine.Query{Type: r.Actor.Type, ID: r.Actor.ID}}
+	s, q := c.Session(), engine.Inquiry{Subject: engine.SubjectFirings, Query: engine.Query{Type: r.Actor.Type, ID: r.Actor.ID}}
 	for _, due := range times {
 		q.Actors = append(q.Actors, []byte(engine.RunOfFiring(r.Actor, r.Name, due).ID))
 	}
-	return engine.Inquire[[]engine.PastFiring](ctx, c.Session().Operator(), q)
+	plan, err := engine.Inquire[[]engine.PastFiring](ctx, s.Operator(), q)
+	if err != nil {
+		return nil, err
+	}
+	for i := range plan { // the runs of the former times have other ids
+		plan[i].Unknown = plan[i].Unknown || !plan[i].HasRun && times[i].Before(r.Retimed)
+	}
+	return plan, s.Wait(ctx, s.Last())
 }
 
-// startFirings also sends the starts for which the plan has a run, since that run may have been canceled or have lapsed meanwhile.
+// refuseRepetition returns an error if the plan has firings that may have run, and the backfill is not told to repeat them.
+func (b *Backfill) refuseRepetition(times []time.Time, plan []engine.PastFiring) error {
+	var unknown []time.Time
+	for i, past := range plan {
+		if past.Unknown {
+			unknown = append(unknown, times[i])
+		}
+	}
+	if b.Repeat || unknown == nil {
+		return nil
+	}
+	return &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf(
+		"the backfill of %q started nothing, because %d firing(s) may have run before, the first at %s and the last at %s: their runs are no longer kept, "+
+			"or the schedule had other times then. Choose a range without them, or run them again with the option repeat",
+		b.Name, len(unknown), stampOfFiring(unknown[0]), stampOfFiring(unknown[len(unknown)-1]))}
+}
+
+func stampOfFiring(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
+
+// startFirings sends no start for a run of the plan, since that run may lapse meanwhile, and the start would then repeat it.
 func (c *Worker) startFirings(ctx context.Context, b *Backfill, r *engine.Reminder, times []time.Time, plan []engine.PastFiring, done *Backfilled) error {
 	ahead := 0
 	for i, due := range times {
-		call := firingOf(ctx, queuedBehind(*r, ahead), due)
+		call, past := firingOf(ctx, queuedBehind(*r, ahead), due), plan[i]
 		if b.Key != "" {
 			call.Key = engine.Derive("backfill", b.Key, call.To.String()).String()
 		}
-		run, err := c.fire(ctx, call)
-		if err != nil {
-			return err
+		switch {
+		case !past.HasRun:
+			run, err := c.fire(ctx, call)
+			if err != nil {
+				return err
+			}
+			past.HasRun, past.IsOpen = run.Answer == engine.StartFound, true
+		case b.Key != "" && past.StartToken == engine.StartToken(call.Key): // the first attempt has started it
+			past.HasRun = false
 		}
-		mayHaveLapsed := plan[i].HasRun && b.Key == "" // with a key, the run may be that of the first attempt
-		done.add(call.To.ID, engine.PastFiring{HasRun: run.Answer == engine.StartFound, Canceled: plan[i].Canceled, Unknown: plan[i].Unknown || mayHaveLapsed})
-		if r.Within > 0 && c.mayBeOpen(ctx, run) {
+		if done.add(call.To.ID, past); past.IsOpen {
 			ahead++
 		}
 	}
@@ -123,33 +153,24 @@ func queuedBehind(r engine.Reminder, ahead int) *engine.Reminder {
 	return &r
 }
 
-func (c *Worker) mayBeOpen(ctx context.Context, run Started) bool {
-	if run.Answer != engine.StartFound {
-		return true
-	}
-	in, err := c.Session().Operator().Invocation(ctx, run.ID)
-	return err != nil || !in.Status.Over()
-}
-
 // times returns the times of a reminder in the range, or the reason for a refusal.
 func (b *Backfill) times(r *engine.Reminder, now time.Time) ([]time.Time, error) {
-	stamp := func(t time.Time) string { return t.UTC().Format(time.RFC3339Nano) }
 	switch {
 	case !firesRuns(r):
 		return nil, errors.New("only a repeating schedule of a workflow has a run for each of its times")
 	case b.From.Year() < earliestYear || b.Until.IsZero():
 		return nil, fmt.Errorf("the range needs a beginning and an end, from the year %d on", earliestYear)
 	case b.Until.Before(b.From):
-		return nil, fmt.Errorf("the range ends at %s, before its beginning at %s", stamp(b.Until), stamp(b.From))
+		return nil, fmt.Errorf("the range ends at %s, before its beginning at %s", stampOfFiring(b.Until), stampOfFiring(b.From))
 	case b.From.After(now):
-		return nil, fmt.Errorf("the range begins in the future, at %s", stamp(b.From))
+		return nil, fmt.Errorf("the range begins in the future, at %s", stampOfFiring(b.From))
 	}
 	times, err := timesBetween(r, b.From.Round(0), b.Until.Round(0), mostBackfilled+1)
 	if i := slices.IndexFunc(times, now.Before); i >= 0 {
-		return nil, fmt.Errorf("the firing at %s is in the future: end the range there", stamp(times[i]))
+		return nil, fmt.Errorf("the firing at %s is in the future: end the range there", stampOfFiring(times[i]))
 	}
 	if len(times) > mostBackfilled {
-		return nil, fmt.Errorf("the range has more than %d firings: end it at %s, and backfill the rest afterwards", mostBackfilled, stamp(times[mostBackfilled]))
+		return nil, fmt.Errorf("the range has more than %d firings: end it at %s, and backfill the rest afterwards", mostBackfilled, stampOfFiring(times[mostBackfilled]))
 	}
 	return times, err
 }

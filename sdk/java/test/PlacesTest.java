@@ -3,6 +3,7 @@ import static pawl.Pawl.*;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -66,6 +67,27 @@ class PlacesTest {
     assertEquals("open s", EFFECTS.take());
     while (runs(Claim.class).status("canceled").list().stream().noneMatch(run -> run.why().contains("skipped:"))) Thread.sleep(10);
     assertEquals(List.of(), List.copyOf(EFFECTS));
+  }
+
+  @Keep("1ms")
+  static class Report extends Workflow {
+    public void run() {
+      String day = due().toString().substring(0, 10);
+      for (String step : List.of("open", "close")) act(step, Boolean.class, key -> EFFECTS.add(step + " " + day));
+    }
+  }
+
+  @Test
+  void aBackfillWaitsForARunAtWorkAndRefusesToRepeat() throws InterruptedException {
+    serve(Report.class);
+    var acme = ref(Report.class, "s");
+    Instant from = Instant.parse("2020-01-01T00:00:00Z"), until = Instant.parse("2021-01-01T00:00:00Z");
+    acme.target(Report::run).schedule("years", When.cron("0 0 1,2 1 *"));
+    acme.backfillSchedule("years", from, until);
+    for (String effect : List.of("open 2020-01-01", "close 2020-01-01", "open 2020-01-02", "close 2020-01-02")) assertEquals(effect, EFFECTS.take());
+    while (!runs(Report.class).list().isEmpty()) Thread.sleep(10);
+    assertTrue(assertThrows(PawlError.class, () -> acme.backfillSchedule("years", from, until)).getMessage().contains("may have run before"));
+    assertEquals(2, acme.backfillSchedule("years", from, until, true).started().size());
   }
 
   static class Office extends Workflow {

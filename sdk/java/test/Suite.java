@@ -240,13 +240,14 @@ public class Suite extends Actor {
     var alone = When.cron("@hourly").overlap(When.Overlap.SKIP);
     nap.schedule("alone", alone);
     nap.schedule("together", alone.overlap(When.Overlap.ALLOW));
+    nap.schedule("plain", alone.overlap(When.Overlap.IN_ORDER));
   }
 
   public String tend() {
     var of = ref(Flow.class, schedules(Flow.class).get(1).id());
     of.pauseSchedule("s");
     String run = of.triggerSchedule("s");
-    var done = of.backfillSchedule("s", Instant.EPOCH, Instant.ofEpochSecond(86_400));
+    var done = of.backfillSchedule("s", Instant.EPOCH, Instant.ofEpochSecond(86_400), true);
     of.target(Flow::run, "nap").schedule("s", When.cron("@hourly").within(Duration.ofMinutes(1)));
     return run + done.started().get(0);
   }

@@ -229,12 +229,13 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
     def hourly(self) -> None:
         pawl.schedule("alone", "@hourly", flow.ref("a"), "nap", overlap="skip")
         pawl.schedule("together", "@hourly", flow.ref("a"), "nap", overlap="allow")
+        pawl.schedule("plain", "@hourly", flow.ref("a"), "nap", overlap="in_order")
 
     async def tend(self) -> str:
         of = flow.ref((await pawl.aschedules(flow))[1].id)
         await pawl.pause_schedule("s", of)
         run = await pawl.atrigger_schedule("s", of)
-        done = await pawl.abackfill_schedule("s", of, *(datetime(1970, 1, day, tzinfo=timezone.utc) for day in (1, 2)))
+        done = await pawl.abackfill_schedule("s", of, *(datetime(1970, 1, day, tzinfo=timezone.utc) for day in (1, 2)), repeat=True)
         pawl.schedule("s", "@hourly", of, "nap", within="1m")
         return run + done.started[0]
 

@@ -1,5 +1,7 @@
 """Limits on open runs, and schedules that do not overlap, on the real engine."""
 
+from datetime import datetime, timezone
+
 import pawl
 from program import Program
 
@@ -42,6 +44,21 @@ class Places(Program):
         pawl.offer(case.ref(first.id), "verdict", True)
         self.eventually(lambda: len(self.effects) >= 3)
         self.assertEqual([effect.split()[0] for effect in self.effects], ["open", "close", "open"])
+
+    def test_a_backfill_waits_for_a_run_at_work_and_refuses_to_repeat(self) -> None:
+        @pawl.workflow(keep="1ms")
+        def report() -> None:
+            for step in ("open", "close"):
+                pawl.act_on(step, self.do, f"{step} {pawl.workflow_id()[8:18]}")
+
+        self.deploy(report)
+        acme, start, until = report.ref("s"), datetime(2020, 1, 1, tzinfo=timezone.utc), datetime(2021, 1, 1, tzinfo=timezone.utc)
+        pawl.schedule("years", "0 0 1,2 1 *", acme)
+        pawl.backfill_schedule("years", acme, start, until)
+        self.eventually(lambda: len(self.effects) == 4 and not report.runs())
+        self.assertEqual(self.effects, ["open 2020-01-01", "close 2020-01-01", "open 2020-01-02", "close 2020-01-02"])
+        self.assertRaisesRegex(pawl.PawlError, "may have run before", pawl.backfill_schedule, "years", acme, start, until)
+        self.assertEqual(len(pawl.backfill_schedule("years", acme, start, until, repeat=True).started), 2)
 
     def test_mistakes(self) -> None:
         self.assertRaisesRegex(TypeError, "is not a Limit", pawl.workflow, limit_runs=3)

@@ -48,6 +48,22 @@ test('firings are skipped while a run is open', async t => {
   await assert.rejects(pawl.schedule('once', { after: '1h', overlap: 'skip' }, claim.ref('s')), /a repeating schedule of a workflow/)
 })
 
+test('a backfill waits for a run at work, and refuses to repeat', async t => {
+  const { effects } = await serving(t)
+  const report = pawl.workflow('report', async () => {
+    const day = pawl.current().due.getUTCDate()
+    for (const step of ['open', 'close']) await pawl.act(step, () => setTimeout(10).then(() => effects.push(`${step} ${day}`)))
+  }, { keep: '1ms' })
+  await pawl.serve(report)
+  const range = ['years', report.ref('s'), new Date('2020-01-01'), new Date('2021-01-01')]
+  await pawl.schedule('years', '0 0 1,2 1 *', report.ref('s'))
+  await pawl.backfillSchedule(...range)
+  await until(async () => effects.length === 4 && (await report.runs()).length === 0)
+  assert.deepEqual(effects, ['open 1', 'close 1', 'open 2', 'close 2'])
+  await assert.rejects(pawl.backfillSchedule(...range), /may have run before/)
+  assert.equal((await pawl.backfillSchedule(...range, { repeat: true })).started.length, 2)
+})
+
 test('a workflow lists schedules, and triggers one only in an action', async t => {
   const { claim } = await serving(t)
   const office = pawl.workflow('office', async () => {

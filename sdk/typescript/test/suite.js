@@ -234,12 +234,13 @@ class Suite extends pawl.Actor {
   hourly() {
     pawl.schedule('alone', { cron: '@hourly', overlap: 'skip' }, flow.ref('a'), 'nap')
     pawl.schedule('together', { cron: '@hourly', overlap: 'allow' }, flow.ref('a'), 'nap')
+    pawl.schedule('plain', { cron: '@hourly', overlap: 'in_order' }, flow.ref('a'), 'nap')
   }
   async tend() {
     const of = flow.ref((await pawl.schedules(flow))[1].id)
     await pawl.pauseSchedule('s', of)
     const run = await pawl.triggerSchedule('s', of)
-    const { started } = await pawl.backfillSchedule('s', of, new Date(0), new Date(86_400_000))
+    const { started } = await pawl.backfillSchedule('s', of, new Date(0), new Date(86_400_000), { repeat: true })
     pawl.schedule('s', { cron: '@hourly', within: '1m' }, of, 'nap')
     return run + started[0]
   }

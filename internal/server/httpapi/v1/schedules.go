@@ -18,6 +18,8 @@ type ListedReminder struct {
 type Backfill struct {
 	From  string `json:"from"`
 	Until string `json:"until,omitempty"` // is not part of the range; empty: now
+	// Repeat also starts the firings that may have run before. Without it, such a firing makes the request fail.
+	Repeat bool `json:"repeat,omitempty"`
 	// DryRun starts nothing. The answer then lists the firings that would start.
 	DryRun bool `json:"dry_run,omitempty"`
 }
@@ -64,7 +66,7 @@ func (h *Handler) backfill(w http.ResponseWriter, r *http.Request) error {
 	if err := cmp.Or(badBody, badFrom, badUntil); err != nil {
 		return err
 	}
-	done, err := h.rt.Backfill(r.Context(), dispatch.Backfill{Actor: actorOf(r), Name: r.PathValue("name"), From: from, Until: until, DryRun: in.DryRun})
+	done, err := h.rt.Backfill(r.Context(), dispatch.Backfill{Actor: actorOf(r), Name: r.PathValue("name"), From: from, Until: until, Repeat: in.Repeat, DryRun: in.DryRun})
 	if err != nil {
 		return err
 	}

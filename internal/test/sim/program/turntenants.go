@@ -170,14 +170,18 @@ func (o *claimOperator) trigger(s *engine.Reminder, key string) {
 	}
 }
 
-// backfill covers three periods, and returns the runs that it has started. It must start the firings that are known to have ended unbegun, and none that has acted.
+// backfill covers three periods, and returns the runs that it has started. It must start the firings that are known to have ended unbegun, and none that has acted,
+// unless it has refused a purged run and is told to repeat that.
 func (o *claimOperator) backfill(s *engine.Reminder, key string, until time.Time) []string {
 	hand, before := handFiring{time.Now(), key}, o.w.turns.copyFirings()
 	order := dispatch.Backfill{Actor: s.Actor, Name: s.Name, From: until.Add(-3 * s.Every), Until: until, Key: key}
-	o.checkPlan(order, before)
+	mayRefuse := o.checkPlan(order, before)
 	var done dispatch.Backfilled
 	alive := o.insistOnShards(func(ctx context.Context, c *dispatch.Worker) (err error) {
-		done, err = c.Backfill(ctx, order)
+		if done, err = c.Backfill(ctx, order); mayRefuse && engine.CodeOf(err) == engine.ErrBadPayload && len(done.Started) == 0 {
+			order.Repeat = true
+			done, err = c.Backfill(ctx, order)
+		}
 		o.w.note("a tenant backfills %s: %+v %v", s.Name, done, err)
 		return err
 	})
@@ -187,7 +191,7 @@ func (o *claimOperator) backfill(s *engine.Reminder, key string, until time.Time
 		o.w.fail("turns: a backfill of three periods has %+v", done)
 	case slices.ContainsFunc(done.Found, func(id string) bool { return before[id].unbegun }):
 		o.w.fail("turns: a backfill leaves a skipped or canceled firing out: %+v", done)
-	case slices.ContainsFunc(done.Started, func(id string) bool { return before[id].acted && !before[id].purged }):
+	case slices.ContainsFunc(done.Started, func(id string) bool { return before[id].acted && (!before[id].purged || !order.Repeat) }):
 		o.w.fail("turns: a backfill repeats a firing that has its run: %+v", done)
 	}
 	for _, id := range done.Started {
@@ -197,7 +201,7 @@ func (o *claimOperator) backfill(s *engine.Reminder, key string, until time.Time
 }
 
 // checkPlan makes a dry run. Of the firings that would start, the plan must name those that have acted, and none that has never had a run.
-func (o *claimOperator) checkPlan(order dispatch.Backfill, before map[string]turn) {
+func (o *claimOperator) checkPlan(order dispatch.Backfill, before map[string]turn) (namesSome bool) {
 	var plan dispatch.Backfilled
 	order.DryRun = true
 	o.insistOnShards(func(ctx context.Context, c *dispatch.Worker) (err error) {
@@ -214,6 +218,7 @@ func (o *claimOperator) checkPlan(order dispatch.Backfill, before map[string]tur
 	if slices.ContainsFunc(plan.Found, func(id string) bool { return before[id].unbegun }) {
 		o.w.fail("turns: the plan of a backfill leaves a skipped or canceled firing out: %+v", plan)
 	}
+	return plan.Unknown != nil
 }
 
 // copyFirings returns the present state of the firings, by the ids of their runs.

@@ -429,11 +429,18 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    * Starts a run for each time at which a workflow's schedule was due in a past range, for example to catch up after a pause. The range
    * includes {@code from} and excludes {@code until}.
    *
-   * <p>A time that already has a run is left out, unless that run was skipped, was canceled before it started, or is older than its
-   * {@link Keep} time. It throws the error {@code bad_payload} if the range has a firing in the future, or more than 1,000 firings.
+   * <p>A time that already has a run is left out, unless that run was skipped, or was canceled before it started.
+   *
+   * <p>It throws the error {@code bad_payload}, and starts nothing, if the range has a firing in the future, more than 1,000 firings, or a firing
+   * that may have run before: its run was purged or is older than its {@link Keep} time, or the schedule had other times then.
    */
   public Backfilled backfillSchedule(String name, Instant from, Instant until) {
-    return Schedules.backfill(this, name, from, until);
+    return backfillSchedule(name, from, until, false);
+  }
+
+  /** Like {@link #backfillSchedule(String, Instant, Instant)}. If {@code repeat} is true, the firings that may have run before run again. */
+  public Backfilled backfillSchedule(String name, Instant from, Instant until, boolean repeat) {
+    return Schedules.backfill(this, name, from, until, repeat);
   }
 
   ActorType actorType() {

@@ -32,8 +32,9 @@ final class Schedules {
     return operate("trigger_schedule", named(of, name).with("key", Objects.requireNonNull(key, "the key of a trigger")), String.class);
   }
 
-  static Backfilled backfill(Ref<?> of, String name, Instant from, Instant until) {
-    return operate("backfill_schedule", named(of, name).with("key", newKey()).with("from", from).with("until", until), Backfilled.class);
+  static Backfilled backfill(Ref<?> of, String name, Instant from, Instant until, boolean repeat) {
+    var range = named(of, name).with("key", newKey()).with("from", from).with("until", until);
+    return operate("backfill_schedule", repeat ? range.with("repeat", true) : range, Backfilled.class);
   }
 
   /** Returns a key by which the engine knows a request that the next connection sends again. */

@@ -16,12 +16,12 @@ public final class When {
   public enum Misfire { ONCE, ALL, NONE }
 
   /**
-   * Says what happens if a workflow's schedule fires while its previous run, or an undo of that run, is still open. {@code ALLOW} starts the
-   * new run anyway. {@code SKIP} records the new run as canceled. {@code WAIT} starts the new run when the previous one has ended.
-   *
-   * <p>While one firing waits, further firings are skipped, except with {@link Misfire#ALL}.
+   * Says what happens if a workflow's schedule fires while its previous run, or an undo of that run, is still open. With {@code IN_ORDER} the
+   * new run waits while an earlier run executes or retries, but not while that run is parked or waits for an event or a timer. {@code ALLOW}
+   * starts the new run at once. {@code SKIP} records it as canceled. {@code WAIT} starts it when the previous run has ended, and skips further
+   * firings meanwhile, except with {@link Misfire#ALL}.
    */
-  public enum Overlap { ALLOW, SKIP, WAIT }
+  public enum Overlap { ALLOW, SKIP, WAIT, IN_ORDER }
 
   final Message members;
 
@@ -79,10 +79,10 @@ public final class When {
     return new When(new Message().with(members).with("each_within", deadline));
   }
 
-  /** Sets what happens if the schedule fires while its previous run is still open. The default is {@link Overlap#ALLOW}. */
+  /** Sets what happens if the schedule fires while its previous run is still open. The default is {@link Overlap#IN_ORDER}. */
   public When overlap(Overlap overlap) {
     var changed = new Message().with(members).with("overlap", overlap.name().toLowerCase(Locale.ROOT));
-    if (overlap == Overlap.ALLOW) changed.members().remove("overlap"); // the protocol leaves the default out
+    if (overlap == Overlap.IN_ORDER) changed.members().remove("overlap"); // the protocol leaves the default out
     return new When(changed);
   }
 }

@@ -52,21 +52,21 @@ months = Months
 
 When = str | Duration | datetime | Months
 Misfire = Literal["once", "all", "none"]
-Overlap = Literal["allow", "skip", "wait"]
+Overlap = Literal["in_order", "allow", "skip", "wait"]
 
 
 @overload
 def schedule(
-    name: str, when: When, method: Callable[[], object], /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow",
+    name: str, when: When, method: Callable[[], object], /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "in_order",
     within: Duration | None = None,
 ) -> Done: ...
 @overload
 def schedule(
-    name: str, when: When, method: Callable[[I], object], input: I, /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow",
+    name: str, when: When, method: Callable[[I], object], input: I, /, *, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "in_order",
     within: Duration | None = None,
 ) -> Done: ...
 def schedule(
-    name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "allow",
+    name: str, when: When, method: object, /, *input: object, zone: str = "", misfire: Misfire = "once", overlap: Overlap = "in_order",
     within: Duration | None = None,
 ) -> Done:
     """Runs a workflow or a method at set times: `schedule("nightly", "0 3 * * *", report.ref("sales"))`.
@@ -78,9 +78,10 @@ def schedule(
     - when: a cron expression, a period (a duration or `months`), or a single datetime.
     - zone: the time zone of a cron expression or of `months`. Default: UTC.
     - misfire: how many of the firings run that were missed while the engine was down: "once", "all" or "none".
-    - overlap: what a workflow's firing does while an earlier run of the schedule, or its undo, is still open: "allow",
-      "skip" or "wait". A skipped firing appears as a canceled run. While one firing waits, further firings are skipped,
-      unless `misfire` is "all".
+    - overlap: what a workflow's firing does while an earlier run of the schedule, or its undo, is still open. With
+      "in_order" it waits while that run executes or retries, but not while the run is parked or waits for an event or a
+      timer. "allow" starts it at once. "skip" records it as a canceled run. "wait" lets it wait for the end of that run,
+      and skips further firings meanwhile, unless `misfire` is "all".
     - within: a deadline for each firing. It counts from the moment of the firing, so it includes any wait for an
       earlier run or a limit.
     """
@@ -89,7 +90,7 @@ def schedule(
         m["zone"] = str(zone)
     if misfire != "once":
         m["misfire"] = str(misfire)
-    if overlap != "allow":
+    if overlap != "in_order":
         m["overlap"] = str(overlap)
     if within is not None:
         m["each_within"] = seconds(within)

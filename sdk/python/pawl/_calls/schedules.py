@@ -124,21 +124,27 @@ def atrigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: s
     return tracked("atrigger_schedule", _operate("trigger_schedule", _named(name, actor) | {"key": key}))
 
 
-def backfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime) -> Backfilled:
+def backfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime, *, repeat: bool = False) -> Backfilled:
     """Starts the runs that a workflow's schedule would have fired from `start` up to, but not including, `until`.
 
-    Use it to catch up after a pause. A firing that already has a run is left out, unless that run was skipped, was
-    canceled before it started, or is older than the workflow's `keep`. It raises the error `bad_payload` if the range
-    has a firing in the future, or more than 1,000 firings.
+    Use it to catch up after a pause. A firing that already has a run is left out, unless that run was skipped, or was
+    canceled before it started.
+
+    It raises the error `bad_payload`, and starts nothing, if the range has a firing in the future, more than 1,000
+    firings, or a firing that may have run before: its run was purged or is older than the workflow's `keep`, or the
+    schedule had other times then. With `repeat`, such a firing runs again.
     """
-    return block(abackfill_schedule(name, actor, start, until), "await pawl.abackfill_schedule(...)")
+    return block(abackfill_schedule(name, actor, start, until, repeat=repeat), "await pawl.abackfill_schedule(...)")
 
 
-def abackfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime) -> Work[Backfilled]:
+def abackfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime, *, repeat: bool = False) -> Work[Backfilled]:
     """The async form of `backfill_schedule`: starts the runs for a past range of a schedule."""
     refuse_in_transaction("backfill_schedule")
     times = {"from": _end_of_range(start), "until": _end_of_range(until)}
-    return tracked("abackfill_schedule", _backfill(_named(name, actor) | times | {"key": os.urandom(16).hex()}))
+    arguments = _named(name, actor) | times | {"key": os.urandom(16).hex()}
+    if repeat:
+        arguments["repeat"] = True
+    return tracked("abackfill_schedule", _backfill(arguments))
 
 
 def _end_of_range(time: object) -> str:

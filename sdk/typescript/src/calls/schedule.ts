@@ -19,11 +19,13 @@ const actorOrSelf = (what: string, actor?: object) => (actor ? actorOf(actor) : 
 type Missed = { misfire?: 'once' | 'all' | 'none' }
 
 /**
- * What a workflow's schedule does if it is due while an earlier run of the schedule, or that run's undo, is still open. Default: `allow`.
+ * What a workflow's schedule does if it is due while an earlier run of the schedule, or that run's undo, is still open.
  *
- * `skip` records the firing as a canceled run. `wait` lets one firing wait and skips further ones, unless you set `misfire: 'all'`.
+ * With `in_order`, the default, the firing waits while that run executes or retries, but not while it is parked or waits for an event or a
+ * timer. `allow` starts the firing at once. `skip` records it as a canceled run. `wait` lets one firing wait for the end of that run and
+ * skips further ones, unless you set `misfire: 'all'`.
  */
-type Overlapping = { overlap?: 'allow' | 'skip' | 'wait' }
+type Overlapping = { overlap?: 'in_order' | 'allow' | 'skip' | 'wait' }
 
 /** A deadline for each firing. It counts from the firing, so it includes any wait for an earlier run or for a limit. */
 type Deadline = { within?: Duration }
@@ -55,7 +57,7 @@ export function schedule(name: string, when: When, method: Fn, input?: unknown):
     if (!Number.isInteger(w.months) || w.months < 1 || w.months > 1200) throw new TypeError(`the number of months must be an integer from 1 to 1200, not ${w.months}`)
     if (w.from !== undefined && !dateOf(w.from)) throw new TypeError(`from of the schedule "${name}" must be a Date, a Temporal.Instant or a Temporal.ZonedDateTime`)
   }
-  const overlap = w.overlap === 'allow' ? undefined : w.overlap?.toString()
+  const overlap = w.overlap === 'in_order' ? undefined : w.overlap?.toString()
   const within = w.within === undefined ? undefined : seconds(w.within)
   const times = { months: w.months, cron: w.cron?.toString(), zone: w.zone?.toString() ?? zoneOf(w.from), every: w.every === undefined ? w.every : seconds(w.every), ...moment(w.months ? w.from : w.after) }
   return change({ op: 'schedule', name: text('the name of a schedule', name), ...targetOf(method, input), ...times, misfire: w.misfire?.toString(), overlap, each_within: within })

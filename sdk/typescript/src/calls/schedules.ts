@@ -21,7 +21,7 @@ export interface ScheduleInfo {
   /** The cron expression. A schedule in calendar months has the form `@every 1 months from 2027-01-31T09:00:00`. */
   cron?: string
   zone?: string
-  overlap: 'allow' | 'skip' | 'wait'
+  overlap: 'in_order' | 'allow' | 'skip' | 'wait'
   /** The deadline of each firing, in milliseconds. */
   within?: number
 }
@@ -77,10 +77,13 @@ export const triggerSchedule = (name: string, actor: object, options: { key?: st
  * Runs a workflow's schedule for a past period, for example after an outage. It starts one run for each scheduled time from `from` up to,
  * but not including, `until`. It returns the ids of the runs that it `started`, and of the existing runs that it `found`.
  *
- * A time gets a new run if its firing was skipped, was canceled before it started, or ended longer ago than the workflow's `keep`. It
- * throws `bad_payload` if the range has a firing in the future, or over 1,000 firings.
+ * A time gets a new run if its firing was skipped, or was canceled before it started.
+ *
+ * It throws `bad_payload`, and starts nothing, if the range has a firing in the future, over 1,000 firings, or a firing that may have run
+ * before: its run was purged or is older than the workflow's `keep`, or the schedule had other times then. With `repeat`, such a firing
+ * runs again.
  */
-export function backfillSchedule(name: string, actor: object, from: Time, until: Time): Promise<{ started: string[]; found: string[] }> {
+export function backfillSchedule(name: string, actor: object, from: Time, until: Time, options: { repeat?: boolean } = {}): Promise<{ started: string[]; found: string[] }> {
   for (const time of [from, until]) if (!Number.isFinite(dateOf(time)?.getTime())) throw new TypeError(`the range of a backfill needs two valid Dates; it has ${time}`)
-  return operate('backfill_schedule', { ...named(name, actor), key: randomUUID(), from: dateOf(from), until: dateOf(until) })
+  return operate('backfill_schedule', { ...named(name, actor), key: randomUUID(), from: dateOf(from), until: dateOf(until), repeat: options.repeat || undefined })
 }

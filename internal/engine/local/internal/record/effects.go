@@ -116,6 +116,7 @@ func (w *Encoder) Reminder(c *engine.ReminderChange) {
 		w.Uint(18, uint64(c.Within))
 		w.Str(19, c.Release)
 		w.Str(112, c.RelabeledBy)
+		w.Time(113, c.Retimed)
 		if r := c.Replaced; r != nil {
 			w.Str(20, r.By)
 			w.Uint(21, r.Session)
@@ -179,6 +180,8 @@ func DecodeReminder(b []byte) (c engine.ReminderChange, err error) {
 			c.Release = string(d.Body)
 		case 112:
 			c.RelabeledBy = string(d.Body)
+		case 113:
+			c.Retimed = d.Time()
 		case 20:
 			replaced().By = string(d.Body)
 		case 21:

@@ -244,9 +244,10 @@ export const remind = of => attempt(async () => {
 })
 
 export function runReminder(of) {
-  const submit = () => request('POST', reminderPath(of, of.reminder) + '/run').then(() => `${of.overlap ? 'Fired' : 'Started'} ${of.reminder}.`)
+  const maySkip = ['skip', 'wait'].includes(of.overlap)
+  const submit = () => request('POST', reminderPath(of, of.reminder) + '/run').then(() => `${maySkip ? 'Fired' : 'Started'} ${of.reminder}.`)
   open(html`<${Dialog} title="Run ${of.method.startsWith('@') ? '' : of.method + ' of '}${of.type}/${of.actor} now?" verb="Run" submit=${submit}>
-    <p>Its schedule stays as it is.${of.overlap && ` While an earlier run is open, this firing ${of.overlap === 'wait' ? 'waits or ' : ''}is skipped, like any other.`}</p>
+    <p>Its schedule stays as it is.${maySkip && ` While an earlier run is open, this firing ${of.overlap === 'wait' ? 'waits or ' : ''}is skipped, like any other.`}</p>
   <//>`)
 }
 

@@ -39,7 +39,7 @@ export function Schedules() {
             <td class="medium">${methodName(s.method)}</td>
             <td class="second">${s.id ? html`<a href=${invocationLink(s.id)}>a delayed tell</a>` : html`<span class="name">reminder ${s.reminder}</span>, ${period(s)}${s.overlap && ', overlap: ' + s.overlap}${s.within && ', within ' + s.within}
               <p class="third">${[s.last && 'last at ' + clock(s.last), s.edited && 'set by an operator'].filter(Boolean).join(', ')}</p>
-              ${s.overlap && html`<${Skipped} of=${s} />`}`}</td>
+              ${['skip', 'wait'].includes(s.overlap) && html`<${Skipped} of=${s} />`}`}</td>
             <td class="grow wide second"><${Short} of=${s.input} /></td>
             <td>${s.id ? html`<${Acts} on=${{ ids: [s.id] }} offer=${['cancel']} />` : html`<div class="buttons">
               <${Act} onClick=${() => runReminder(s)}>Run…<//><${PauseButton} path=${reminderPath(s, s.reminder)} paused=${s.paused} />
