@@ -125,7 +125,7 @@ func (s stage) controls() {
 		// snippet: report
 		// At each start of the program:
 		err := pawl.Schedule(ctx, Report.Ref("sales"), "nightly", Report.Run, "EUR",
-			pawl.Cron("0 2 * * *", "Europe/Vienna").Overlap(pawl.OverlapSkip))
+			pawl.Cron("0 2 * * *", "Europe/Vienna"))
 		// end of snippet
 		check(err)
 		w.Advance(day)

@@ -133,7 +133,7 @@ class Controls {
       // snippet: report
       // At each start of the program:
       ref(Report.class, "sales").target(Report::run, "EUR")
-          .schedule("nightly", When.cron("0 2 * * *", "Europe/Vienna").overlap(When.Overlap.SKIP));
+          .schedule("nightly", When.cron("0 2 * * *", "Europe/Vienna"));
       // end of snippet
       advance(Duration.ofDays(1));
       ref(Report.class, "sales").unschedule("nightly");

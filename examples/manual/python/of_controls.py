@@ -134,7 +134,7 @@ def main() -> None:
     def reports() -> None:
         # snippet: report
         # At each start of the program:
-        pawl.schedule("nightly", "0 2 * * *", report.ref("sales"), "EUR", zone="Europe/Vienna", overlap="skip")
+        pawl.schedule("nightly", "0 2 * * *", report.ref("sales"), "EUR", zone="Europe/Vienna")
         # end of snippet
         advance("1d")
         pawl.unschedule("nightly", report.ref("sales"))

@@ -100,7 +100,7 @@ export async function main(): Promise<void> {
   await play('schedule', [report], async () => {
     // snippet: report
     // At each start of the program:
-    await schedule('nightly', { cron: '0 2 * * *', zone: 'Europe/Vienna', overlap: 'skip' }, report.ref('sales'), 'EUR')
+    await schedule('nightly', { cron: '0 2 * * *', zone: 'Europe/Vienna' }, report.ref('sales'), 'EUR')
     // end of snippet
     await advance('1d')
     await unschedule('nightly', report.ref('sales'))
