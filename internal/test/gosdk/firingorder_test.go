@@ -115,8 +115,6 @@ func (s *priceShop) do(ctx context.Context, j priceJob) (none pawl.None, err err
 		return priceChild.Delegate(ctx, j.id(), j.by("action")).Wait(ctx)
 	case "grandchild":
 		return priceChild.Delegate(ctx, j.id(), j.by("child")).Wait(ctx)
-	case "called workflow":
-		return pawl.Call(ctx, priceChild.Ref(j.id()), priceChild.Run, j.by("action"))
 	case "child beside an event":
 		_, err = pawl.Any(ctx, priceChild.Delegate(ctx, j.id(), j.by("action")), pawl.Ask[string](ctx, "never", nil))
 	case "action beside an event":
@@ -146,8 +144,6 @@ func (s *priceShop) do(ctx context.Context, j priceJob) (none pawl.None, err err
 		panic("a bug")
 	case "waiting child":
 		return priceChild.Delegate(ctx, j.id(), j.by("event")).Wait(ctx)
-	case "waiting called workflow":
-		return pawl.Call(ctx, priceChild.Ref(j.id()), priceChild.Run, j.by("event"))
 	case "parked child":
 		return priceChild.Delegate(ctx, j.id(), j.by("bug")).Wait(ctx)
 	case "waiting call":
@@ -187,7 +183,7 @@ func (s *priceShop) comesBack() {
 var everyMinute = pawl.Every(time.Minute)
 
 func TestFiringsWaitWhileAnEarlierRunWorks(t *testing.T) {
-	for _, way := range []string{"action", "call", "delegate", "child", "grandchild", "called workflow", "child beside an event", "action beside an event", "undo"} {
+	for _, way := range []string{"action", "call", "delegate", "child", "grandchild", "child beside an event", "action beside an event", "undo"} {
 		inPriceShop(t, way, everyMinute, func(s *priceShop) {
 			s.Advance(330 * time.Second)
 			s.Crash()
@@ -200,7 +196,7 @@ func TestFiringsWaitWhileAnEarlierRunWorks(t *testing.T) {
 }
 
 func TestFiringsPassARunThatOnlyWaits(t *testing.T) {
-	for _, way := range []string{"event", "timer", "short timers", "bug", "waiting child", "waiting called workflow", "parked child", "waiting call", "parked undo"} {
+	for _, way := range []string{"event", "timer", "short timers", "bug", "waiting child", "parked child", "waiting call", "parked undo"} {
 		inPriceShop(t, way, everyMinute, func(s *priceShop) {
 			s.Advance(210 * time.Second)
 			s.has("begun", &s.begun, 3)

@@ -74,6 +74,15 @@ var rejections = map[string]struct {
 	"A client schedules a run with a cron expression of three fields": {shipsAtOnce, func(s *shop) error {
 		return pawl.Schedule(s.Context(), order.Ref("acme"), "daily", order.Run, 0, pawl.Cron("0 9 *", "UTC"))
 	}},
+	"A backfill has a time whose run is no longer kept": {shipsAtOnce, func(s *shop) error {
+		began := pawl.Now(s.Context())
+		s.must(pawl.Schedule(s.Context(), order.Ref("acme"), "daily", order.Run, 0, pawl.Every(24*time.Hour)))
+		s.Advance(50 * time.Hour)
+		s.must(s.Admin().PauseSchedule(s.Context(), "order", "acme", "daily"))
+		s.Advance(8 * 24 * time.Hour)
+		_, _, err := s.Admin().BackfillSchedule(s.Context(), "order", "acme", "daily", began, began.Add(5*24*time.Hour))
+		return err
+	}},
 	"A client schedules a run in an unknown time zone": {shipsAtOnce, func(s *shop) error {
 		return pawl.Schedule(s.Context(), order.Ref("acme"), "daily", order.Run, 0, pawl.Cron("0 9 * * *", "Europe/Wien"))
 	}},
