@@ -43,7 +43,7 @@ func (c *checker) checkFiringBegins(s *stay, earlier []*stay) {
 		switch {
 		case o.last > s.first && schedule.Overlap != engine.OverlapUnset:
 			c.wrong("turns: two firings overlap: %s begins at sign %d beside %s", s.key, s.first, o.key)
-		case otherDue.After(due) && !s.isAgain && c.turns.byHand[s.actor] == c.turns.byHand[o.actor]:
+		case otherDue.After(due) && !s.isAgain && c.turns.byHand[s.actor] == c.turns.byHand[o.actor] && !o.firstAt.Before(c.turns.byHand[o.actor].made): // else a backfill has repeated o since
 			c.wrong("turns: a firing begins after a later one: %s at sign %d after %s", s.key, s.first, o.key)
 		}
 	}
