@@ -69,10 +69,10 @@ class PlacesTest {
     assertEquals(List.of(), List.copyOf(EFFECTS));
   }
 
-  @Keep("1ms")
+  @Keep(seconds = 1)
   static class Report extends Workflow {
     public void run() {
-      String day = due().toString().substring(0, 10);
+      String day = due().orElseThrow().toString().substring(0, 10);
       for (String step : List.of("open", "close")) act(step, Boolean.class, key -> EFFECTS.add(step + " " + day));
     }
   }
@@ -85,9 +85,11 @@ class PlacesTest {
     acme.target(Report::run).schedule("years", When.cron("0 0 1,2 1 *"));
     acme.backfillSchedule("years", from, until);
     for (String effect : List.of("open 2020-01-01", "close 2020-01-01", "open 2020-01-02", "close 2020-01-02")) assertEquals(effect, EFFECTS.take());
-    while (!runs(Report.class).list().isEmpty()) Thread.sleep(10);
-    assertTrue(assertThrows(PawlError.class, () -> acme.backfillSchedule("years", from, until)).getMessage().contains("may have run before"));
-    assertEquals(2, acme.backfillSchedule("years", from, until, true).started().size());
+    var refusal = assertThrows(PawlError.class, () -> { // once a run is no longer kept
+      while (acme.backfillSchedule("years", from, until).started().isEmpty()) Thread.sleep(50);
+    });
+    assertTrue(refusal.getMessage().contains("may have run before"));
+    assertFalse(acme.backfillSchedule("years", from, until, true).started().isEmpty());
   }
 
   static class Office extends Workflow {

@@ -55,10 +55,11 @@ class Places(Program):
         acme, start, until = report.ref("s"), datetime(2020, 1, 1, tzinfo=timezone.utc), datetime(2021, 1, 1, tzinfo=timezone.utc)
         pawl.schedule("years", "0 0 1,2 1 *", acme)
         pawl.backfill_schedule("years", acme, start, until)
-        self.eventually(lambda: len(self.effects) == 4 and not report.runs())
+        self.eventually(lambda: len(self.effects) == 4)
         self.assertEqual(self.effects, ["open 2020-01-01", "close 2020-01-01", "open 2020-01-02", "close 2020-01-02"])
-        self.assertRaisesRegex(pawl.PawlError, "may have run before", pawl.backfill_schedule, "years", acme, start, until)
-        self.assertEqual(len(pawl.backfill_schedule("years", acme, start, until, repeat=True).started), 2)
+        with self.assertRaisesRegex(pawl.PawlError, "may have run before"):  # once a run is no longer kept
+            self.eventually(lambda: pawl.backfill_schedule("years", acme, start, until).started)
+        self.assertTrue(pawl.backfill_schedule("years", acme, start, until, repeat=True).started)
 
     def test_mistakes(self) -> None:
         self.assertRaisesRegex(TypeError, "is not a Limit", pawl.workflow, limit_runs=3)

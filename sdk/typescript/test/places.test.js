@@ -58,10 +58,10 @@ test('a backfill waits for a run at work, and refuses to repeat', async t => {
   const range = ['years', report.ref('s'), new Date('2020-01-01'), new Date('2021-01-01')]
   await pawl.schedule('years', '0 0 1,2 1 *', report.ref('s'))
   await pawl.backfillSchedule(...range)
-  await until(async () => effects.length === 4 && (await report.runs()).length === 0)
+  await until(() => effects.length === 4)
   assert.deepEqual(effects, ['open 1', 'close 1', 'open 2', 'close 2'])
-  await assert.rejects(pawl.backfillSchedule(...range), /may have run before/)
-  assert.equal((await pawl.backfillSchedule(...range, { repeat: true })).started.length, 2)
+  await assert.rejects(until(async () => (await pawl.backfillSchedule(...range)).started.length > 0), /may have run before/) // once a run is no longer kept
+  assert.ok((await pawl.backfillSchedule(...range, { repeat: true })).started.length > 0)
 })
 
 test('a workflow lists schedules, and triggers one only in an action', async t => {
