@@ -78,11 +78,11 @@ func testNext(t *testing.T, packages string) {
 	})
 	s.keepsBooks(server)
 
+	s.choosePort()
+	s.start("node " + standalone).Line("the next build would delete the data")
 	s.sh("find " + image + " -type f -name pawl -delete")
 	s.choosePort()
-	misbuilt := s.start("env PATH= $(node -p process.execPath) " + standalone)
-	misbuilt.Line("the next build deletes the data")
-	misbuilt.Line("wrap the configuration in withPawl")
+	s.start("env PATH= PAWL_ENGINE=$PWD/data $(node -p process.execPath) " + standalone).Line("wrap the configuration in withPawl")
 }
 
 func (p *project) copyExample(name string) {

@@ -102,7 +102,7 @@ func TestTrailOnThreeHosts(t *testing.T) {
 	h.hosts[leader].Kill()
 	h.hosts[leader].Wait()
 	h.leader(1)
-	h.replace(leader)
+	prints(t, v1.ExitDone, "The old data is in", "hosts", "replace", "--data", h.data(leader)) // the others have its records, so it does not ask
 	h.start(leader)
 	o.hasActs("set-limit", "replace-host")
 }

@@ -114,6 +114,7 @@ func TestDatabaseStartsWithoutItsDisk(t *testing.T) {
 	worker.Apply(system.Pause)
 	server.Kill()
 	rename("pawl", "disk")
+	postgresTool(t, "psql", nil, "-c", "CREATE SCHEMA pawl", pg.URL()) // an empty disk would not show the renamed schema
 	// As after a restart of the database, the paused worker has no connection, and so no lock that would hold the new server back.
 	postgresTool(t, "psql", nil, "-c", "SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE pid <> pg_backend_pid() AND datname = 'postgres'", pg.URL())
 	serve()
@@ -198,4 +199,9 @@ func TestDoctorOnTheHostWithTheMissingRecords(t *testing.T) {
 	if strings.Contains(out, "deadline exceeded") {
 		t.Errorf("the doctor misleads:\n%s", out)
 	}
+}
+
+func TestAScriptSetsNoDataAsideThatItCannotCompare(t *testing.T) {
+	t.Parallel()
+	prints(t, v1.ExitUsage, "no host answers", "hosts", "replace", "--data", behind(t).data(0))
 }

@@ -60,7 +60,7 @@ func (h *trio) move(from, to string) {
 
 func (h *trio) replace(i int) {
 	h.t.Helper()
-	prints(h.t, v1.ExitDone, "The old data is in", "hosts", "replace", "--data", h.data(i))
+	prints(h.t, v1.ExitDone, "The old data is in", "hosts", "replace", "--yes", "--data", h.data(i))
 }
 
 // ends waits until a host has ended with an error.

@@ -6,7 +6,6 @@ import (
 	"log/slog"
 	"os/exec"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -28,24 +27,23 @@ func schemaGone(t *testing.T, p *servers.Postgres) {
 	s.Counts("a", 2)
 }
 
-// With all processes stopped, an operator may put a schema aside and begin anew.
+// With all processes stopped, a renamed schema may be a mistake, or an operator's way to begin anew.
 func schemaPutAside(t *testing.T, p *servers.Postgres) {
-	run := func() string {
-		var log strings.Builder
-		eng, err := engine.Open(t.Context(), p.URL()+"?schema=renewed", engine.Options{App: leadertest.App, Logger: slog.New(slog.NewTextHandler(&log, nil))})
+	url, sql := p.URL()+"?schema=renewed", psql(t, p)
+	run := func() {
+		eng, err := engine.Open(t.Context(), url, engine.Options{App: leadertest.App, Logger: slog.New(slog.DiscardHandler)})
 		if err == nil {
 			err = eng.Close()
 		}
 		if err != nil {
 			t.Fatal(err)
 		}
-		return log.String()
 	}
-	first := run()
-	psql(t, p)("ALTER SCHEMA renewed RENAME TO aside")
-	if second := run(); !strings.Contains(first, "starts without data") || !strings.Contains(second, "renamed=aside") {
-		t.Errorf("the first start logs:\n%s\nthe second:\n%s", first, second)
-	}
+	run()
+	sql("ALTER SCHEMA renewed RENAME TO aside")
+	leadertest.Rejects(t, url, "ALTER SCHEMA aside RENAME TO renewed")
+	sql("CREATE SCHEMA renewed")
+	run()
 }
 
 // pg_restore brings the tables back under a process that waits for them. Its three sections run one by one here.

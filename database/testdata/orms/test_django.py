@@ -7,6 +7,7 @@ from unittest import mock
 import django
 import pawl
 from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured
 from django.core.management import CommandError, call_command
 from django.db import IntegrityError, connection, models, transaction
 from jobs import Case, Job, Refused, column, flow, job, names, observer, owner, told
@@ -66,11 +67,11 @@ ChangedLedger = Changed.Ledger
 
 
 class Settings(Case):
-    def test_the_relay_gets_an_option_or_the_log_warns(self):
-        options = {"channel_binding": "require", "sslcrl": "file", "hostaddr": "127.0.0.1"}
-        with mock.patch.dict(connection.settings_dict, OPTIONS=options), self.assertLogs("pawl") as logs:
+    def test_the_relay_gets_an_option_or_is_refused(self):
+        with mock.patch.dict(connection.settings_dict, OPTIONS={"channel_binding": "require"}):
             self.assertIn("channel_binding=require", _url_of("default"))
-        self.assertIn("hostaddr, sslcrl", logs.output[0])
+        with mock.patch.dict(connection.settings_dict, OPTIONS={"sslcrl": "file", "hostaddr": "127.0.0.1"}):
+            self.assertRaisesRegex(ImproperlyConfigured, "hostaddr, sslcrl", _url_of, "default")
 
     def test_the_command_checks_the_served_types(self):
         pawl.serve(Ledger)

@@ -2,8 +2,6 @@ package gosdk
 
 import (
 	"encoding/json"
-	"log/slog"
-	"reflect"
 	"strings"
 	"testing"
 
@@ -36,46 +34,21 @@ func (ownJSON) ContentType() string             { return "application/json" }
 func (ownJSON) Marshal(v any) ([]byte, error)   { return json.Marshal(v) }
 func (ownJSON) Unmarshal(b []byte, v any) error { return json.Unmarshal(b, v) }
 
-func TestAFormerNameThatCannotWorkIsIgnored(t *testing.T) {
-	type (
-		centsAndRemark struct {
-			Cents  int
-			Remark string
-		}
-		centsAndTotal struct{ Cents, Total int }
-	)
-	t.Run("another field has the name", func(t *testing.T) {
-		wantIgnored(t, centsAndRemark{500, "hi"}, takenName{Cents: 500, Note: "hi"}, `the former name \"Cents\" belongs to two fields`)
-	})
-	t.Run("two fields have had the name", func(t *testing.T) {
-		wantIgnored(t, []centsAndTotal{{500, 7}}, []sharedName{{Gross: 7}}, `the former name \"Cents\" belongs to two fields`, withoutField("Cents"))
-	})
-	t.Run("the type decodes itself", func(t *testing.T) {
-		wantIgnored(t, namedCents{500}, decodesItself{}, "decodes itself")
-	})
-	t.Run("the cell has its own codec", func(t *testing.T) {
-		wantIgnored(t, namedCents{500}, wasCents{}, "only the default codec", pawl.WithCodec(ownJSON{}))
-	})
+func TestAFormerNameThatCannotWorkIsRefused(t *testing.T) {
+	wantRefusedName[takenName](t, `the former name "Cents" belongs to two fields`)
+	wantRefusedName[[]sharedName](t, `the former name "Cents" belongs to two fields`)
+	wantRefusedName[decodesItself](t, "decodes itself")
+	wantRefusedName[wasCents](t, "only the default codec", pawl.WithCodec(ownJSON{}))
 }
 
-// wantIgnored stores a value, and checks that the next release starts with a warning for each durable field, and reads the wanted value.
-func wantIgnored[Old, New any](t *testing.T, stored Old, want New, warning string, opts ...pawl.TypeOption) {
+// wantRefusedName checks that an app does not start, and gives a reason for each of the three durable fields with a type.
+func wantRefusedName[T any](t *testing.T, reason string, opts ...pawl.TypeOption) {
 	t.Helper()
-	dir := t.TempDir()
-	deployHolder(t, dir, func(r holderRelease[Old]) { r.fill("a", stored) })
-	var log strings.Builder
-	app, ctx := openIn(t, dir, pawl.Config{Logger: slog.New(slog.NewTextHandler(&log, nil))}, func(app *pawl.App) {
-		pawl.Register[holdsFields[New]](app, append(opts, holderReads)...)
-	})
-	holderRelease[New]{app, t, ctx}.wantRead("a", want)
-	for u, err := range pawl.Follow[New](ctx, holderRef("a"), "log", "") {
-		if err != nil || !reflect.DeepEqual(u.Value, want) {
-			t.Errorf("a follower gets %+v, %v; want %+v", u.Value, err, want)
-		}
-		break
-	}
-	must(t, app.Close())
-	if got := log.String(); !strings.Contains(got, "was= inside a value is ignored") || strings.Count(got, warning) != 3 {
-		t.Errorf("the log has %s; want %s once for each cell", got, warning)
+	app, err := pawl.Open(t.Context(), engineURL(t.TempDir()), pawl.Config{App: "test"})
+	must(t, err)
+	defer func() { must(t, app.Close()) }()
+	pawl.Register[holdsFields[T]](app, opts...)
+	if err := app.Start(t.Context()); err == nil || strings.Count(err.Error(), reason) != 3 {
+		t.Errorf("the start gives %v; want %s once for each durable field", err, reason)
 	}
 }

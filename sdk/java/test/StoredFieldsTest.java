@@ -1,14 +1,10 @@
 import static org.junit.jupiter.api.Assertions.*;
 import static pawl.Pawl.*;
 
-import java.io.ByteArrayOutputStream;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.logging.Logger;
-import java.util.logging.SimpleFormatter;
-import java.util.logging.StreamHandler;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -139,31 +135,24 @@ class StoredFieldsTest {
     public String read() { return shown(); }
   }
 
-  record Plain(int amount, int cents, int net, int gross, String remark, Priced price) {}
-
-  sealed interface Price permits Priced {}
-
-  record Priced(String kind) implements Price {}
-
   sealed interface TakenPrice permits TakenPriced {}
 
   @Name("Priced")
   record TakenPriced(@Was("type") String kind) implements TakenPrice {}
 
-  /** Only the former name of the note can work. */
-  record Taken(@Was("cents") int amount, int cents, @Was("old") int net, @Was("old") int gross, @Was("remark") String note, TakenPriced price) {}
+  record Taken(@Was("cents") int amount, int cents) {}
 
-  @Name("Holder")
-  static class HoldsPlain extends Holder<Plain> {
-    public void fill(Plain next) { put(next); }
+  record Twice(@Was("old") int net, @Was("old") int gross) {}
 
+  static class HoldsTaken extends Holder<Taken> {
     public String read() { return shown(); }
   }
 
-  @Name("Holder")
-  static class HoldsTaken extends Holder<Taken> {
-    public void fill(Taken next) { put(next); }
+  static class HoldsTwice extends Holder<Twice> {
+    public String read() { return shown(); }
+  }
 
+  static class HoldsTag extends Holder<TakenPrice> {
     public String read() { return shown(); }
   }
 
@@ -278,27 +267,10 @@ class StoredFieldsTest {
   }
 
   @Test
-  void aFormerNameThatCannotWorkIsIgnored() {
-    var plain = new Plain(1, 2, 3, 4, "hi", new Priced("net"));
-    var taken = new Taken(1, 2, 3, 4, "hi", new TakenPriced("net"));
-    deploy(HoldsPlain.class);
-    ref(HoldsPlain.class, "a").call(HoldsPlain::fill, plain);
-    var logged = new ByteArrayOutputStream();
-    var handler = new StreamHandler(logged, new SimpleFormatter());
-    Logger logger = Logger.getLogger("pawl");
-    logger.addHandler(handler);
-    try {
-      deploy(HoldsTaken.class);
-    } finally {
-      logger.removeHandler(handler);
-      handler.close();
-    }
-    var warnings = logged.toString().lines().filter(line -> line.contains("is ignored")).toList();
-    assertEquals(4, warnings.size(), warnings::toString);
-    for (String field : List.of("Taken.amount", "Taken.net", "Taken.gross", "TakenPriced.kind")) assertTrue(warnings.toString().contains(field), field);
-    assertEquals(inEachCell(taken), ref(HoldsTaken.class, "a").call(HoldsTaken::read));
-    ref(HoldsTaken.class, "b").call(HoldsTaken::fill, taken);
-    deploy(HoldsPlain.class);
-    assertEquals(inEachCell(plain), ref(HoldsPlain.class, "b").call(HoldsPlain::read));
+  void aFormerNameThatCannotWorkIsRefused() {
+    Map.of(HoldsTaken.class, "Taken.amount", HoldsTwice.class, "Twice.net", HoldsTag.class, "TakenPriced.kind").forEach((type, field) -> {
+      String message = assertThrows(PawlError.class, () -> deploy(type)).getMessage();
+      assertTrue(message.contains(field) && !message.contains("transient"), message);
+    });
   }
 }

@@ -238,8 +238,7 @@ class StoredFields(Program):
         hosted.ref("both").touch()
         self.assertEqual(json.loads(self.cli("state", "get", "Holder/both", "value")), {"cents": 500})
 
-    def test_a_path_that_cannot_work_is_ignored(self) -> None:
-        stored = [{"amount": 1, "cents": 2, "remark": "hi"}]
+    def test_a_path_that_cannot_work_is_refused(self) -> None:
         for was, text in (
             ({"valeu.amount": "cents"}, "no field valeu"),
             (in_each_cell({"amount": "old", "cents": "old"}), "name old twice"),
@@ -247,15 +246,7 @@ class StoredFields(Program):
             (in_each_cell({"amount": "cents"}), "still has a field cents"),
         ):
             with self.subTest(text):
-                self.serve(list[dict[str, Any]]).ref("a").fill(stored)
-                with self.assertLogs("pawl", "WARNING") as logs:
-                    hosted = self.serve(list[Both], was | in_each_cell({"note": "remark"}))
-                for path in was:
-                    self.assertEqual(sum(f"ignores {path}:" in line and text in line for line in logs.output), 1)
-                self.assertEqual(hosted.ref("a").read(), [[Both(1, 2, "hi")]] * 3)
-                self.assertEqual(next(iter(pawl.follow(hosted.ref("a").log))).value, [Both(1, 2, "hi")])
-                hosted.ref("b").fill([Both(1, 2, "hi")])
-                self.assertEqual(json.loads(self.cli("state", "get", "Holder/b", "value")), stored)
+                self.assertRaisesRegex(TypeError, text, self.serve, list[Both], was)
 
     def test_a_method_with_a_dot_in_its_name_has_a_former_name(self) -> None:
         hosted = holder(Amount, {"value.show": "show"})

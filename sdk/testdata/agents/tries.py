@@ -6,6 +6,7 @@ import os
 import re
 import subprocess
 import tempfile
+import threading
 import time
 import unittest
 from collections.abc import Awaitable, Callable
@@ -37,6 +38,10 @@ class PydanticAI(unittest.TestCase):
         hidden = pydantic_ai.Tool(self.post, name="later", prepare=lambda _ctx, _tool: None)
         agent = pydantic_ai.Agent("openai-chat:a", tools=[hidden], toolsets=[pydantic_ai.FunctionToolset([self.post])])
         return (await agent.run("Post it.", capabilities=[Durable(**options)])).output
+
+    async def ask_with_context(self, tool: Any, context: Any) -> str:
+        agent = pydantic_ai.Agent("openai-chat:a", tools=[tool], deps_type=dict)
+        return (await agent.run("Post it.", deps=context, capabilities=[Durable()])).output
 
     def setUp(self) -> None:
         stack = contextlib.ExitStack()
@@ -104,6 +109,20 @@ class PydanticAI(unittest.TestCase):
             self.deploy(lambda: self.ask_with_later_tool(at_most_once=["post", "later", misspelt])).result()
         self.assertEqual(re.findall(r"at_most_once names the tool (\w+)", str(logs.output)), [misspelt])
 
+    def test_a_change_that_a_replay_would_lack_stops_the_run(self) -> None:
+        async def ask() -> str:
+            context: dict[str, object] = {}
+
+            def post(order: int) -> str:
+                context.update(is_posted=True, lock=threading.Lock())
+                return self.post(order)
+
+            return await self.ask_with_context(post, context)
+
+        self.assertIn("a replay lacks", self.assert_parks(self.deploy(ask)))
+        self.command("runs", "resume", "flow/a", "--accept", "recorded", "--yes")
+        self.assertEqual((pawl.start(self.workflow(ask).ref("a")).result(), self.posts), ("done", [17]))
+
     def test_the_time_out_of_the_framework_is_no_answer(self) -> None:
         async def post(order: int) -> None:
             await asyncio.sleep(PATIENCE)
@@ -157,6 +176,10 @@ class OpenAIAgents(PydanticAI):
         other = agents.Agent("other", tools=[agents.function_tool(self.post, name_override="later")])
         agent = agents.Agent("poster", model="a", tools=[agents.function_tool(self.post)], handoffs=[other])
         return (await DurableRunner(**options).run(agent, "Post it.")).final_output
+
+    async def ask_with_context(self, tool: Any, context: Any) -> str:
+        agent = agents.Agent("poster", model="a", tools=[agents.function_tool(tool)])
+        return (await DurableRunner().run(agent, "Post it.", context=context)).final_output
 
 
 unittest.main()

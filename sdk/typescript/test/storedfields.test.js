@@ -12,7 +12,7 @@ import { explore } from 'pawl/testing'
 import { z } from 'zod'
 import { typeOf } from '../dist/app/type.js'
 
-let dir, warnings
+let dir
 beforeEach(() => (dir = mkdtempSync(join(tmpdir(), 'pawl'))))
 afterEach(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
 
@@ -52,8 +52,7 @@ const holder = (first, was, removed) => class extends pawl.Actor {
 
 async function deploy(first, was, removed) {
   await pawl.close(0)
-  warnings = []
-  pawl.connect({ engine: `local:${dir}?durability=process`, logger: (_, message) => warnings.push(message) })
+  pawl.connect({ engine: `local:${dir}?durability=process`, logger: () => {} })
   const Holder = holder(first, was, removed)
   await pawl.serve(Holder)
   return Holder
@@ -210,15 +209,7 @@ for (const [was, text] of [
   [inEachCell({ amount: 'cents', cents: 'old' }), 'name cents twice'],
   [{ 'value.amount': 'cents' }, 'still has a field cents'],
 ]) {
-  test(`a path that cannot work is ignored: ${text}`, async () => {
-    const [stored, present] = [{ amount: 1, cents: 2, remark: 'hi' }, { amount: 1, cents: 2, note: 'hi' }]
-    await (await deploy({})).ref('a').fill(stored)
-    const New = await deploy({ amount: 0, cents: 0, note: '' }, { ...was, ...inEachCell({ note: 'remark' }) })
-    for (const path of Object.keys(was)) assert.equal(warnings.filter(line => line.includes(`ignores ${path}:`) && line.includes(text)).length, 1)
-    assert.deepEqual(await New.ref('a').read(), Array(3).fill(present))
-    await New.ref('b').fill(present)
-    assert.deepEqual(JSON.parse(cli('state', 'get', 'Holder/b', 'value')), stored)
-  })
+  test(`a path that cannot work is refused: ${text}`, () => assert.rejects(deploy({ amount: 0, cents: 0 }, was), new RegExp(text)))
 }
 
 test('a field with a dot in its name has a former name', async () => {

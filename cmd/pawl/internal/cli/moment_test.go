@@ -40,8 +40,8 @@ func TestFiltersThatAreRepeatedOrLackAUnit(t *testing.T) {
 	for line, want := range map[string]string{
 		"--status parked --status waiting,failed": "parked,waiting,failed||",
 		"--workflow a --workflow a":               "|a|",
-		"--workflow a --workflow b":               "pawl: --workflow takes one value, and only the last counts\n|b|",
-		"--since 30":                              "pawl: --since 30 has no unit, and counts as 30 seconds ago: write 30s, 30m, 30h or 30d\n||30",
+		"--workflow a --workflow b":               "takes only one value",
+		"--since 30":                              "write how long ago",
 	} {
 		var out strings.Builder
 		var status, workflow, since string
@@ -52,7 +52,8 @@ func TestFiltersThatAreRepeatedOrLackAUnit(t *testing.T) {
 		c.MomentFlag(ls, &since, "since", "")
 		root := c.Root("", ls)
 		root.SetArgs(strings.Fields("ls " + line))
-		if err := root.Execute(); err != nil || out.String() != want {
+		err := root.Execute()
+		if isRefused := err != nil && strings.Contains(err.Error(), want) && out.Len() == 0; !isRefused && (err != nil || out.String() != want) {
 			t.Errorf("%s gives %q, want %q: %v", line, &out, want, err)
 		}
 	}
