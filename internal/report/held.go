@@ -43,6 +43,11 @@ func adviseHeld(r *engine.Request, f *engine.Failure) *Advice {
 		a = adviseUnrecorded()
 	case key != nil && !time.Now().Before(key.Until):
 		a = adviseAgedKey(key)
+	case f.Hold().BeginsAnew:
+		a = &Advice{
+			Act: Choose, Cause: "Its caller has retried a chain of tail calls, whose earlier steps would write a second time.",
+			Text: "Repair the state unless those steps may write twice, and then resume with --accept new. Or skip the call.",
+		}
 	case f.Hold().Differs:
 		a = &Advice{
 			Act: Choose, Cause: "It ran again, and did not repeat a recorded effect with the same input.",
@@ -108,6 +113,10 @@ func Plan(h *engine.Hold, way Way) []string {
 		course, writes, undos = "It ends with an error, and does not run again.", "Given up: ", "Its undos run."
 	case way == SetValue:
 		course, writes, undos = "It ends with your result, and does not run again.", "Given up: ", "Its undos do not run."
+	case h.BeginsAnew && way == DoAnew:
+		course = "Its chain of tail calls begins again at the first step, and records the writes and tells of each step again."
+	case h.BeginsAnew:
+		course = "It stops again before its first step."
 	case way == KeepRecorded && h.Differs:
 		course = again + ". A step with another input gets its recorded result, and an effect that the code does not reach stays."
 	case way == DoAnew && h.Differs:

@@ -56,6 +56,8 @@ type Effects struct {
 	Residue Residue `cbor:",omitempty"`
 	// Commits is true if the step has left something standing in a type with durable fields. It is for a tail call only.
 	Commits bool `cbor:",omitempty"`
+	// HasChanges is true if the code of a step has made a write, a tell or a reminder. It is for the tail call of a call made once only.
+	HasChanges bool `cbor:",omitempty"`
 	// Activated is nil unless the hook Activate has made some of Writes.
 	Activated *ActivatedFields `cbor:",omitempty"`
 	// Began is the time at which the attempt began, for operators; zero if it is not

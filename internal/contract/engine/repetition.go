@@ -15,6 +15,9 @@ var (
 	// LastLink is the id under which Delivery.Made has the step at which the last repetition has failed, if tail calls have led to
 	// that step. Made.Result.Tail has its actor, method, payload and number. The earlier steps run no code, since their writes and tells stand.
 	LastLink = Derive("last link")
+	// EarlierChanges is in Delivery.Made of a repetition that begins at its first step, although a step of an earlier repetition has
+	// recorded changes that no undo has taken back. Made.Result.Value names the actors of those steps, for a person.
+	EarlierChanges = Derive("earlier changes")
 	// StandsIn is in Delivery.Made of a repetition whose call an operator has resumed. Its attempt runs no code, and ends with
 	// ErrParked. The engine replaces that error by the result of the resumed call, if that call has succeeded by then.
 	StandsIn = Derive("stands in")

@@ -64,6 +64,8 @@ type Hold struct {
 	Differs bool `json:"differs,omitempty"`
 	// AwaitsFix is true if an action cannot continue before its code changes. The method then need not have effects.
 	AwaitsFix bool `json:"awaits_fix,omitempty"`
+	// BeginsAnew is true, beside Differs, if a chain of tail calls would record the changes of its earlier steps again. Only AcceptNew lets it.
+	BeginsAnew bool `json:"begins_anew,omitempty"`
 	// IsUnreadable is true if the code cannot read a value. The method then need not have effects.
 	IsUnreadable bool `json:"unreadable,omitempty"`
 	// Lost names the fields that such code lacks, and that AcceptLoss gives up.

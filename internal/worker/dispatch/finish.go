@@ -166,6 +166,7 @@ func (c *Worker) record(attempt *Attempt, v verdict) *entry {
 	if attempt.eff.Began = attempt.began; attempt.req.Nested() || v.Tail != nil {
 		attempt.eff.Residue = attempt.residue(v)
 		attempt.eff.Commits = v.Tail != nil && attempt.eff.Residue == engine.LeftStanding && attempt.e.actor.typ.HasFields
+		attempt.eff.HasChanges = v.Tail != nil && attempt.req.Once && !attempt.isOpaque() && attempt.ownPart(attempt.eff.Writes) != nil
 	}
 	if attempt.n > 1 {
 		c.mu.Lock()

@@ -169,14 +169,18 @@ func (e *entry) holding(f *engine.Failure, p *past) *engine.Failure {
 	}
 	differs := slices.ContainsFunc(f.Causes, func(c *engine.Failure) bool { return c.Is(codeDiffers) })
 	isAtBug := awaitsFix(f) && !e.d.Request.IsRun()
-	if !differs && !isAtBug && (p == nil || !p.isGuarded) {
+	anew := slices.IndexFunc(f.Causes, func(c *engine.Failure) bool { return c.Is(codeBeginsAnew) })
+	if !differs && !isAtBug && anew < 0 && (p == nil || !p.isGuarded) {
 		return f
 	}
 	h, reason := &engine.Hold{Differs: differs, HasUndos: e.d.Undos, AwaitsFix: isAtBug}, "it differs from its record"
 	if isAtBug {
 		reason = "it continues on the next release"
 	}
-	if p != nil {
+	if anew >= 0 {
+		reason = f.Causes[anew].Message
+		h.Differs, h.BeginsAnew, h.Effects = true, true, []string{reason}
+	} else if p != nil {
 		h.Differs, h.Writes, h.Effects = differs || p.unreached != nil, p.own.describe(), e.describeEffects(p)
 		if reason = h.Effects[0]; len(p.standing) > 0 {
 			reason = p.standing[0].describe()

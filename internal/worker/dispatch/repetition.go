@@ -178,6 +178,30 @@ func (attempt *Attempt) towardsLastLink() *Tail {
 	return &Tail{To: r.Actor, Method: r.Method, Payload: r.Payload}
 }
 
+// codeBeginsAnew is the code of the cause by which a hold knows of engine.EarlierChanges. The cause's message describes the changes.
+const codeBeginsAnew engine.Code = "chain_begins_anew"
+
+// wouldRepeatChanges returns the reason to hold a chain of tail calls before its first step, or nil: see engine.EarlierChanges.
+func (attempt *Attempt) wouldRepeatChanges() *engine.Failure {
+	if attempt.req.KeyScope == 0 {
+		return nil
+	}
+	attempt.c.mu.Lock()
+	defer attempt.c.mu.Unlock()
+	m := attempt.e.history.find(engine.EarlierChanges)
+	if m == nil || attempt.accepts(engine.AcceptNew) {
+		return nil
+	}
+	f := engine.Fail(engine.ErrBadState, "the caller has retried a failed chain of tail calls, which must begin again at its first step")
+	return engine.Hint{
+		Fixes: []string{"Do the steps in a workflow, write only in the last step, or take the writes back in an undo that is a method of the same actor."},
+		Remedies: []string{
+			"To run the steps again, after you have repaired the state or if they may write twice:\n" + command("resume", attempt.req) + " --accept new",
+			"To end the call, and keep the earlier writes:\n" + command("skip", attempt.req),
+		},
+	}.Put(f.Because(engine.Fail(codeBeginsAnew, "the earlier steps have recorded writes or tells on "+string(m.Result.Value))))
+}
+
 // standsIn reports whether the attempt must run no code: see engine.StandsIn.
 func (attempt *Attempt) standsIn() bool {
 	if attempt.req.KeyScope == 0 {

@@ -230,6 +230,9 @@ func (attempt *Attempt) invoke() (end ending) {
 	if attempt.standsIn() {
 		return ending{Result: Result{Failure: errStandIn(attempt.req)}}
 	}
+	if f := attempt.wouldRepeatChanges(); f != nil {
+		return ending{Result: Result{Failure: f}}
+	}
 	if tail := attempt.towardsLastLink(); tail != nil {
 		return ending{Result: Result{Tail: tail}}
 	}

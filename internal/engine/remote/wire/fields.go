@@ -219,6 +219,7 @@ func effects(c *coder, m *engine.Effects) {
 	number(c, 13, &m.Residue)
 	c.flag(14, &m.Commits)
 	rare(c, 15, &m.Activated)
+	c.flag(20, &m.HasChanges)
 }
 
 func offer(c *coder, m *engine.Offer) {

@@ -47,9 +47,7 @@ func (l *life) judgeBooks(b block, actor string) {
 			_ = new(sim.Nonces).Unmarshal(pawltest.State(l.World, pawl.Actor[*bookkeeper](actor))["Mailed"], &mailed) // without a mail the durable field is absent
 			booked, sent := len(slices.DeleteFunc(mailed, func(name string) bool { return name != x.name() })), l.partner.count(x.name())
 			mayStay := l.declares(x) && l.info(l.id).Status != engine.StatusDone
-			// A chain whose undo has run begins again at its first step: see the known faults in docs/reference/rare-cases.md.
-			mayRestart := b.reaches(pay) && b.reaches(tail) && slices.Contains(l.acts, "redo")
-			l.expect(booked == sent || booked == 0 && mayStay || booked > sent && sent == 1 && mayRestart, "%s stands %d times, and is booked %d times", x.name(), sent, booked)
+			l.expect(sent <= booked && booked <= sent*(1+l.rebookings[x.name()]) || booked == 0 && mayStay, "%s stands %d times, and is booked %d times", x.name(), sent, booked)
 		}
 		callee := ""
 		if x.Verb == call || x.Verb == tail || x.Verb == delegate {
@@ -63,11 +61,6 @@ func (l *life) judgeBooks(b block, actor string) {
 	}
 }
 
-// reaches reports whether the block, or a tail call from it, has a step with a verb.
-func (b block) reaches(v verb) bool {
-	return slices.ContainsFunc(b, func(x step) bool { return x.Verb == v || x.Verb == tail && x.Blocks[0].reaches(v) })
-}
-
 func (l *life) held() []engine.Info {
 	return slices.DeleteFunc(l.parked(), func(in engine.Info) bool { return !in.Outcome.Failure.Holds() })
 }
@@ -76,6 +69,10 @@ func (l *life) held() []engine.Info {
 func (l *life) repairHeld(in *engine.Info) {
 	advice := report.AdviseOn(in)
 	l.note("%v is held, with the advice %s: %s", in.Request.Actor, advice.Act, in.Why)
+	if in.Outcome.Failure.Hold().BeginsAnew {
+		l.beginAnew(in)
+		return
+	}
 	l.expect(advice.Act == report.Resume, "the advice for a held method is %s", advice.Act)
 	if l.random.IntN(4) == 0 {
 		l.mend()
@@ -100,6 +97,24 @@ func (l *life) repairHeld(in *engine.Info) {
 	l.wait()
 	after := l.info(in.Request.ID)
 	l.expect(after.Status != engine.StatusParked || after.Why != in.Why, "the advice has not ended the hold: %s", after.Why)
+}
+
+// beginAnew lets a chain of tail calls run its steps again, and notes that each of them may then book its mails once more.
+func (l *life) beginAnew(in *engine.Info) {
+	var t task
+	l.must(new(sim.Nonces).Unmarshal(in.Request.Payload, &t))
+	l.acts = append(l.acts, "begin anew")
+	for b := t.Block; b != nil; {
+		var next block
+		for _, x := range b {
+			if l.rebookings[x.name()]++; x.Verb == tail {
+				next = x.Blocks[0]
+			}
+		}
+		b = next
+	}
+	l.must(l.operator().ResumeAccepting(context.Background(), in.Request.ID, engine.AcceptNew))
+	l.wait()
 }
 
 // TestHeldMethods runs the random programs with bookkeepers.

@@ -34,6 +34,8 @@ type life struct {
 	passedBy  []string // the offers since the last detour
 	decisions []string // each advice and each plan
 
+	rebookings map[string]int // how often the operator has let a step write again
+
 	isGivenUp bool // the only redo would repeat a step that has succeeded
 	endsEarly bool // the operator has canceled or skipped a run
 }
@@ -62,7 +64,7 @@ func live(t *testing.T, seed uint64, program block, repair func(*life)) {
 func (s setting) live(t *testing.T, repair func(*life)) *life {
 	t.Helper()
 	words := cmp.Or(s.words, ownWords)
-	l := &life{program: s.program, detours: s.detours, random: rand.New(rand.NewPCG(s.seed, 2))}
+	l := &life{program: s.program, detours: s.detours, rebookings: map[string]int{}, random: rand.New(rand.NewPCG(s.seed, 2))}
 	l.shop = shop{partner: newPartner(words), words: words, keepsBooks: s.keepsBooks}
 	if s.seed%5 == 2 {
 		l.codec = new(sim.Nonces)

@@ -105,7 +105,7 @@
 // Repairs:
 //   - Describing an invocation, and carrying out a plan: facts.go, resume.go, redo.go, forecast.go, rewind.go.
 //   - Parked calls, and the runs that wait for them: stalls.go, rejoin.go, parkedcalls.go, settledcalls.go.
-//   - Repeating a failed child or call: reopen.go, reopensteps.go, repetition.go.
+//   - Repeating a failed child or call: reopen.go, reopensteps.go, repetition.go, repeatedchanges.go.
 //   - Removing an actor with its invocations: purge.go.
 //
 // Work that waits outside of the flow:

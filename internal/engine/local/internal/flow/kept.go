@@ -233,6 +233,8 @@ func (p *Pending) made() (list []engine.Made) {
 	}
 	if link := p.linkAhead(); link != nil {
 		list = append(list, engine.Made{ID: engine.LastLink, Note: engine.NoteRead, Result: &engine.Outcome{Tail: link}})
+	} else if actors := p.changesToRepeat(); actors != "" {
+		list = append(list, engine.Made{ID: engine.EarlierChanges, Note: engine.NoteRead, Result: &engine.Outcome{Value: []byte(actors)}})
 	}
 	if p.Request.KeyScope != 0 {
 		var effects []byte

@@ -48,6 +48,7 @@ type keyFact struct {
 	calls    []byte          // the note engine.StandingCalls of a failed call, or nil
 	deferred bool            // that call has had a deferred method
 	link     *engine.Request // see repetition.go
+	written  []engine.Actor  // see repeatedchanges.go
 
 	// parked is the id of the call while it must not run beside a repetition: see parkedcalls.go.
 	parked  engine.ID
@@ -289,6 +290,7 @@ func (f *Flow) bequeath(p *Pending, x *record.Ending, undone []*engine.Request) 
 				fact.result = x.Outcome // a repetition would write again
 			}
 			fact.deferred = slices.ContainsFunc(undone, func(u *engine.Request) bool { return u.Undo.When == engine.UndoDeferred })
+			fact.written = p.standingChanges(undone)
 			if fact.link = p.lastLink(undone); fact.link != nil {
 				p.keepEarlierLinks(fact.below)
 			}
@@ -335,6 +337,7 @@ func (f *Flow) bequeathParked(p *Pending, o *engine.Outcome) {
 	p.linkParked(o.Failure)
 	if p.earlier() != nil { // it will not find its caller again
 		p.carryStandingCalls()
+		p.carryChanges()
 		keys := p.knownKeys()
 		p.cut = p.wasCut()
 		p.owing().keys = keys
@@ -380,6 +383,7 @@ func encodeKeys(w *record.Encoder, field protowire.Number, facts []keyFact) {
 		if x.link != nil {
 			encodeLink(w, x.link)
 		}
+		encodeWritten(w, fieldWritten, x.written)
 		if x.result != nil && x.result.Failure != nil {
 			w.Failure(31, x.result.Failure)
 		} else if x.result != nil {
@@ -467,6 +471,8 @@ func decodeKey(b []byte, depth int) (x keyFact, _ error) {
 			x.atMostOnce = d.Num != 0
 		case fieldLink:
 			x.link, d.Err = decodeLink(d.Body)
+		case fieldWritten:
+			x.written, d.Err = appendWritten(x.written, d.Body)
 		}
 	}
 	return x, d.Err

@@ -24,6 +24,7 @@ type links struct {
 	changed engine.Actor   // the actor of the last ended step with engine.Effects.Commits; zero for none
 	left    engine.Actor   // the last such actor that the chain has left; zero for none
 	visited []uint64       // the last ended steps of this round, from the first effect on, by stepDigest, so that a loop is known
+	written []engine.Actor // the actors of the ended steps with engine.Effects.HasChanges: see repeatedchanges.go
 
 	// The actor and the method of the first step of a method's call.
 	firstActor  engine.Actor
@@ -87,10 +88,13 @@ func (p *Pending) LinkOp(ef *engine.Effects) *record.ProgressOp {
 		return nil
 	}
 	changesActor, isNewStep := ef.Commits && known.changed != r.Actor, known.visited != nil && !p.isInLoop()
-	if leavesMore := r.Nested() && ef.Residue < known.residue; !changesActor && !isNewStep && !leavesMore {
+	kind := record.EndsLink
+	if ef.HasChanges && len(withWritten(known.written, r.Actor)) > len(known.written) {
+		kind = record.EndsLinkWithChanges
+	} else if leavesMore := r.Nested() && ef.Residue < known.residue; !changesActor && !isNewStep && !leavesMore {
 		return nil
 	}
-	return &record.ProgressOp{Invocation: r.ID, Workflow: record.EndsLink, Actor: r.Actor, Method: r.Method, Shielded: ef.Commits, Attempt: uint32(ef.Residue)}
+	return &record.ProgressOp{Invocation: r.ID, Workflow: kind, Actor: r.Actor, Method: r.Method, Shielded: ef.Commits, Attempt: uint32(ef.Residue)}
 }
 
 // endLink applies that op. The row is touched already.
@@ -98,6 +102,9 @@ func (p *Pending) endLink(x *record.ProgressOp) {
 	p.changeLinks(func(l *links) {
 		if l.residue = min(l.residue, engine.Residue(x.Attempt)); x.Shielded {
 			l.changed = x.Actor
+		}
+		if x.Workflow == record.EndsLinkWithChanges {
+			l.written = withWritten(l.written, x.Actor)
 		}
 		if step := stepDigest(x.Actor, x.Method); l.changed != (engine.Actor{}) && !slices.Contains(l.visited, step) {
 			l.visited = append(slices.Clone(l.visited[max(0, len(l.visited)+1-mostVisited):]), step)
@@ -154,6 +161,7 @@ func (x *links) encode(w *record.Encoder) {
 	w.Str(14, x.firstMethod)
 	w.Flag(15, x.outlastsCancel)
 	w.Flag(16, x.wasHeld)
+	encodeWritten(w, 17, x.written)
 	w.Shut(at)
 }
 
@@ -173,6 +181,8 @@ func decodeLinks(b []byte, present engine.Actor) (*links, error) {
 			x.outlastsCancel = d.Num != 0
 		case 16:
 			x.wasHeld = d.Num != 0
+		case 17:
+			x.written, d.Err = appendWritten(x.written, d.Body)
 		}
 	}
 	if isOld && x.changed != (engine.Actor{}) {

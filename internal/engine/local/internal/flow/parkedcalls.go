@@ -217,6 +217,7 @@ func (f *Flow) bequeathResumed(p *Pending, end *record.Ending, undone []*engine.
 	linked := parks || end.Flags&record.FlagKept != 0 // it can be resumed again
 	f.amendCallers(p, func(x *keyFact) {
 		x.below, x.calls, x.cut, x.resumed = below, p.standingCalls(), p.unrecorded(end), false
+		x.written = p.standingChanges(undone)
 		if !linked {
 			x.parked, x.rejoins = engine.ID{}, false
 		}

@@ -8,7 +8,7 @@ import (
 )
 
 // A failed call that has made tail calls continues at its last link: the steps before that have ended, and their writes and tells have no
-// keys that would keep them from happening twice. It begins anew only if its failure has taken one of those steps back.
+// keys that would keep them from happening twice. It begins anew only if its failure has taken one of those steps back. See repeatedchanges.go for their writes then.
 
 // lastLink returns the step at which the next repetition of p continues, or nil if that begins anew. The failure of p sends some undos.
 func (p *Pending) lastLink(undos []*engine.Request) *engine.Request {

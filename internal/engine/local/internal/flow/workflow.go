@@ -66,7 +66,7 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
 		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates}, x.Shielded)
-	case record.EndsLink:
+	case record.EndsLink, record.EndsLinkWithChanges:
 		p.endLink(x)
 	case record.OutlastsCancel:
 		p.outlastCancel()

@@ -103,6 +103,8 @@ const (
 	EndsLink WorkflowKind = iota + 93
 	// OutlastsCancel is engine.Progress.OutlastsCancel.
 	OutlastsCancel
+	// EndsLinkWithChanges is EndsLink for a step with engine.Effects.HasChanges.
+	EndsLinkWithChanges
 )
 
 // NoteOp returns the op for a result of a run that is not that of an action.

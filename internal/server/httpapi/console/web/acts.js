@@ -63,7 +63,7 @@ export const offerFor = statuses => ['retry', 'resume', 'skip', 'answer', 'cance
 /** Returns the acts for a held method, which takes no plain cancel. */
 export const offerForHeld = hold => ['resume', ...decisionsOn(hold), 'skip']
 
-const decisionsOn = hold => (hold.unreadable ? (hold.lost ? ['loss'] : []) : hold.differs ? ['recorded', 'anew'] : ['writes'])
+const decisionsOn = hold => (hold.unreadable ? (hold.lost ? ['loss'] : []) : hold.begins_anew ? ['anew'] : hold.differs ? ['recorded', 'anew'] : ['writes'])
 
 /** Shows what an act does to the effects, the writes and the undos of the held methods of a dry run. */
 const HeldPlans = ({ of }) => of.length > 0 && html`
