@@ -58,11 +58,6 @@ func (r *registration) mistakeAt(place, format string, args ...any) {
 	r.errs = append(r.errs, misuse.At(place, fmt.Errorf("%s: %w", r.t.goName(), fmt.Errorf(format, args...))))
 }
 
-// warnOfIgnoredName logs a former name inside the value of a durable field that cannot work.
-func (r *registration) warnOfIgnoredName(field, reason string) {
-	r.t.app.cfg.Logger.Warn("a tag was= inside a value is ignored", "at", r.where, "field", field, "reason", reason)
-}
-
 // begin returns the registration of a type that has no name and no methods yet.
 func (g *registry) begin(app *App, p reflect.Type, newActor func(string) any) *registration {
 	if g.closed {
@@ -119,7 +114,7 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 	r.t.state.Name, r.t.state.IsWorkflow = r.t.rt.Name, r.t.isWorkflow()
 	if !r.t.isWorkflow() {
 		_, isJSON := r.t.state.Codec.(exactjson.Codec)
-		fields := scan.Fields{TypeOf: fieldTypeOf, IsJSON: isJSON, Index: r.addIndex, Mistake: r.mistake, Ignored: r.warnOfIgnoredName}
+		fields := scan.Fields{TypeOf: fieldTypeOf, IsJSON: isJSON, Index: r.addIndex, Mistake: r.mistake}
 		r.t.state.Fields, r.t.state.Keys = fields.Scan(r.t.goType.Elem(), r.t.goName())
 		r.t.rt.HasFields = len(r.t.state.Fields) > 0
 		if r.t.state.Plain = fields.Plain(r.t.goType.Elem(), r.t.goName()); r.startsAsZero {

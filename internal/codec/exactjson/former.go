@@ -74,8 +74,8 @@ func (f *jsonField) nameIn(o object, fields []jsonField) string {
 	return f.field
 }
 
-// IgnoredFormerNames returns the reason and the remedy for each former name in a type that [WithPresentNames] does not apply.
-func IgnoredFormerNames(t reflect.Type) (reasons []string) {
+// UnusableFormerNames returns the reason and the remedy for each former name in a type that [WithPresentNames] does not apply.
+func UnusableFormerNames(t reflect.Type) (reasons []string) {
 	seen := map[reflect.Type]bool{}
 	for waiting := []reflect.Type{t}; len(waiting) > 0; waiting = waiting[1:] {
 		if t = waiting[0]; seen[t] || !HasFormerNames(t) {

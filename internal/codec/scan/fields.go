@@ -39,8 +39,6 @@ type Fields struct {
 	IsJSON  bool                          // the codec is that of package exactjson
 	Index   func(c *Field, contents reflect.Type)
 	Mistake func(format string, args ...any)
-	// Ignored gets each tag was= inside a value that has no effect. That is no mistake, since released programs may have such tags.
-	Ignored func(field, reason string)
 
 	found []Field
 }
@@ -125,7 +123,7 @@ func (r *Fields) addField(t reflect.Type, prefix string, tag fieldTag, path stri
 		s.Refs = s.Refs || hasReferences(c)
 		if !r.IsJSON {
 			if exactjson.HasFormerNames(c) {
-				r.Ignored(path, "only the default codec reads the tag: let your codec read the former name, and remove the tag")
+				r.Mistake("field %s: only the default codec reads a tag was= inside a value: let your codec read the former name, and remove the tag", path)
 			}
 			continue
 		}
@@ -133,8 +131,8 @@ func (r *Fields) addField(t reflect.Type, prefix string, tag fieldTag, path stri
 		for _, m := range exactjson.Mistakes(c) {
 			r.Mistake("field %s: %w", path, m)
 		}
-		for _, reason := range exactjson.IgnoredFormerNames(c) {
-			r.Ignored(path, reason)
+		for _, reason := range exactjson.UnusableFormerNames(c) {
+			r.Mistake("field %s: %s", path, reason)
 		}
 	}
 	if tag.index {

@@ -21,7 +21,7 @@ final class FormerNames {
     collect(root);
   }
 
-  /** Returns nothing for a type without former names. It logs and ignores a name that cannot work. */
+  /** Returns nothing for a type without former names. It throws an Unusable for a name that cannot work. */
   static Optional<FormerNames> of(Shape shape) {
     return Optional.of(new FormerNames(shape)).filter(names -> names.formers.values().stream().anyMatch(own -> !own.isEmpty()));
   }
@@ -35,22 +35,28 @@ final class FormerNames {
     formers.put(shape, new HashMap<>());
     for (var field : own) {
       String former = formerOf(field);
-      if (former == null || isIgnored(field, type, own)) continue;
+      if (former == null) continue;
+      requireFree(field, type, own);
       formers.get(shape).put(field, former);
     }
     (isContainer ? shape.arguments().stream() : subtypes(shape)).forEach(this::collect);
     own.forEach(field -> collect(shape.resolve(field.getGenericType())));
   }
 
-  /** Reports whether the former name of a field is taken, and logs that once. */
-  private static boolean isIgnored(Field field, Class<?> type, List<Field> all) {
+  /** The former name of a field is taken. */
+  @SuppressWarnings("serial")
+  static final class Unusable extends RuntimeException {
+    Unusable(String message) {
+      super(message, null, false, false);
+    }
+  }
+
+  private static void requireFree(Field field, Class<?> type, List<Field> all) {
     String former = formerOf(field);
     boolean isTag = former.equals(Structs.TAG) && Structs.isTagged(type);
-    if (!isTag && all.stream().noneMatch(f -> f.getName().equals(former) || !f.equals(field) && former.equals(formerOf(f)))) return false;
+    if (!isTag && all.stream().noneMatch(f -> f.getName().equals(former) || !f.equals(field) && former.equals(formerOf(f)))) return;
     String reason = isTag ? "that JSON field holds the name of the class: remove @Was" : "a field of that class has or has had that name too: remove @Was, or rename the other field";
-    String text = "@Was(\"" + former + "\") on " + type.getName() + "." + field.getName() + " is ignored, since " + reason;
-    Misuse.logOnce(text, text);
-    return true;
+    throw new Unusable("@Was(\"" + former + "\") on " + type.getName() + "." + field.getName() + " cannot work, since " + reason);
   }
 
   static String formerOf(Field field) {

@@ -84,6 +84,8 @@ class Layout {
       if (shape.raw() == PawlMap.class) maps.add(new MapCell(field, Codec.of(shape.argument(0), path), Codec.ofState(shape.argument(1), path)));
       else if (shape.raw() == PawlLog.class) logs.add(new LogCell(field, Codec.ofState(shape.argument(0), path)));
       else cells.add(new Cell(field, path, Codec.ofField(shape, path), Injection.isSetting(field)));
+    } catch (FormerNames.Unusable e) {
+      throw new PawlError("bad_payload", path + ": " + e.getMessage());
     } catch (PawlError e) {
       throw new PawlError(e.code(), e.getMessage() + ". If the field is not state, make it transient, so that Pawl does not store it");
     }

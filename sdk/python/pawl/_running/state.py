@@ -4,7 +4,6 @@ import contextlib
 import copy
 import dataclasses
 import inspect
-import logging
 import os
 import sys
 import typing
@@ -15,7 +14,7 @@ from typing import Any
 from .._values.annotations import annotations_of
 from .._values.codec import as_state, to_record, uncompared
 from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, hints_of, key_codec
-from .._values.former import paths_into, with_former_names
+from .._values.former import paths_into, unusable_path, with_former_names
 from .._values.lacks import UNKNOWN, Lack, lacks_of
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
@@ -26,7 +25,6 @@ from .default_policy import Default
 from .log import Log
 from .map import Map
 from .method import UNDO, WORKFLOW, method_of
-from .misuse import log_once
 
 
 def public_hints(cls: type) -> dict[str, Any]:
@@ -48,14 +46,7 @@ def entry_codec(cls: Any, name: str, hint: Any) -> Codec | None:
 
 def _renaming(inner: Codec, cls: Any, field: str, hint: Any) -> Codec:
     """Applies the former names inside a field's values to their codec."""
-    paths, ignored = paths_into(field, hint, cls)
-    for path, reason in ignored.items():
-        _warn_of_path(cls, path, reason)
-    return with_former_names(inner, paths)
-
-
-def _warn_of_path(cls: Any, path: str, reason: str) -> None:
-    log_once(logging.WARNING, f"the option was of {cls.__pawl_type__} ignores {path}: {reason}")
+    return with_former_names(inner, paths_into(field, hint, cls))
 
 
 class Type:
@@ -91,7 +82,8 @@ class Type:
         paths = [path for path in was if "." in path and not hasattr(cls, path)]
         for path in paths:
             if (name := path.partition(".")[0]) not in self.attributes - {"id"}:
-                _warn_of_path(cls, path, f"the class has no field {name}. Begin the path with a field, or remove the declaration")
+                reason = f"the class has no field {name}. Begin the path with a field, or remove the declaration"
+                raise unusable_path(cls, path, reason)
         self.removed = frozenset[str](cls.__pawl_options__.get("removed", ()))
         self.conversions = Conversions(cls, self.fields, {*self.maps, *self.logs})
         self.blank = State(self, "blank").first

@@ -52,19 +52,27 @@ class _Renaming(Codec):
     inner: Codec | None = None
 
 
-def paths_into(field: str, hint: Any, cls: Any) -> tuple[dict[str, str], dict[str, str]]:
-    """Returns the former names that a class declares inside a field's values, and the reasons why others cannot work, both by their paths."""
+def paths_into(field: str, hint: Any, cls: Any) -> dict[str, str]:
+    """Returns the former names that a class declares inside a field's values, by their paths.
+
+    Raises an error for a name that cannot work.
+    """
     was: dict[str, str] = cls.__pawl_options__.get("was") or {}
     paths = {path: former for path, former in was.items() if path.startswith(field + ".") and not hasattr(cls, path)}
     used = [*paths, *(f"{path.rpartition('.')[0]}.{former}" for path, former in paths.items())]
-    ignored: dict[str, str] = {}
     for path, former in paths.items():
         place, _, name = path.rpartition(".")
         if twice := [each for each in (name, former) if used.count(f"{place}.{each}") > 1]:
-            ignored[path] = f"it has the name {twice[0]} twice at one place. Keep one declaration with that name"
-        elif former in fields_at(hint, place.split(".")[1:]):
-            ignored[path] = f"{place} still has a field {former}. Remove the declaration, or rename that field"
-    return {path: former for path, former in paths.items() if path not in ignored}, ignored
+            reason = f"it has the name {twice[0]} twice at one place. Keep one declaration with that name"
+            raise unusable_path(cls, path, reason)
+        if former in fields_at(hint, place.split(".")[1:]):
+            reason = f"{place} still has a field {former}. Remove the declaration, or rename that field"
+            raise unusable_path(cls, path, reason)
+    return paths
+
+
+def unusable_path(cls: Any, path: str, reason: str) -> TypeError:
+    return TypeError(f"the option was of {cls.__pawl_type__} cannot apply {path}: {reason}")
 
 
 def with_former_names(inner: Codec, paths: dict[str, str]) -> Codec:

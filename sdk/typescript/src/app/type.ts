@@ -15,9 +15,8 @@ import { callWorkflow } from '../running/stack.js'
 import { State } from '../running/state.js'
 import { finish } from '../running/unfinished.js'
 import { received } from '../values/data.js'
-import { pathsOf, whyIgnored } from '../values/former.js'
+import { pathsOf, whyUnusable } from '../values/former.js'
 import { sharedForms } from '../values/forms.js'
-import { logOnce } from '../wire/logging.js'
 import { seconds, text, undoMethod, workflowMethod, type Fields, type Fn } from '../wire/messages.js'
 
 /** Anything that `serve` accepts: an actor class, a workflow, or an undo function. */
@@ -102,8 +101,8 @@ class Type implements Hosted {
     const paths = pathsOf(of.was, object)
     for (const [path, former] of paths) {
       const field = path.split('.')[0]!
-      const reason = fields.includes(field) ? whyIgnored(path, former, paths, object) : `the class has no field ${field}. Begin the path with a field, or remove the declaration`
-      if (reason) logOnce('warn', `was of ${this.name} ignores ${path}: ${reason}`)
+      const reason = fields.includes(field) ? whyUnusable(path, former, paths, object) : `the class has no field ${field}. Begin the path with a field, or remove the declaration`
+      if (reason) throw new TypeError(`static was of ${this.name} cannot apply ${path}: ${reason}`)
     }
     if (of.stateVersion !== undefined && !Number.isSafeInteger(of.stateVersion)) throw new TypeError(`static stateVersion of ${this.name} must be an integer`)
     this.conversions = of.conversions && new Conversions(this.name, of.conversions, [...logs, ...fields.filter(name => object[name] instanceof Entries)])

@@ -13,7 +13,7 @@ export const pathsOf = (was: Record<string, string> | undefined, actor: Fields):
   Object.entries(was ?? {}).filter(([path]) => path.includes('.') && !(path in actor))
 
 /** Returns the reason why one of the paths cannot work, and the remedy. Types do not exist at run time, so the actor's first values stand for them. */
-export function whyIgnored(path: string, former: string, paths: [string, string][], actor: Fields): string | undefined {
+export function whyUnusable(path: string, former: string, paths: [string, string][], actor: Fields): string | undefined {
   const place = placeOf(path)
   const used = paths.flatMap(([other, name]) => [other, `${placeOf(other)}.${name}`])
   const twice = [path, `${place}.${former}`].find(each => used.indexOf(each) !== used.lastIndexOf(each))
@@ -37,11 +37,10 @@ export class FormerNames {
   readonly #present = new Map<string, string>() // by the former names
   readonly #below = new Map<unknown, FormerNames>()
 
-  /** Returns those former names of a class that have paths into a field and can work, if there are any. The actor is a new object, or the prototype. */
+  /** Returns those former names of a class that have paths into a field, if there are any. The actor is a new object, or the prototype. */
   static of(field: string, was: Record<string, string> | undefined, actor: Fields): FormerNames | undefined {
     let names: FormerNames | undefined
-    const paths = pathsOf(was, actor)
-    for (const [path, former] of paths) if (path.startsWith(`${field}.`) && !whyIgnored(path, former, paths, actor)) (names ??= new FormerNames()).#add(path.split('.').slice(1), former)
+    for (const [path, former] of pathsOf(was, actor)) if (path.startsWith(`${field}.`)) (names ??= new FormerNames()).#add(path.split('.').slice(1), former)
     return names
   }
 
