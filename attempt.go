@@ -270,7 +270,7 @@ func (a *action) once(ctx context.Context, f func(context.Context) (any, error))
 }
 
 // withOwnInput returns the code of an action whose attempts each get a copy of the input. The copies share unexported
-// fields, so a later attempt warns if the input differs from its first encoding, which may be nil.
+// fields, so a later attempt parks the invocation if the input differs from its first encoding, which may be nil.
 func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, encoded []byte) func(context.Context) (T, error) {
 	return func(ctx context.Context) (T, error) {
 		a := actionOf(ctx)
@@ -279,9 +279,9 @@ func withOwnInput[In, T any](f func(context.Context, In) (T, error), in In, enco
 		}
 		if a.AttemptNumber() > 1 && encoded != nil {
 			if now, err := valuecodec.Encode(a.app.cfg.Codec, in); err == nil && !a.app.values.SameValue(now, encoded) {
-				encoded = nil
-				a.app.cfg.Logger.Warn("an action has changed its input, so its next attempt sends different data with the same idempotency key. Change only a copy of the input",
-					"action", a.Name(), "invocation", a.attempt.ID())
+				var none T
+				return none, &dispatch.ActionFault{Err: &Error{Code: ErrBadMethod, Err: errors.New(
+					"its input has changed since its first attempt, so a retry would send different data with the same idempotency key. Change only a copy of the input")}}
 			}
 		}
 		return f(ctx, structcopy.Of(in))
