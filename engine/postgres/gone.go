@@ -24,20 +24,15 @@ func (d *database) checkUnused(ctx context.Context, conn *pgx.Conn) error {
 	return fmt.Errorf("%w: the tables of schema %s are gone, and running processes have worked with them: %s", tape.ErrAway, d.schema, goneAdvice)
 }
 
-// announceNew logs that the application begins without data. A renamed schema only causes a warning, since
-// operators also rename a schema to begin anew. Its functions still have the former name in their text.
-func (d *database) announceNew(ctx context.Context, conn *pgx.Conn) error {
+// checkNotRenamed returns an error if the missing schema exists under another name, whose functions still have the former name in their text.
+// An operator who has put a schema aside to begin anew says so by creating the empty schema.
+func (d *database) checkNotRenamed(ctx context.Context, conn *pgx.Conn) error {
 	var renamed string
-	err := conn.QueryRow(ctx, `SELECT coalesce(string_agg(nspname, ', '), '') FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace
+	err := conn.QueryRow(ctx, `SELECT coalesce(min(quote_ident(nspname)), '') FROM pg_proc JOIN pg_namespace n ON n.oid = pronamespace
 		WHERE proname = 'save' AND strpos(prosrc, $1) > 0`, d.sql("pawl.head")).Scan(&renamed)
-	switch {
-	case err != nil:
+	if err != nil || renamed == "" {
 		return err
-	case renamed != "":
-		d.log.Warn("creating empty tables, although a renamed schema has earlier data; if that is a mistake, stop all processes, drop the new schema and rename the other back",
-			"schema", d.schema, "renamed", renamed)
-	default:
-		d.log.Info("creating empty tables: the application starts without data", "schema", d.schema)
 	}
-	return nil
+	return fmt.Errorf(`%w: schema %s is missing, and the renamed schema %s has its data: to continue with them, run ALTER SCHEMA %[3]s RENAME TO "%[2]s"; `+
+		`to begin without data, run CREATE SCHEMA "%[2]s" as Pawl's role`, tape.ErrAway, d.schema, renamed)
 }

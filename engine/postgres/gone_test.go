@@ -41,7 +41,7 @@ func schemaPutAside(t *testing.T, p *servers.Postgres) {
 	}
 	run()
 	sql("ALTER SCHEMA renewed RENAME TO aside")
-	leadertest.Rejects(t, url, "ALTER SCHEMA aside RENAME TO renewed")
+	leadertest.Rejects(t, url, `ALTER SCHEMA aside RENAME TO "renewed"`)
 	sql("CREATE SCHEMA renewed")
 	run()
 }

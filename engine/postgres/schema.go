@@ -107,14 +107,14 @@ func (d *database) create(ctx context.Context, conn *pgx.Conn) error {
 	if err := d.checkUnused(ctx, conn); err != nil {
 		return err
 	}
-	if err := d.announceNew(ctx, conn); err != nil {
-		return err
-	}
 	found, err := conn.Exec(ctx, `SELECT FROM pg_namespace WHERE nspname = $1`, d.schema)
 	if err == nil && found.RowsAffected() == 0 {
-		_, err = conn.Exec(ctx, `CREATE SCHEMA "`+d.schema+`"`)
+		if err = d.checkNotRenamed(ctx, conn); err == nil {
+			_, err = conn.Exec(ctx, `CREATE SCHEMA "`+d.schema+`"`)
+		}
 	}
 	if err == nil {
+		d.log.Info("creating empty tables: the application starts without data", "schema", d.schema)
 		_, err = conn.Exec(ctx, d.sql(`CREATE TABLE pawl.versions (version int PRIMARY KEY, since timestamptz NOT NULL)`))
 	}
 	return err
