@@ -28,8 +28,8 @@ func (c *commands) auditCommand() *cobra.Command {
 	person := cmd.Flags().String("person", "", "only commands of this person: a name, or USER@HOST")
 	action := cmd.Flags().String("action", "", "only commands of this kind, such as cancel or set-state")
 	status := cmd.Flags().String("status", "", "only commands with these statuses, separated by commas: done, accepted, partial, failed, unknown")
-	c.MomentFlag(cmd, &since, "since", "only commands since this time, or since this long ago, such as 7d")
-	c.MomentFlag(cmd, &until, "until", "only commands before this time")
+	cli.MomentFlag(cmd, &since, "since", "only commands since this time, or since this long ago, such as 7d")
+	cli.MomentFlag(cmd, &until, "until", "only commands before this time")
 	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		of, err := typeOrActorArg(args)

@@ -20,8 +20,8 @@ func (c *commands) schedulesBackfill() *cobra.Command {
 		Use: "backfill WORKFLOW/ID NAME --from TIME", Short: "Start the runs that a schedule missed in a range of time", Args: cli.Args(2, 2),
 		ValidArgsFunction: c.CompleteTarget,
 	}
-	c.MomentFlag(cmd, &in.From, "from", "the start of the range: 3d, 2026-01-02, or 2026-01-02T15:04:05Z")
-	c.MomentFlag(cmd, &in.Until, "until", "the end, which is not part of the range (default: now)")
+	cli.MomentFlag(cmd, &in.From, "from", "the start of the range: 3d, 2026-01-02, or 2026-01-02T15:04:05Z")
+	cli.MomentFlag(cmd, &in.Until, "until", "the end, which is not part of the range (default: now)")
 	cmd.Flags().BoolVar(&in.DryRun, "dry-run", false, "show which firings would start, and change nothing")
 	cmd.Flags().BoolVar(&in.Repeat, "repeat", false, "also start the firings that may have run before")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {

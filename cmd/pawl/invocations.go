@@ -41,7 +41,7 @@ func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	if c.ofRuns {
 		cmd.Flags().StringVar(&f.Type, "workflow", "", "only runs of this workflow")
 		cmd.Flags().StringVar(&f.Prefix, "prefix", "", "only runs whose ids start with this text")
-		c.MomentFlag(cmd, &f.Until, "until", "only those created before this time; see --by")
+		cli.MomentFlag(cmd, &f.Until, "until", "only those created before this time; see --by")
 		_ = cmd.RegisterFlagCompletionFunc("workflow", c.CompleteType)
 	} else {
 		c.actorFilterFlags(cmd, f)
@@ -49,7 +49,7 @@ func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	cli.WordsFlag(cmd, &f.Status, "status", "only these statuses, separated by commas: "+strings.Join(statusWords(), ", "))
 	cmd.Flags().StringVar(&f.Error, "with-error", "", "only those whose last error contains this text")
 	cmd.Flags().StringVar(&f.Cause, "cause", "", "only those with this cause, an id from pawl problems")
-	c.MomentFlag(cmd, &f.Since, "since", "only those created, ended or parked since this time: 10m, 7d, 2026-01-02, or 2026-01-02T15:04:05Z; see --by")
+	cli.MomentFlag(cmd, &f.Since, "since", "only those created, ended or parked since this time: 10m, 7d, 2026-01-02, or 2026-01-02T15:04:05Z; see --by")
 	cmd.Flags().StringVar(&f.By, "by", "", "the time that --since and --until refer to: created or ended; with it, adjacent ranges do not overlap")
 	_ = cmd.RegisterFlagCompletionFunc("by", cobra.FixedCompletions([]string{"created", "ended"}, cobra.ShellCompDirectiveNoFileComp))
 	cmd.Flags().Func("label", "only runs with this label, as `KEY=VALUE`; may be repeated", func(label string) error {
@@ -60,6 +60,7 @@ func (c *commands) filterFlags(cmd *cobra.Command, f *client.Filter) {
 	cmd.Flags().StringVar(&f.At, "at", "", "only runs that are running, waiting or stopped at the step with this name; * stands for any text")
 	cmd.Flags().StringVar(&f.Release, "release", "", "only runs started by this version of the application; none: runs without a version")
 	_ = cmd.RegisterFlagCompletionFunc("status", cobra.FixedCompletions(statusWords(), cobra.ShellCompDirectiveNoFileComp))
+	cli.RefuseRepeats(cmd)
 }
 
 // actorFilterFlags are the flags of filterFlags that the commands for runs lack.
@@ -72,7 +73,7 @@ func (c *commands) actorFilterFlags(cmd *cobra.Command, f *client.Filter) {
 	cli.WordsFlag(cmd, &f.Form, "form", "only these forms of request: call, tell, nested")
 	cmd.Flags().StringVar(&f.Root, "root", "", "only invocations nested in this one, at any depth")
 	cmd.Flags().StringVar(&f.Key, "key", "", "only the invocation with this idempotency key")
-	c.MomentFlag(cmd, &f.Until, "until", "only those created before this time; see --by. With --since, --until or --id, the history is searched too")
+	cli.MomentFlag(cmd, &f.Until, "until", "only those created before this time; see --by. With --since, --until or --id, the history is searched too")
 	_ = cmd.RegisterFlagCompletionFunc("type", c.CompleteType)
 }
 

@@ -20,7 +20,7 @@ func (c *commands) waitsCommand() *cobra.Command {
 		Use: "waits", Short: "Show the waiting calls, grouped by the actor that holds them up", Args: cli.Args(0, 0),
 	}
 	at := new(string)
-	c.MomentFlag(cmd, at, "at", "show the waits at a moment in the last 10 minutes: 5m (ago), or 2026-01-02T15:04:05Z")
+	cli.MomentFlag(cmd, at, "at", "show the waits at a moment in the last 10 minutes: 5m (ago), or 2026-01-02T15:04:05Z")
 	cmd.RunE = func(cmd *cobra.Command, _ []string) error {
 		return showReport(c, cmd, "/v1/waits", parameters{"at": *at}, c.drawWaits)
 	}

@@ -75,7 +75,6 @@ func (c *CLI) Root(examples string, commands ...*cobra.Command) *cobra.Command {
 	_ = flags.SetAnnotation("output", MayBeEmpty, []string{"true"}) // it is there
 	root.AddCommand(commands...)
 	readAsTyped(root)
-	c.warnOfRepeats(root)
 	return root
 }
 

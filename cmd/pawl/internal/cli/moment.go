@@ -2,7 +2,6 @@ package cli
 
 import (
 	"fmt"
-	"strconv"
 	"strings"
 	"time"
 
@@ -12,16 +11,10 @@ import (
 )
 
 // MomentFlag defines a flag for a time, or for how long ago. It stores the value in a form that /v1 reads.
-func (c *CLI) MomentFlag(cmd *cobra.Command, text *string, name, usage string) {
+func MomentFlag(cmd *cobra.Command, text *string, name, usage string) {
 	cmd.Flags().StringVar(text, name, "", usage)
 	f := cmd.Flags().Lookup(name)
-	f.Value = typedFlag{f.Value, "string", func(typed string) (any, error) {
-		if seconds, err := strconv.ParseUint(typed, 10, 31); err == nil && seconds > 0 {
-			fmt.Fprintf(c.Errs, "pawl: --%s %s has no unit, and counts as %[2]s seconds ago: write %[2]ss, %[2]sm, %[2]sh or %[2]sd\n", name, typed)
-			return typed, nil
-		}
-		return readMoment(typed, time.Now())
-	}}
+	f.Value = typedFlag{f.Value, "string", func(typed string) (any, error) { return readMoment(typed, time.Now()) }}
 }
 
 // The layouts of the times that commands print, and shorter forms of them. Each takes a fraction behind its seconds.

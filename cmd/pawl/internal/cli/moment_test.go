@@ -49,7 +49,8 @@ func TestFiltersThatAreRepeatedOrLackAUnit(t *testing.T) {
 		ls := &cobra.Command{Use: "ls", Run: func(*cobra.Command, []string) { out.WriteString(status + "|" + workflow + "|" + since) }}
 		WordsFlag(ls, &status, "status", "")
 		ls.Flags().StringVar(&workflow, "workflow", "", "")
-		c.MomentFlag(ls, &since, "since", "")
+		MomentFlag(ls, &since, "since", "")
+		RefuseRepeats(ls)
 		root := c.Root("", ls)
 		root.SetArgs(strings.Fields("ls " + line))
 		err := root.Execute()

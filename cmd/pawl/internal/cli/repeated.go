@@ -1,7 +1,7 @@
 package cli
 
 import (
-	"fmt"
+	"errors"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -24,31 +24,25 @@ func (f wordsFlag) Set(words string) error {
 	return f.Value.Set(strings.TrimPrefix(f.String()+","+words, ","))
 }
 
-// warnOfRepeats makes the filters and other optional texts of a command and its subcommands warn when one value replaces
-// another. The command continues, since scripts override a flag by repeating it.
-func (c *CLI) warnOfRepeats(cmd *cobra.Command) {
+// RefuseRepeats makes the optional texts that a command has so far refuse a second value. It is for filters: a command that used
+// only the last value would act on other work than the user has named.
+func RefuseRepeats(cmd *cobra.Command) {
 	cmd.Flags().VisitAll(func(f *pflag.Flag) {
 		if _, adds := f.Value.(wordsFlag); !adds && f.Value.Type() == "string" && f.DefValue == "" {
-			f.Value = singleFlag{f.Value, func() {
-				fmt.Fprintf(c.Errs, "pawl: --%s takes one value, and only the last counts\n", f.Name)
-			}}
+			f.Value = &singleFlag{Value: f.Value}
 		}
 	})
-	for _, sub := range cmd.Commands() {
-		c.warnOfRepeats(sub)
-	}
 }
 
 type singleFlag struct {
 	pflag.Value
-	warn func()
+	first string // as it was typed
 }
 
-func (f singleFlag) Set(text string) error {
-	before := f.String()
-	err := f.Value.Set(text)
-	if err == nil && before != "" && before != f.String() {
-		f.warn()
+func (f *singleFlag) Set(text string) error {
+	if f.first != "" && f.first != text {
+		return errors.New("the flag takes only one value, and has one already")
 	}
-	return err
+	f.first = text
+	return f.Value.Set(text)
 }

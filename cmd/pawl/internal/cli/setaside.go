@@ -19,7 +19,7 @@ import (
 const surveyPatience = 3 * time.Second
 
 // ConfirmSetAside compares the journal in the data directory of a stopped host with those of the other hosts, and
-// asks if it has records that they lack. If no host answers, it asks a person, and only warns a program.
+// asks if it has records that they lack. It also asks if it cannot compare them.
 func (c *CLI) ConfirmSetAside(ctx context.Context, dir string) error {
 	hosts, _ := replica.StoredHosts(filepath.Join(dir, "journal")) // a replaced directory has the error and the list
 	var best *remote.Surveyed
@@ -39,11 +39,11 @@ func (c *CLI) ConfirmSetAside(ctx context.Context, dir string) error {
 	n, _, err := local.RecordsBehind(dir, after)
 	switch {
 	case err != nil:
-		return c.Caution(fmt.Sprintf("The records in %s cannot be counted: %v.", dir, err), "Set them aside?")
+		return c.Confirm(fmt.Sprintf("The records in %s cannot be counted: %v. Set them aside?", dir, err))
 	case n == 0:
 		return nil
 	case best == nil:
-		return c.Caution(fmt.Sprintf("%s has %d records, and no host answers that could have them too:%s\n", dir, n, strings.Join(silent, "")), "Set them aside?")
+		return c.Confirm(fmt.Sprintf("%s has %d records, and no host answers that could have them too:%s\nSet them aside?", dir, n, strings.Join(silent, "")))
 	}
 	return c.Confirm(fmt.Sprintf("%s has %d records more than %s, which has the most among the hosts that answer. "+
 		"If they are acknowledged, the application loses them. Set them aside?", dir, n, best.Address))

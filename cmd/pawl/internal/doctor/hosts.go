@@ -41,7 +41,7 @@ func (c *commands) hostsCommand() *cobra.Command {
 		Long: `Set a stopped host's data aside, so that the host copies the leader's data.
 
 Use it for damaged data, and always after a disk snapshot was restored. Nothing is deleted.
-If the host has more records than the other hosts that answer, the command says how many, and asks.
+If the host has more records than the other hosts that answer, or if none answers, the command asks.
 It reaches those hosts with the token and the certificates of --engine, --token-file or the environment.
 At its next start the host copies the data from the leader, which keeps serving. From then on, the
 other hosts reject its old data.`,
