@@ -83,6 +83,17 @@ def agent_in_callback(run: str) -> str:
     return f"{run} runs an agent in a callback that each replay repeats: give that agent an adapter of its own"
 
 
+def context_too_large(context_type: str, most_values: int) -> str:
+    return f"a {context_type} has over {most_values} values, so a replay may lack an agent's changes"
+
+
+def context_without_data(value_type: str, context_type: str) -> str:
+    return (
+        f"an agent has stored a {value_type} in a {context_type}. "
+        "The value is too large or is not data, so a replay lacks that step's changes"
+    )
+
+
 def callback_changes_argument(name: str) -> str:
     return _repeated_callback(name, "changes an argument")
 

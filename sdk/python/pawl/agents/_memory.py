@@ -10,11 +10,12 @@ import functools
 import logging
 import types
 import zlib
-from collections.abc import Generator, Iterator, Sequence
+from collections.abc import Callable, Generator, Iterator, Sequence
 from datetime import date
 from typing import Any, NamedTuple, cast
 
 from .._running.misuse import log_once
+from .._values import stored_texts
 from .._values.codec import FAULTS
 from .._values.snapshot import Snapshot, rebuilt
 
@@ -81,7 +82,11 @@ class View(NamedTuple):
         return zlib.crc32(text.encode(errors="replace"))
 
 
-def view_of(root: object, depth: int = 0) -> View:
+def _log(text: str) -> None:
+    log_once(logging.WARNING, text)
+
+
+def view_of(root: object, depth: int = 0, note_loss: Callable[[str], None] = _log) -> View:
     path: set[int] = set()
     room = _MOST_VALUES
 
@@ -92,8 +97,7 @@ def view_of(root: object, depth: int = 0) -> View:
         if (members := _members(value, depth + len(path) == 0)) is None:
             return View(value)
         if len(members) > room:
-            name = type(root).__name__
-            log_once(logging.WARNING, f"a {name} has over {_MOST_VALUES} values: a replay may lack an agent's changes")
+            note_loss(stored_texts.context_too_large(type(root).__name__, _MOST_VALUES))
             return View(value)
         room -= len(members)
         path.add(id(value))
@@ -153,25 +157,28 @@ class Tracked:
         self._view: View | None = None  # None while the steps only replay
         self._unrecorded: list[Change] = []
         self._waiting: list[Change] = []  # for the change of another open step
+        self.loss = ""  # why the records lack a change
+
+    def _note_loss(self, text: str) -> None:
+        self.loss = self.loss or text
+
+    def _new_view(self) -> View:
+        return view_of(self._root, note_loss=self._note_loss)
 
     def begin(self) -> None:
-        self._view = self._view or view_of(self._root)
+        self._view = self._view or self._new_view()
 
     def changes(self) -> list[Change]:
         """Returns the changes that no record has."""
         assert self._view
-        old, self._view = self._view, view_of(self._root)
+        old, self._view = self._view, self._new_view()
         changes, self._unrecorded = self._unrecorded, []
         for path, before, value in differences(old, self._view):
             try:
                 after = [] if value is _ABSENT else [Snapshot().of(value)]
                 changes.append([Snapshot().of(path), before.digest(), *after])
             except FAULTS:
-                text = f"an agent has stored a {type(value).__name__} in a {type(self._root).__name__}"
-                log_once(
-                    logging.WARNING,
-                    f"{text}. The value is too large or is not data, so a replay lacks that step's changes",
-                )
+                self._note_loss(stored_texts.context_without_data(type(value).__name__, type(self._root).__name__))
                 return []  # the others may depend on it, as a flag does on a connection
         return changes
 
@@ -181,7 +188,7 @@ class Tracked:
         waiting, count = changes + self._waiting, -1
         while len(waiting) != count:
             count, waiting = len(waiting), [change for change in waiting if not _applied(self._root, change)]
-        self._waiting, self._view = waiting, self._view and view_of(self._root)
+        self._waiting, self._view = waiting, self._view and self._new_view()
 
 
 class Memory:

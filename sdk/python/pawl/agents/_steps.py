@@ -88,6 +88,8 @@ class Step:
         if "again" not in end and not self.journal.left:
             changes = [tracked.changes() for tracked in objects]
             end |= ({"changes": changes} if any(changes) else {}) | ({"spent": self._spent} if self._spent else {})
+            if loss := next((tracked.loss for tracked in objects if tracked.loss), ""):
+                end["loss"] = loss
         return end
 
     async def result(self, end: End, objects: list[Tracked]) -> Any:
@@ -95,6 +97,9 @@ class Step:
             raise self.error
         if "again" in end:
             return self.value if self.ran else await self.run()
+        if "loss" in end and (run := context.get().run):  # the step is on record, so the stop does not repeat it
+            advice = "keep such a value in a private attribute or outside of the context"
+            run.complain("bad_payload", f"{end['loss']}: {advice}", cause=end["loss"])
         if not self.ran:
             for tracked, changes in zip(objects, end.get("changes", ()), strict=False):
                 tracked.replay(changes)

@@ -1,6 +1,5 @@
 """The setting PAWL."""
 
-import logging
 from typing import Any
 from urllib.parse import quote, urlencode
 
@@ -58,10 +57,9 @@ def _url_of(alias: str) -> str:
         raise ImproperlyConfigured('PAWL["OUTBOX"] must be the alias of a PostgreSQL in DATABASES, such as "default"')
     database = connections[alias].settings_dict
     if missing := [name for name in _MISSING_OPTIONS if name in database["OPTIONS"]]:
-        logging.getLogger("pawl").warning(
-            "the relay of the outbox connects without the OPTIONS %s, which it does not support: if you need them, "
-            'leave out PAWL["OUTBOX"], and set PAWL_OUTBOX to the URL of a proxy that does',
-            ", ".join(missing),
+        raise ImproperlyConfigured(
+            f"the relay of the outbox does not support the OPTIONS {', '.join(missing)}: "
+            'leave out PAWL["OUTBOX"], and set PAWL_OUTBOX to a URL without them, such as that of a proxy'
         )
     query = {name: value for name, value in database["OPTIONS"].items() if name in _RELAY_OPTIONS}
     query |= {name.lower(): database[name] for name in ("HOST", "PORT", "USER", "PASSWORD") if database[name]}

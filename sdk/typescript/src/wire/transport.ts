@@ -7,7 +7,6 @@ import { resolve, sep } from 'node:path'
 import { unescape } from 'node:querystring'
 import { PawlError } from './errors.js'
 import { installed, pathOfDependency } from './home.js'
-import { logLine } from './logging.js'
 import type { Options } from './messages.js'
 import { ticketFor, type Ticket } from './owner.js'
 import { setImmediate, setTimeout } from './timers.js'
@@ -47,10 +46,10 @@ export const noBinary = inStandaloneNext
   : `install pawl with its optional dependency ${platformPackage}, or set PAWL_BIN to the program pawl`
 
 /** The standalone server of Next.js makes its own directory the working directory. */
-function warnOfDataInBuild(engine: string): void {
+function refuseDataInBuild(engine: string): void {
   const isURL = /^\w\w+:/.test(engine)
   if (inStandaloneNext && !isURL && resolve(engine).split(sep).includes('.next')) {
-    logLine('warn', `the next build deletes the data in ${resolve(engine)}: set PAWL_ENGINE to an absolute path outside of .next`)
+    throw new PawlError('bad_method', `the next build would delete the data in ${resolve(engine)}: set PAWL_ENGINE to an absolute path outside of .next`)
   }
 }
 
@@ -75,7 +74,7 @@ export function dialer(options: Options): Dial {
   const isServer = /^(unix|https?):/.test(engine)
   if (isServer && outbox) throw new PawlError('bad_method', 'the option outbox is for an engine that this process starts: give --outbox to pawl serve')
   if (isServer) return server(engine, token?.trim())
-  warnOfDataInBuild(engine)
+  refuseDataInBuild(engine)
   return child([], { PAWL_ENGINE: engine, PAWL_TOKEN: token, PAWL_EMBED_STAYS: '1', ...(outbox && { PAWL_OUTBOX: outbox }) }) // arguments would show a password to all users
 }
 
