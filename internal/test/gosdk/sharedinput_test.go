@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"testing"
+	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/pawltest"
@@ -20,6 +21,8 @@ func TestAKeyIsNotSentWithAnInputThatTheActionHasChanged(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		o := &outside{}
 		run := startFlow(w, func(ctx context.Context, _ int) (string, error) {
+			ctx, cancel := context.WithTimeout(ctx, 24*time.Hour) // it keeps the run in memory, where no replay renews the input
+			defer cancel()
 			return pawl.ActOn(ctx, "pay", func(_ context.Context, in hiddenCents) (string, error) {
 				if in.cents[0] -= 30; o.sees(in.cents[0]) == 1 {
 					return "", errors.New("status 503")
