@@ -29,7 +29,7 @@ module Pawl
     def effect(**message) = value(**message)
 
     def request(message)
-      message[:key] ||= SecureRandom.uuid if %w[call start publish].include?(message[:op])
+      message.update(key: SecureRandom.uuid, brief_key: true) if !message[:key] && %w[call start publish].include?(message[:op])
       exchange(message, nil)
     end
 
