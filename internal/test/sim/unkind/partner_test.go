@@ -36,13 +36,13 @@ type effect struct {
 type partners struct {
 	world
 	hasPolicy bool // the program sets a timeout for all its actions. Otherwise only its posts have one
-	mu      sync.Mutex
-	random  *rand.Rand
-	effects []*effect
-	sent    map[string]int  // by key, without the rejected requests
-	known   map[string]bool // the keys whose values the code has received, and the names of the posts that it knows to be unconfirmed
-	checked map[string]bool
-	busy    map[string]int // counts the running attempts of each statement in the living process
+	mu        sync.Mutex
+	random    *rand.Rand
+	effects   []*effect
+	sent      map[string]int  // by key, without the rejected requests
+	known     map[string]bool // the keys whose values the code has received, and the names of the posts that it knows to be unconfirmed
+	checked   map[string]bool
+	busy      map[string]int // counts the running attempts of each statement in the living process
 	// promised says for each post whether all its keys were first sent by a release that has declared it.
 	promised, seen map[string]bool
 	faults         []error
