@@ -191,7 +191,6 @@ func TestChargedOnce(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		bank := fakeBank{}
 		w.Host(func(app *pawl.App) {
-			pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 10 * time.Second})
 			pawl.RegisterWorkflow(app, Subscribe, bank.subscribe)
 		})
 		Subscribe.Start(w.Context(), "ann", 900)

@@ -146,6 +146,9 @@ func simulate(t *testing.T, seed uint64) (verdict error) {
 		id, _ := engine.ParseID(payment.ID())
 		var in engine.Info
 		for round := 0; round < 60 && in.Status != engine.StatusDone; round++ {
+			if round >= 10 { // an undo waits out the default timeout of an attempt that a crash has cut off
+				w.Advance(time.Minute)
+			}
 			if w.Advance(time.Duration(300+r.IntN(2000)) * time.Millisecond); round < 10 && r.IntN(5) == 0 {
 				w.Crash()
 				operator = probe.Worker(w.Host(func(*pawl.App) {}).App()).Session().Operator()
