@@ -44,7 +44,7 @@
 //   - Running an action, and how it ends: action.go, actionend.go, actionerror.go, refusals.go, openactions.go, finishing.go.
 //   - Its attempts and their recorded history: actionattempts.go, attempttoken.go, actiontimeout.go, actionbugs.go, slowattempts.go, history.go.
 //   - Waiting for the next attempt or for a limit: delay.go, waiting.go, rest.go, limit.go, actionlimit.go.
-//   - Actions in doubt, their keys, and settlements: announce.go, atmostonce.go, keys.go, fault.go, finding.go, doubts.go, doubtsatend.go.
+//   - Actions in doubt, their keys, and settlements: announce.go, atmostonce.go, keys.go, fault.go, finding.go, doubts.go, doubtsatend.go, workflow_doubts.go.
 //   - The saved progress and the live preview of a long action: saved.go, preview.go.
 //   - Undos: progress.go, undo.go.
 //

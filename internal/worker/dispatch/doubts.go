@@ -7,11 +7,10 @@ import (
 	"sync/atomic"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
-// A doubt is not forgotten (docs/internals/books.md, rule 3). Code that gets the error of an action in doubt mostly takes it for a refusal.
+// A doubt is not forgotten (DoubtKept; docs/internals/books.md, rule 3). Code that gets the error of an action in doubt mostly takes it for a refusal.
 // If no undo will take that action back, the code must not continue to an effect, unless it has tested the error. doubtsatend.go has the rest of the rule.
 
 // doubt is an error that says that an effect may stand, which has neither an undo nor a mark.
@@ -80,15 +79,9 @@ func (p *Wait) outcomeForCode() *engine.Outcome {
 	return o
 }
 
-// watchDoubt is called when the code of a run gets the outcome of a question. Worker.mu is held.
-func (q *Question) watchDoubt(o *engine.Outcome) {
-	if q.IsDelegate() && leavesDoubt(o.Failure) && !q.isMarked {
-		q.attempt.watch(&doubt{what: fmt.Sprintf("the child %q", q.Name()), failure: o.Failure, acceptance: q.attempt.acceptanceOf(q.step.Unique)})
-	}
-}
-
+// acceptanceOf returns doubt.acceptance for a step with a name that a repetition keeps.
 func (attempt *Attempt) acceptanceOf(step string) engine.ID {
-	return replay.NoteID(attempt.req, "doubt", step)
+	return engine.Derive("accepted doubt", attempt.req.ID.String(), strconv.Itoa(int(attempt.req.Step)), step)
 }
 
 // Tested says that the code has tested the errors of some steps for an unknown outcome, or repeats their keys. Code in this process
@@ -115,26 +108,17 @@ func (attempt *Attempt) BeforeEffect(d Declaration, cleansUp bool) error {
 	return attempt.stopForDoubt(true)
 }
 
-// beforeWait is BeforeEffect for a sleep or a question of a run, which may be nil. The end of a wait makes an error final too.
-func (r *Run) beforeWait(cleansUp bool) error {
-	if r == nil || cleansUp {
-		return nil
-	}
-	return r.attempt.stopForDoubt(false)
-}
-
 func (attempt *Attempt) stopForDoubt(isEffect bool) error {
 	if !attempt.hasDoubts.Load() {
 		return nil
 	}
 	attempt.c.mu.Lock()
 	defer attempt.c.mu.Unlock()
-	switch r, d := attempt.run, attempt.openDoubt(isEffect); {
-	case d == nil:
+	d := attempt.openDoubt(isEffect)
+	if d == nil {
 		return nil
-	case d.isFresh && r != nil && r.host != nil: // another branch may have overtaken the test. A replay gives the code one end at a time
-		r.halt(replay.ErrAgain)
-	default:
+	}
+	if !attempt.run.replaysForTest(d) {
 		attempt.stopToPark(attempt.reasonToStop(d))
 	}
 	return attempt.Check()

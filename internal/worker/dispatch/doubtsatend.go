@@ -4,8 +4,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/rules/replay"
-	"github.com/pawl-go/pawl/internal/rules/rewind"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
@@ -44,11 +42,7 @@ func (attempt *Attempt) actionsInDoubt() (all, unwanted []engine.ID) {
 		}
 	}
 	if r := attempt.run; r != nil {
-		for s := range r.replay.WithoutResult {
-			if declared := s.Entry().Declared; s.Kind <= replay.ActionWithInput && declared != rewind.Read {
-				add(s.FirstID(0, attempt.req), declared != rewind.Keep)
-			}
-		}
+		r.eachActionWithoutValue(add)
 		return all, unwanted
 	}
 	for _, id := range g.undoable {

@@ -53,7 +53,7 @@ func TestEveryFieldCrosses(t *testing.T) {
 		if err = errors.Join(err, wire.Decode(b, got)); err != nil {
 			t.Fatal(err)
 		}
-		if diff := cmp.Diff(sent.Interface(), got, cmpopts.IgnoreFields(engine.Effects{}, "Began", "Started", "FoundToken"), cmpopts.IgnoreFields(engine.Result{}, "Compressed")); diff != "" {
+		if diff := cmp.Diff(sent.Interface(), got, cmpopts.IgnoreFields(engine.Effects{}, "Began", "Started", "FoundToken"), cmpopts.IgnoreFields(engine.Result{}, "Compressed"), cmpopts.IgnoreUnexported(engine.Source{})); diff != "" {
 			t.Errorf("%v has changed on its way; list new fields in fields.go:\n%s", typ, diff)
 		}
 	}
