@@ -19,7 +19,7 @@ func (s *Scene) Act(name string, f func() string, undo ...dispatch.Call) string 
 	if len(undo) > 0 {
 		u = &undo[0]
 	}
-	a, err := s.attempt.BeginAction(s.attempt, name, u)
+	a, err := s.beginLong(name, u)
 	if err == nil && a.Kept == nil {
 		defer a.Close()
 		if a.Kept = (&engine.Outcome{Value: []byte(f())}); text(a.Kept) == "no" {
@@ -153,4 +153,17 @@ func Flushes(t *testing.T, h Harness) {
 			t.Errorf("a call with the actions %q has %v commits, want %d", actions, counts, want)
 		}
 	}
+}
+
+// beginLong begins an action that a cancel interrupts, and whose undo does not wait for a lost attempt. The scenes run in real time.
+func (s *Scene) beginLong(name string, undo *dispatch.Call) (*dispatch.Action, error) {
+	a, err := s.attempt.NewAction(name, nil, undo)
+	if err != nil {
+		return nil, err
+	}
+	a.Backoff.ProgressTimeout = time.Hour
+	if err = a.Begin(s.attempt); err == nil && a.Finding() != nil {
+		err = a.Accept(a.Finding())
+	}
+	return a, err
 }

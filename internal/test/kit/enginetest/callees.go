@@ -21,7 +21,7 @@ var callees = []test{
 				if name == "undone" {
 					undo = new(parse("B/c", "say", "refund"))
 				}
-				a, err := s.attempt.BeginAction(s.attempt, name, undo)
+				a, err := s.beginLong(name, undo)
 				if err != nil {
 					return failure(err.Error())
 				}

@@ -10,7 +10,7 @@ import (
 
 // charge begins the action "charge", which has an undo, and says whether its key is the first one.
 func (s *Scene) charge() *dispatch.Action {
-	a, err := s.attempt.BeginAction(s.attempt, "charge", new(parse("B/b", "say", "refund")))
+	a, err := s.beginLong("charge", new(parse("B/b", "say", "refund")))
 	switch {
 	case err != nil:
 		panic(err)

@@ -27,6 +27,7 @@ func (s *Scene) failing(b *dispatch.Backoff) string {
 			return "?" + string(engine.CodeOf(err))
 		}
 	}
+	s.attempt.Tested(o.Failure.Steps())
 	return text(o)
 }
 

@@ -15,7 +15,7 @@ func (s *Scene) Linger(name, partial string, undo ...dispatch.Call) dispatch.Res
 	if len(undo) > 0 {
 		u = &undo[0]
 	}
-	a, err := s.attempt.BeginAction(s.attempt, name, u)
+	a, err := s.beginLong(name, u)
 	if err != nil {
 		return dispatch.Result{Failure: engine.FailureOf(err)}
 	}
