@@ -30,7 +30,7 @@ var (
 )
 
 // removedCommands are in the changelog, with their successors.
-var removedCommands = []string{"raise-format", "reminders", "queue --json"}
+var removedCommands = []string{"raise-format", "reminders", "queue --json", "queue serve --allow-host"}
 
 // Each command and flag that a page or a golden message names exists.
 func TestPagesNameRealCommands(t *testing.T) {

@@ -68,7 +68,7 @@ func TestADeploymentHoldsUpNoIdleActor(t *testing.T) {
 		s, attempts := newEstate(t, 1), 0
 		start := func(name string) *pawl.App {
 			open := func(o engine.Options) (engine.Engine, error) { return s.open(t.Context(), name, leader.Yes, 1, o) }
-			app, err := pawl.Open(context.WithValue(t.Context(), openKey{}, open), "early:", pawl.Config{App: "test", Component: name, Logger: s.log})
+			app, err := pawl.Open(context.WithValue(t.Context(), openKey{}, open), "early:", pawl.Config{App: "test", Component: name, Logger: s.log, DrainTimeout: 30 * time.Second})
 			if err != nil {
 				t.Fatal(err)
 			}

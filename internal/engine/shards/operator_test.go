@@ -47,7 +47,7 @@ func withoutMeasures(v any) any {
 					sum += n.(float64)
 				}
 				v[name] = sum
-			case measured.MatchString(name) && name != "done":
+			case measured.MatchString(name) && name != "done", name == "start_token": // that is random
 				delete(v, name)
 			default:
 				v[name] = withoutMeasures(member)

@@ -41,7 +41,7 @@ func (t *Talk) Think(ctx context.Context, how string) (string, error) {
 			return "half: " + context.Cause(ctx).Error(), nil
 		}
 		return "", errors.New("aborted") // not a refusal, since the cancel has caused it
-	}, pawl.Undo(talk, (*Talk).Say, "undone"))
+	}, pawl.Undo(talk, (*Talk).Say, "undone"), pawl.Backoff{ProgressTimeout: time.Hour})
 	switch {
 	case how == "catch":
 		return fmt.Sprint(errors.Is(err, pawl.ErrCanceled), pawl.OutcomeUnknown(err)), nil

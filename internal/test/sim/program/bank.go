@@ -17,6 +17,10 @@ import (
 // bank is the world outside of Pawl. It honours idempotency keys, and knows which charges stand for each debt.
 // The seed decides how it treats each request. world.mu guards it.
 type bank struct {
+	// mayHang is true in a quarter of the programs, so that the others stay within seconds, where most of their troubles are. The events of
+	// a calm program come while all work waits, which an attempt that hangs does not.
+	mayHang bool
+
 	seed      uint64
 	charges   map[string]*charge // by key
 	requests  map[string]int     // counts the requests for each name
@@ -94,7 +98,7 @@ func (b *bank) treat(name string) treatment {
 	h := fnv.New64a()
 	h.Write([]byte(name))
 	choices := []treatment{pays, pays, pays, refuses, refuses, refuses, losesAnswer, losesAnswer, isDown, answersLate}
-	if b.seed%4 == 3 { // the other programs stay within seconds, where most of their troubles are
+	if b.mayHang {
 		choices[slices.Index(choices, losesAnswer)] = hangs
 	}
 	return choices[rand.New(rand.NewPCG(b.seed+uint64(b.requests[name]), h.Sum64())).IntN(len(choices))]

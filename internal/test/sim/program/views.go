@@ -62,7 +62,7 @@ func (w *world) checkViews() error {
 	}
 	n, err := engine.Inquire[report.Counts](ctx, op, engine.Inquiry{Subject: engine.SubjectCounts, Query: q})
 	problems, err2 := engine.Inquire[report.Problems](ctx, op, engine.Inquiry{Subject: engine.SubjectProblems})
-	if err = cmp.Or(err, err2); err == nil && (n.Total != len(runs) || problems.Retrying < retrying) {
+	if err = cmp.Or(err, err2); err == nil && (n.Total != len(runs) || problems.Retrying+problems.Stalled < retrying) { // a retry that hangs counts as stalled
 		err = fmt.Errorf("a view: the list has %d runs and %d failing, the count %d, and the problems %d failing", len(runs), retrying, n.Total, problems.Retrying)
 	}
 	return w.unlessLeaderEnds(err)

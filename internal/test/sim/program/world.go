@@ -239,7 +239,7 @@ func newWorld(p *Program, res *Result) *world {
 		exempted: map[exemptedSubject]bool{}, overruled: map[int]bool{}, edited: map[engine.Actor]bool{},
 		holds:       map[string]*hold{},
 		digests:     newDigestWorld(),
-		bank:        bank{seed: p.Seed, charges: map[string]*charge{}, requests: map[string]int{}},
+		bank:        bank{seed: p.Seed, mayHang: p.Seed%4 == 3 && !p.Calm, charges: map[string]*charge{}, requests: map[string]int{}},
 		invocations: map[string]*invocation{}, runs: map[int]int{}, happened: map[string]int{}, lastAttempt: map[string]time.Time{},
 		locks: map[string]bool{}, lockKeys: map[string]bool{},
 		sleeps:  map[string]time.Time{},
