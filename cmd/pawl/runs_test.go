@@ -3,7 +3,6 @@ package main
 import (
 	"context"
 	"crypto/rand"
-	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -61,9 +60,15 @@ func (s *subscriptions) code(ctx context.Context, customer string) (string, erro
 	return customer, pawl.Sleep(ctx, "month", 30*24*time.Hour)
 }
 
+// silentMail is the error of a request without a reply.
+type silentMail struct{}
+
+func (silentMail) Error() string { return "the mail is down" }
+func (silentMail) Unwrap() error { return context.DeadlineExceeded }
+
 func (s *subscriptions) mail(context.Context, string) (bool, error) {
 	if pause := s.down.Load(); pause > 0 {
-		return false, pawl.RetryAfter(errors.New("the mail is down"), time.Duration(pause))
+		return false, pawl.RetryAfter(silentMail{}, time.Duration(pause))
 	}
 	return true, nil
 }

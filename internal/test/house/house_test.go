@@ -26,7 +26,7 @@ var confined = []struct {
 
 // In the dispatcher, the rules of workflows stay in the files workflow*.go. These other files make steps of runs too, ask a rehearsal, or digest an input as a run does.
 func TestDispatcherOfActorsLeavesWorkflowsAside(t *testing.T) {
-	want := strings.Fields("action call cancelrequest offer once openactions question read recall repetition request requestwait rest wait worker")
+	want := strings.Fields("action call cancelrequest offer once question read recall repetition request requestwait rest wait worker")
 	var got []string
 	sources(t, func(file string, text []byte) {
 		name, ok := strings.CutPrefix(strings.TrimSuffix(file, ".go"), "internal/worker/dispatch/")
