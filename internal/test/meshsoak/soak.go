@@ -126,7 +126,7 @@ func newSide(id string, network mesh.Network, peers ...mesh.Peer) (*side, error)
 	s := &side{ended: make(chan struct{})}
 	var err error
 	s.node, err = mesh.Start(mesh.Config{
-		ID: id, Listen: "127.0.0.1:0", Network: network, Logger: slog.New(slog.DiscardHandler),
+		ID: id, Listen: "127.0.0.1:0", Network: network, Secret: []byte("the secret of both sides of the soak"), Logger: slog.New(slog.DiscardHandler),
 		Members:  mesh.Static(peers...),
 		Messages: []mesh.MessageType{mesh.Message[[]byte]("bytes"), mesh.Message[report]("report")},
 		Timing:   mesh.Timing{RedialMin: 5 * time.Millisecond, RedialMax: 100 * time.Millisecond},
