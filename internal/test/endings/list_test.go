@@ -16,9 +16,9 @@ var (
 	recorded       = fate{1, "paid with 1 key", "paid with 1 key"}
 	refused        = fate{1, "failed: release", "refused with 1 key"}
 	refusedLater   = fate{2, refused.escapes, refused.caught}
-	refusedInDoubt = fate{2, "failed: release, refund", "in doubt with 1 key, reported"}
-	unanswered     = fate{3, "failed: release, refund", "in doubt with 1 key, reported"}
-	interrupted    = fate{3, unanswered.escapes + ", reported", unanswered.caught} // an attempt without a response may take effect after its undo
+	refusedInDoubt = fate{2, "failed: release, refund", "in doubt with 1 key, refund"}
+	unanswered     = fate{3, "failed: release, refund", "in doubt with 1 key, refund"}
+	interrupted    = fate{3, unanswered.escapes + ", reported", unanswered.caught + ", reported"} // an attempt without a response may take effect after its undo
 	unexpected     = fate{3, stops, "parked"}
 	// The database has rolled the transaction back. Each resume tries it again.
 	rejected = fate{1, "parked; resumed: parked; resumed: paid with 3 keys; skipped: release", "failed with 1 key"}
@@ -37,7 +37,7 @@ type ending struct {
 var list = []ending{
 	{"action", "paid", "", recorded},
 	{"action", "declined", "", refused},
-	{"action", "network, declined", "", fate{2, interrupted.escapes, refusedInDoubt.caught}},
+	{"action", "network, declined", "", fate{2, interrupted.escapes, interrupted.caught}},
 	{"action", "network, stored", "", refusedLater},
 	{"action", "network", "", interrupted},
 	{"action", "time-out", "", interrupted},
@@ -55,7 +55,7 @@ var list = []ending{
 	{"action", "not-done", "", fate{3, "failed: release", "failed with 1 key"}},
 	{"action", "not-done, paid", "", fate{2, recorded.escapes, recorded.caught}},
 	{"action", "not-done, declined", "", refusedLater},
-	{"action", "network, not-done, declined", "", fate{3, interrupted.escapes, refusedInDoubt.caught}},
+	{"action", "network, not-done, declined", "", fate{3, interrupted.escapes, interrupted.caught}},
 	{"blocking", "slow paid", "", recorded},
 	{"blocking", "slow declined", "", refused},
 	{"blocking", "slow not-done, slow declined", "", refusedLater},
