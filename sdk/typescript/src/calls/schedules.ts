@@ -73,6 +73,11 @@ export const unpauseSchedule = (name: string, actor: object): Promise<void> => o
 export const triggerSchedule = (name: string, actor: object, options: { key?: string } = {}): Promise<string> =>
   operate('trigger_schedule', { ...named(name, actor), key: text('the key of a trigger', options.key ?? randomUUID()) })
 
+export interface BackfillOptions {
+  /** Also starts the firings that may have run before. */
+  repeat?: boolean
+}
+
 /**
  * Runs a workflow's schedule for a past period, for example after an outage. It starts one run for each scheduled time from `from` up to,
  * but not including, `until`. It returns the ids of the runs that it `started`, and of the existing runs that it `found`.
@@ -83,7 +88,7 @@ export const triggerSchedule = (name: string, actor: object, options: { key?: st
  * before: its run was purged or is older than the workflow's `keep`, or the schedule had other times then. With `repeat`, such a firing
  * runs again.
  */
-export function backfillSchedule(name: string, actor: object, from: Time, until: Time, options: { repeat?: boolean } = {}): Promise<{ started: string[]; found: string[] }> {
+export function backfillSchedule(name: string, actor: object, from: Time, until: Time, options: BackfillOptions = {}): Promise<{ started: string[]; found: string[] }> {
   for (const time of [from, until]) if (!Number.isFinite(dateOf(time)?.getTime())) throw new TypeError(`the range of a backfill needs two valid Dates; it has ${time}`)
   return operate('backfill_schedule', { ...named(name, actor), key: randomUUID(), from: dateOf(from), until: dateOf(until), repeat: options.repeat || undefined })
 }
