@@ -26,7 +26,8 @@ class BooksTest {
     public String pay(String how) {
       var refund = ref(this).target(Order::refund);
       try {
-        return act("first", String.class, key -> charge(how.equals("keyless") ? "" + CHARGES.size() : key, "first"), refund);
+        ActOption[] marks = how.equals("hasty") ? new ActOption[] {Declaration.KEEP_STEP} : new ActOption[0];
+        return act("first", String.class, key -> charge(how.equals("keyless") ? "" + CHARGES.size() : key, "first"), refund, marks);
       } catch (RuntimeException e) {
         if (how.equals("careful") && outcomeUnknown(e)) throw e;
         return act("second", String.class, key -> charge(key, "second"), refund);

@@ -19,7 +19,7 @@ from ._calls.cleanup import clean_up, drop_undos
 from ._calls.clear_state import clear_state
 from ._calls.database import Database, outbox, outbox_cancel, outbox_offer
 from ._calls.declaration import AT_MOST_ONCE, KEEP_STEP, READ_STEP, REPEAT_STEP, Declaration
-from ._calls.doubt import outcome_unknown
+from ._calls.doubt import is_refusal, outcome_unknown
 from ._calls.events import arequest, ask_batch, receive_batch, refuse_requests, request
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, act_on, action_key, answer, ask, on_answer, undone_id
@@ -58,7 +58,7 @@ from ._running.log import Log
 from ._running.map import Map
 from ._running.method import Answer
 from ._running.waiting import Done
-from ._wire.errors import Expired, Failure, NotDone, PawlError, PawlException, RejectedEvents, Retry, is_refusal
+from ._wire.errors import Expired, Failure, NotDone, PawlError, PawlException, RejectedEvents, Retry
 
 _keep_module_names()
 

@@ -21,6 +21,7 @@ class Order(pawl.Actor):
                 "first",
                 lambda key: charge(len(charges) if how == "keyless" else key, "first"),
                 pawl.undo(self.refund),
+                *([pawl.KEEP_STEP] if how == "hasty" else []),
             )
         except Exception as e:
             if how == "careful" and pawl.outcome_unknown(e):

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { act, Actor, backoff, delegate, isRefusal, onAny, outcomeUnknown, retry, start, undo, undoneId } from 'pawl'
+import { act, Actor, backoff, delegate, isRefusal, keepStep, onAny, outcomeUnknown, retry, start, undo, undoneId } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
 let charges, refunded
@@ -12,7 +12,7 @@ const charge = (key, card) => (charges.set(key, card), card)
 class Order extends Actor {
   async pay(how) {
     try {
-      return await act(this, 'first', key => charge(how === 'keyless' ? charges.size : key, 'first'), undo(this.refund))
+      return await act(this, 'first', key => charge(how === 'keyless' ? charges.size : key, 'first'), undo(this.refund), ...(how === 'hasty' ? [keepStep] : []))
     } catch (e) {
       if (how !== 'hasty' && !isRefusal(e)) throw e
       return act(this, 'second', key => charge(key, 'second'), undo(this.refund))

@@ -1,4 +1,4 @@
-// An open run keeps its times and random values on each release, and a bundle only warns.
+// An open run keeps its times and random values on each release, also in a bundle.
 
 import assert from 'node:assert/strict'
 import { execFile } from 'node:child_process'
@@ -30,12 +30,12 @@ const withoutPawl = { name: 'without pawl', setup: b => b.onResolve({ filter: /^
 const bundles = { 'with Pawl': {}, 'without Pawl': { plugins: [withoutPawl] }, minified: { plugins: [withoutPawl], minify: true } }
 
 for (const [kind, options] of Object.entries(bundles)) {
-  test(`a bundle only warns: ${kind}`, async () => {
+  test(`a bundle keeps its values, and may fetch: ${kind}`, async () => {
     const outfile = join(dir, 'bundle.mjs')
     const stdin = { contents: "import './release.js'; export { default } from 'p-queue'", resolveDir: join(source, '..') }
     await build({ stdin, outfile, bundle: true, platform: 'node', format: 'esm', ...options })
-    const { requests, warnings } = await release('v1', 'fetching', outfile)
+    const { requests, values } = await release('v1', 'fetching', outfile)
     assert.ok(requests > 0)
-    assert.equal(warnings.filter(line => line.includes('in a bundle')).length, 1)
+    assert.deepEqual((await release('v2', 'fetching', outfile)).values, values)
   })
 }

@@ -26,7 +26,7 @@ record Ending(Kind kind, Throwable error, boolean selected, Duration retryAfter,
     if (e instanceof NotDone) return Kind.NOT_DONE;
     if (e instanceof Retry || Errors.OF_PARKED_RUN.remove(e)) return Kind.RETRY;
     if (Network.caused(e)) return Kind.NETWORK;
-    if (Pawl.isRefusal(e)) return Kind.REFUSAL;
+    if (Pawl.isSureRefusal(e)) return Kind.REFUSAL;
     return Errors.isMistake(e) ? Kind.MISUSE : Kind.UNKNOWN;
   }
 

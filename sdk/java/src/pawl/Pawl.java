@@ -545,9 +545,14 @@ public final class Pawl {
    * alternative.
    *
    * <p>It returns false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Unlike
-   * {@code catch (Failure e)}, it is false for {@link Expired} too.
+   * {@code catch (Failure e)}, it is false for {@link Expired} too. Like {@link #outcomeUnknown}, it lets your code continue behind a doubt.
    */
   public static boolean isRefusal(Throwable thrown) {
+    return !outcomeUnknown(thrown) && isSureRefusal(thrown);
+  }
+
+  /** Is {@link #isRefusal} for Pawl's own code. */
+  static boolean isSureRefusal(Throwable thrown) {
     return Errors.unwrapped(thrown, null) instanceof Failure f && !(f instanceof Expired || f instanceof RejectedEvents) && !isInDoubt(thrown);
   }
 

@@ -45,7 +45,7 @@ record Transaction(DataSource source, String isolation, String key) {
 
   private <T> T confirm(ActionTry own, Work<T> work, Exception e, boolean rejected) throws Exception {
     boolean closes = own.closesUnless != null && key.equals(own.key)
-        && (rejected ? Stream.of(own.closesUnless.split(" ")).noneMatch(SqlState.of(e)::startsWith) : Pawl.isRefusal(e));
+        && (rejected ? Stream.of(own.closesUnless.split(" ")).noneMatch(SqlState.of(e)::startsWith) : Pawl.isSureRefusal(e));
     var isNew = new AtomicBoolean();
     T value = runPastConflicts(row -> {
       isNew.set(row.state() == KeyRow.State.NEW);

@@ -1,7 +1,7 @@
-"""The test for an error in doubt, of which the engine learns."""
+"""The tests that tell an error in doubt from a refusal. The engine learns of them."""
 
 from .._running.context import context
-from .._wire.errors import is_in_doubt
+from .._wire.errors import PROBLEM, Failure, PawlError, is_in_doubt
 from .._wire.sources import steps_of
 
 
@@ -17,6 +17,17 @@ def outcome_unknown(e: BaseException) -> bool:
     if is_unknown := is_in_doubt(e):
         note_tested(steps_of(e))
     return is_unknown
+
+
+def is_refusal(e: BaseException) -> bool:
+    """Returns whether an action, a call or a run ended with a declared error, so that a fallback is safe.
+
+    It is true for your own Failures, such as a declined card. It is false for a bug, for an error from Pawl such as a
+    cancellation, and if the outcome is unknown. Unlike `except Failure`, it is false for `Expired` too.
+    Like `outcome_unknown`, it lets your code continue behind a doubt.
+    """
+    is_expected = isinstance(e, Failure) and not isinstance(e, PawlError) and PROBLEM not in vars(e) and bool(e.code)
+    return not outcome_unknown(e) and is_expected
 
 
 def note_tested(steps: list[str]) -> None:

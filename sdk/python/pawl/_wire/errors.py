@@ -157,16 +157,6 @@ def is_in_doubt(e: BaseException) -> bool:
     return DOUBT in vars(e) or any(DOUBT in vars(m) or _has_code(m, "outcome_unknown", "fenced") for m in members_of(e))
 
 
-def is_refusal(e: BaseException) -> bool:
-    """Returns whether an action, a call or a run ended with a declared error, so that a fallback is safe.
-
-    It is true for your own Failures, such as a declined card. It is false for a bug, for an error from Pawl such as a
-    cancellation, and if the outcome is unknown. Unlike `except Failure`, it is false for `Expired` too.
-    """
-    is_expected = isinstance(e, Failure) and not isinstance(e, PawlError) and PROBLEM not in vars(e) and bool(e.code)
-    return is_expected and not is_in_doubt(e)
-
-
 def _has_code(e: BaseException, *codes: str) -> bool:
     return isinstance(e, PawlError) and e.code in codes
 

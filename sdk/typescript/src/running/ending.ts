@@ -5,7 +5,7 @@ import { problemOf } from '../values/problem.js'
 import { classOf, stateOf } from '../values/sqlstate.js'
 import { retryAfterOf, statusOf } from '../values/status.js'
 import { thrownOf } from '../values/thrown.js'
-import { ActionFault, Failure, hasFailureForm, inDoubt, inherits, isMistake, isRefusal, NotDone, ofParkedRun, PawlError, Retry, ServerRetry, TimedOut } from '../wire/errors.js'
+import { ActionFault, Failure, hasFailureForm, inDoubt, inherits, isMistake, isSureRefusal, NotDone, ofParkedRun, PawlError, Retry, ServerRetry, TimedOut } from '../wire/errors.js'
 import type { Description, Fields } from '../wire/messages.js'
 import type { Backoff } from './backoff.js'
 import type { Run } from './run.js'
@@ -46,7 +46,7 @@ export function describe({ type: { errors = [] } }: Run, e: unknown, policy: Bac
   if (lost) return { kind: 'network', text: lost === e ? String(e) : `${e}: ${lost}` }
   if (ofParkedRun.has(e as object)) return { kind: 'retry' }
   const facts = { selected: policy?.selects(e) || undefined, retry_after: retryAfterOf(e), status: statusOf(e), sqlstate: stateOf(e) || undefined, for_key: holdsForKey(e) }
-  if (isRefusal(e)) return { kind: 'refusal', ...facts }
+  if (isSureRefusal(e)) return { kind: 'refusal', ...facts }
   if (isMistake(e)) return { kind: 'misuse', ...facts }
   if (isAborted(e)) return { kind: 'aborted', ...facts }
   const listed = inherits(e, Failure) ? undefined : errors.find(c => inherits(e, c))

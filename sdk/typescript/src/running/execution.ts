@@ -6,7 +6,7 @@ import { context, hooked } from './context.js'
 import type { Conversions } from './conversions.js'
 import { Copies } from './copies.js'
 import { data, received } from '../values/data.js'
-import { errorOf, hasFailureForm, InDoubt, isInDoubt, isRefusal, meaningOf, PawlError, Retry } from '../wire/errors.js'
+import { errorOf, hasFailureForm, InDoubt, isInDoubt, isSureRefusal, meaningOf, PawlError, Retry } from '../wire/errors.js'
 import { interceptGlobals } from './globals.js'
 import { Guard } from './guard.js'
 import { timerHook } from './idleness.js'
@@ -222,7 +222,7 @@ export class Execution extends Run {
   }
 
   #logBug(err: unknown): void {
-    if (isRefusal(err) || err instanceof InDoubt) return
+    if (isSureRefusal(err) || err instanceof InDoubt) return
     const live = liveExceptions.get(err as object)
     if (live) logException(this, live.action, live.err)
     else if (!hasFailureForm(err)) logLine('error', `${this.name} has thrown, in invocation ${this.message.inv} of ${this.message.to.join('/')}`, { ...this.details, err })

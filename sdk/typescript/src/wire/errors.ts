@@ -189,18 +189,8 @@ export function inDoubt<E>(e: E, unknown: boolean | undefined): E {
 export const isInDoubt = (e: unknown): boolean =>
   doubted.has(e as object) || membersOf(e).some(member => doubted.has(member as object) || hasCode(member, 'outcome_unknown', 'fenced'))
 
-/**
- * Returns true for a declared error: a `Failure`, or an instance of a class in the workflow's option `errors`. The action, call or run
- * definitely said no, so you can safely try an alternative, such as another card.
- *
- * ```ts
- * if (!isRefusal(e)) throw e // the first line of your catch block
- * ```
- *
- * It is false for a bug, for an error of Pawl such as a cancellation, and if the outcome is unknown. Unlike `instanceof Failure`,
- * it is false for `Expired` too.
- */
-export const isRefusal = (e: unknown): e is Failure => isDeclared(e) && !isInDoubt(e)
+/** @internal Is `isRefusal` for Pawl's own code. */
+export const isSureRefusal = (e: unknown): e is Failure => isDeclared(e) && !isInDoubt(e)
 
 /** @internal Reports whether an error is one of Pawl that only a change of the code ends. */
 export const isMistake = (e: unknown): boolean =>
@@ -221,7 +211,7 @@ export function meaningOf(e: unknown): unknown {
   const members = membersOf(e)
   const urgent = members.find(m => hasCode(m, 'canceled')) ?? members.find(m => m instanceof Retry)
   if (urgent instanceof NotDone && !members.every(m => m instanceof NotDone)) return new ServerRetry(urgent.reason, urgent.after) // another part may have happened
-  if (urgent || !members.every(m => inherits(m, Failure) || m instanceof InDoubt || isRefusal(m))) return urgent ?? e
+  if (urgent || !members.every(m => inherits(m, Failure) || m instanceof InDoubt || isSureRefusal(m))) return urgent ?? e
   return members.find(m => inherits(m, PawlError)) ?? members.find(isInDoubt) ?? members[0]
 }
 
