@@ -149,7 +149,7 @@ class EffectsTest {
 
   @Test
   void anActionOutlastsAShortOutage() {
-    assertEquals("done [try, try, try]", outcome(Order.class, new IllegalStateException("503"), new NullPointerException()));
+    assertEquals("done [try, try, try]", outcome(Order.class, new IllegalStateException("503"), new IllegalStateException("500")));
   }
 
   @Test

@@ -190,8 +190,9 @@ class ReleaseTest {
     charging.await();
     deploy(() -> {
       var error = assertThrows(RuntimeException.class, () -> act("charge", key -> { throw new Failure("declined"); }));
+      boolean isUnknown = outcomeUnknown(error);
       receive("go", Boolean.class, Duration.ofDays(1));
-      return outcomeUnknown(error);
+      return isUnknown;
     });
     awaitQuestion(run);
     deploy(code);

@@ -115,7 +115,7 @@ class ReplayTest {
     gives("1 paid [refund]", () -> {
       try {
         charge(ref(Desk.class, "d").target(Desk::hang).within(ofHours(1)).call());
-      } catch (Expired e) {
+      } catch (PawlError e) {
         charge("refund");
       }
       return nap(1);
