@@ -145,9 +145,21 @@ func (w *world) attemptEnded(r *run, key string, answer error) {
 		v.doubted = true
 	case answer == nil:
 		r.hasSuccess = true
-		for _, x := range w.invocations {
-			x.open = slices.DeleteFunc(x.open, func(k string) bool { return k == key })
-		}
+		w.closeDoubt(key)
+	}
+}
+
+// keepsLateValue notes a value that is recorded although its method has timed out, since an action with an undo runs to its answer.
+func (w *world) keepsLateValue(key string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	w.closeDoubt(key)
+}
+
+// closeDoubt notes that a key has had its value. mu is held.
+func (w *world) closeDoubt(key string) {
+	for _, x := range w.invocations {
+		x.open = slices.DeleteFunc(x.open, func(k string) bool { return k == key })
 	}
 }
 

@@ -191,7 +191,11 @@ func (r *run) tries(action *dispatch.Action, debt string, a Act) (*engine.Outcom
 		}
 		if answer == nil {
 			o := &engine.Outcome{Value: []byte(action.Key())}
-			return o, action.End(o)
+			err := action.End(o)
+			if err == nil && !r.counts() {
+				r.w.keepsLateValue(action.Key())
+			}
+			return o, err
 		}
 		if err := action.Interrupted(); err != nil {
 			r.w.attemptEnded(r, action.Key(), errNoAnswer)
