@@ -296,7 +296,7 @@ func (a *action) failed(ctx context.Context, name string, err error, isKeyRead b
 	ending, err := a.describe(err)
 	ending.KeyUnread = ending.Bug && !isKeyRead
 	lastError := &unanswered{err}
-	givenUp := Final(fmt.Errorf(wording.ActionGivenUp+"%w", name, a.AttemptNumber(), lastError))
+	givenUp := Final(fmt.Errorf(wording.ActionGivenUp+"%w", name, a.AttemptNumber(), error(lastError)))
 	if ctx.Err() != nil && !a.Finishes() { // many clients report that with an error of their own, which looks like a declared error
 		return a.giveUp(ctx, givenUp)
 	}

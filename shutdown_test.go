@@ -67,7 +67,7 @@ func TestByDefaultADrainTakesSevenSeconds(t *testing.T) {
 		terminate()
 		began := time.Now() //nolint:forbidigo // the time is virtual
 		err := app.Run(terminated)
-		if took := time.Since(began); err != nil || took.Truncate(time.Second) != 7*time.Second {
+		if took := time.Since(began); err != nil || took.Truncate(time.Second) != 7*time.Second { //nolint:forbidigo // virtual time
 			t.Errorf("the shutdown took %v: %v", took, err)
 		}
 	})

@@ -187,7 +187,9 @@ async def alert(text: str) -> str:
     except Exception as e:
         if pawl.outcome_unknown(e):
             raise
-    return await pawl.act_on("fallback", partners.send_by_fallback, text, pawl.AT_MOST_ONCE, pawl.backoff(timeout="10s"))
+    return await pawl.act_on(
+        "fallback", partners.send_by_fallback, text, pawl.AT_MOST_ONCE, pawl.backoff(timeout="10s")
+    )
 
 
 async def on_alert(id: str, text: str) -> None:

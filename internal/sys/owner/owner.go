@@ -93,7 +93,7 @@ func write(path string, t Token) error {
 	if err != nil {
 		return err
 	}
-	defer os.Remove(draft)
+	defer func() { _ = os.Remove(draft) }()
 	_, err = fmt.Fprintln(f, t)
 	if err = errors.Join(err, f.Sync(), f.Close()); err != nil {
 		return err

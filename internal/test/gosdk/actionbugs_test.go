@@ -55,7 +55,7 @@ func (m mailing) deploy(w *pawltest.World, version string) *pawltest.Component {
 			}
 			receipt, err := mail(ctx)
 			if err != nil {
-				return "the code has got " + err.Error(), nil
+				return "the code has got " + err.Error(), nil //nolint:nilerr // the test reads the error in the result
 			}
 			_, err = pawl.Receive[string](ctx, "read")
 			return receipt, err

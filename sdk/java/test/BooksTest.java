@@ -26,8 +26,8 @@ class BooksTest {
     public String pay(String how) {
       var refund = ref(this).target(Order::refund);
       try {
-        ActOption[] marks = how.equals("hasty") ? new ActOption[] {Declaration.KEEP_STEP} : new ActOption[0];
-        return act("first", String.class, key -> charge(how.equals("keyless") ? "" + CHARGES.size() : key, "first"), refund, marks);
+        if (how.equals("hasty")) return act("first", String.class, key -> charge(key, "first"), refund, Declaration.KEEP_STEP);
+        return act("first", String.class, key -> charge(how.equals("keyless") ? "" + CHARGES.size() : key, "first"), refund);
       } catch (RuntimeException e) {
         if (how.equals("careful") && outcomeUnknown(e)) throw e;
         return act("second", String.class, key -> charge(key, "second"), refund);

@@ -154,5 +154,7 @@ class KeyParameter(Program):
             (lambda cents, currency="EUR", reference=None: paid.append(cents), "reference"),
             (lambda cents, currency, key: paid.append(cents), "key"),
         ):
-            self.assertRaisesRegex(pawl.PawlError, rf"test_action_code.py:\d+: .* parameter {name}", self.result_of, code, 1)
+            self.assertRaisesRegex(
+                pawl.PawlError, rf"test_action_code.py:\d+: .* parameter {name}", self.result_of, code, 1
+            )
         self.assertEqual(paid, [])

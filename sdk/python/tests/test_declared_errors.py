@@ -84,7 +84,7 @@ class Errors(Program):
         @workflow
         def order():
             act("asks", lambda: charge(pawl.action_key()))
-            act("closes over it", lambda key: (lambda: charge(key))())
+            act("closes over it", lambda key: (lambda: charge(key))())  # noqa: PLC3002
 
         self.deploy(order)
         order.ref("1")()

@@ -110,7 +110,9 @@ class Isolation(unittest.TestCase):
 
     def test_the_error_has_no_password(self) -> None:
         engine = f"postgres://shop:se/cret@/shop?host={self.folder}/nobody&password=secret"
-        self.assertIn("the engine postgres:///shop,", self.python(CARELESS, "-m", "unittest", status=1, SHOP_ENGINE=engine))
+        self.assertIn(
+            "the engine postgres:///shop,", self.python(CARELESS, "-m", "unittest", status=1, SHOP_ENGINE=engine)
+        )
 
     def test_a_temporary_engine_is_allowed(self) -> None:
         self.python(CARELESS, "-m", "unittest", SHOP_ENGINE="local:tmp/data?durability=process")

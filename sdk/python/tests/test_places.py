@@ -1,6 +1,6 @@
 """Limits on open runs, and schedules that do not overlap, on the real engine."""
 
-from datetime import datetime, timezone
+from datetime import UTC, datetime
 
 import pawl
 from program import Program
@@ -52,7 +52,7 @@ class Places(Program):
                 pawl.act_on(step, self.do, f"{step} {pawl.workflow_id()[8:18]}")
 
         self.deploy(report)
-        acme, start, until = report.ref("s"), datetime(2020, 1, 1, tzinfo=timezone.utc), datetime(2021, 1, 1, tzinfo=timezone.utc)
+        acme, start, until = report.ref("s"), datetime(2020, 1, 1, tzinfo=UTC), datetime(2021, 1, 1, tzinfo=UTC)
         pawl.schedule("years", "0 0 1,2 1 *", acme)
         pawl.backfill_schedule("years", acme, start, until)
         self.eventually(lambda: len(self.effects) == 4)

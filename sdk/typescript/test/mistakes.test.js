@@ -71,8 +71,8 @@ const mail = () => (effects.push('mail'), undefined.id)
 
 for (const [how, action] of Object.entries({
   'takes no key': () => pawl.actOn('mail', to => mail(to), 'ann'),
-  'ignores its key': () => pawl.actOn('mail', async (to, key) => mail(to), 'ann'),
-  'has no input': () => pawl.act('mail', key => mail()),
+  'ignores its key': () => pawl.actOn('mail', async (to, _key) => mail(to), 'ann'),
+  'has no input': () => pawl.act('mail', _key => mail()),
 })) {
   test(`a bug in an action that ${how} waits for the next release`, async () => {
     assert.match((await outcome(action)).why, /did not use its idempotency key/)

@@ -70,7 +70,7 @@ function pay(order, { place, catches, attempts, first, no_undo, key_life, at_mos
   const options = [policy, no_undo ? undefined : pawl.undo(refund), at_most_once ? pawl.atMostOnce : undefined]
   if (place === 'vercel_ai') return agent(order, catches, { toolPolicy: policy, atMostOnce: at_most_once ? ['pay'] : [] })
   if (place === 'receipt') return pawl.actOn('charge', chargeForReceipt, order, policy, Receipt).then(receipt => receipt.id)
-  if (place === 'keyless') return pawl.actOn('charge', (id, key) => charge(id, ''), order, ...options)
+  if (place === 'keyless') return pawl.actOn('charge', (id, _key) => charge(id, ''), order, ...options)
   if (place === 'blocking') return pawl.actOn('charge', (_, key) => charge(order, key, pool, null), order, ...options)
   return place === 'action' ? pawl.actOn('charge', charge, order, ...options) : databases[place].transactOn('charge', chargeIn, order, ...options)
 }

@@ -6,7 +6,14 @@ from .._wire import errors
 
 
 def keep_module_names() -> None:
-    for cls in (errors.Failure, errors.PawlError, errors.PawlException, errors.Unexpected, errors.Retry, errors.RemoteTraceback):
+    for cls in (
+        errors.Failure,
+        errors.PawlError,
+        errors.PawlException,
+        errors.Unexpected,
+        errors.Retry,
+        errors.RemoteTraceback,
+    ):
         cls.__module__ = "pawl._errors"
     errors.Mismatch.__module__ = "pawl._codec"
     sys.modules["pawl._errors"] = sys.modules["pawl._codec"] = errors

@@ -124,7 +124,9 @@ def atrigger_schedule(name: str, actor: Actor | WorkflowRef[..., Any], *, key: s
     return tracked("atrigger_schedule", _operate("trigger_schedule", _named(name, actor) | {"key": key}))
 
 
-def backfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime, *, repeat: bool = False) -> Backfilled:
+def backfill_schedule(
+    name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime, *, repeat: bool = False
+) -> Backfilled:
     """Starts the runs that a workflow's schedule would have fired from `start` up to, but not including, `until`.
 
     Use it to catch up after a pause. A firing that already has a run is left out, unless that run was skipped, or was
@@ -137,7 +139,9 @@ def backfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, 
     return block(abackfill_schedule(name, actor, start, until, repeat=repeat), "await pawl.abackfill_schedule(...)")
 
 
-def abackfill_schedule(name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime, *, repeat: bool = False) -> Work[Backfilled]:
+def abackfill_schedule(
+    name: str, actor: WorkflowRef[..., Any], start: datetime, until: datetime, *, repeat: bool = False
+) -> Work[Backfilled]:
     """The async form of `backfill_schedule`: starts the runs for a past range of a schedule."""
     refuse_in_transaction("backfill_schedule")
     times = {"from": _end_of_range(start), "until": _end_of_range(until)}

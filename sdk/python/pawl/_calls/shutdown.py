@@ -20,7 +20,7 @@ class Ending:
 
     signals: ClassVar[int] = 0
     is_terminated: ClassVar[bool] = False  # a program may continue after SIGINT, with new responses
-    waits: ClassVar[dict[int, tuple[Link, "Ending"]]] = {}  # by the number of the reader
+    waits: ClassVar[dict[int, tuple[Link, Ending]]] = {}  # by the number of the reader
 
     def __init__(self) -> None:
         self._signals = Ending.signals

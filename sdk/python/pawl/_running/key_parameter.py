@@ -47,7 +47,9 @@ def caller_of(run: Run, what: str, code: Callable[..., Any], inputs: int) -> Cal
         optional = positional[inputs:]
         for p in optional[:1] + optional[-1:]:
             if p.default is None or (isinstance(p.default, str) and not p.default):
-                advice = "name it key if it is meant for the idempotency key, or else add a parameter _key after the input"
+                advice = (
+                    "name it key if it is meant for the idempotency key, or else add a parameter _key after the input"
+                )
                 _refuse(run, code, f"{what} would leave the parameter {p.name} empty: {advice}")
         return _without_key
     if key is free[0] and key.kind is not Parameter.KEYWORD_ONLY:

@@ -20,13 +20,19 @@ _of_tests: weakref.WeakSet[Any] = weakref.WeakSet()  # the connections whose tra
 
 
 def watch_connections() -> None:
-    listen, engine = importlib.import_module("sqlalchemy.event").listen, importlib.import_module("sqlalchemy.engine").Engine
+    listen, engine = (
+        importlib.import_module("sqlalchemy.event").listen,
+        importlib.import_module("sqlalchemy.engine").Engine,
+    )
     listen(engine, "begin", _note_begin)
     listen(engine, "after_cursor_execute", _note_statement)
 
 
 def watch_sessions() -> None:
-    listen, session = importlib.import_module("sqlalchemy.event").listen, importlib.import_module("sqlalchemy.orm").Session
+    listen, session = (
+        importlib.import_module("sqlalchemy.event").listen,
+        importlib.import_module("sqlalchemy.orm").Session,
+    )
     listen(session, "after_begin", _note_join)
     listen(session, "after_attach", _note_use)
 

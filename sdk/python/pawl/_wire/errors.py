@@ -69,8 +69,8 @@ class Handlers:
     caught_all: ClassVar[Callable[[], bool]] = bool  # for the calling code; former_handlers.py sets it
 
     @staticmethod
-    def class_for(cls: type) -> Any:
-        return _also_failure(cls) if not issubclass(cls, Failure) and Handlers.caught_all() else cls
+    def class_for(error: Any) -> Any:
+        return _also_failure(error) if not issubclass(error, Failure) and Handlers.caught_all() else error
 
 
 class PawlError(PawlException):
@@ -201,12 +201,12 @@ def set_doubt(e: BaseException, unknown: object) -> None:
 
 def error_of(problem: Message) -> PawlException:
     code = problem.get("code", "")
-    cls: type[PawlException]
+    cls: Any
     if problem.get("pawl"):
         cls = Expired if code == "expired" else PawlError
     else:
         cls = _classes.get(code, Failure) if code else Handlers.class_for(Unexpected)
-    e = cls.__new__(cls, problem["message"])  # its __init__ may have any parameters
+    e: PawlException = cls.__new__(cls, problem["message"])  # its __init__ may have any parameters
     if isinstance(detail := problem.get("detail"), dict):
         vars(e).update(cast(dict[str, Any], detail))
     vars(e)["code"] = code

@@ -100,7 +100,10 @@ with sqlalchemy.create_engine("sqlite://").begin() as connection:
     connection.exec_driver_sql("CREATE TABLE notes (text TEXT)")
     pawl.start(billing.invoice.ref("inside"))
 """
-    assert "after the commit" in subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False).stderr
+    assert (
+        "after the commit"
+        in subprocess.run([sys.executable, "-c", program], capture_output=True, text=True, check=False).stderr
+    )
 
 
 def test_a_start_after_the_commit_is_sent(session: Session, caplog: pytest.LogCaptureFixture) -> None:
