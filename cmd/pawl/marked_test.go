@@ -81,7 +81,9 @@ const custody pawl.Workflow[string, string] = "custody"
 func (m markers) custody(ctx context.Context, _ string) (string, error) {
 	_, err := pawl.Act(ctx, m["step"], func(context.Context) (string, error) { return m["action result"], nil })
 	_, large := pawl.Act(ctx, "large", func(context.Context) (string, error) { return strings.Repeat(m["large result"], 4000), nil })
-	pawl.Act(ctx, "refused", func(context.Context) (int, error) { return 0, pawl.Final(errors.New(m["action error"])) })
+	pawl.Act(ctx, "refused", func(context.Context) (int, error) {
+		return 0, pawl.HoldsForKey(pawl.Final(errors.New(m["action error"])))
+	})
 	pawl.Ask[bool](ctx, "approval", m["subject"])
 	_, late := pawl.Receive[string](ctx, "signed", pawl.Within(time.Hour))
 	return m["run result"], errors.Join(err, large, late)
