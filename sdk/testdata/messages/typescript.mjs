@@ -103,11 +103,6 @@ async function printWarning(situation, fragment, code) {
 
 await printWarning('A workflow calls setTimeout.', 'timer', () => new Promise(resolve => setTimeout(resolve, 1)))
 await printErrors({ 'The function of an action has an optional second parameter.': inOrder(() => actOn('embed', (text, model = 'small') => text + model, 'hello')) })
-await printWarning('A receive that lost a Promise.race consumes an event.', 'Promise.race', async () => {
-  await Promise.race([receive('paid'), sleep('grace', 1)])
-  await offer(order.ref(String(runs)), 'paid', true)
-  await receive('packed', { within: '300ms' }).catch(() => {})
-})
 
 /** Returns a release of a workflow whose first step has a name. */
 const release = step => workflow('checkout', async () => {

@@ -122,6 +122,13 @@ test('so has a loser that races again, or is awaited later', async () => {
   }, ['hello', 'none'])
 })
 
+test('a loser that wins an any has used its event', () =>
+  play(async () => {
+    const note = receive('note')
+    await Promise.race([note, sleep('first', '1h')])
+    return (await any([note, sleep('second', '1h')])).value
+  }, ['hello', 'none']))
+
 const tagged = () => receive('note').then(note => note.toUpperCase()).finally(() => {})
 
 test('an event that a loser behind then has taken is not lost', () =>

@@ -5,7 +5,6 @@ import { incomplete, inputShapeOf, parsed, validatorOf, type Schema } from '../v
 import { PawlError, rejections } from '../wire/errors.js'
 import { seconds, type Duration } from '../wire/messages.js'
 import { questionOf, type AskOptions } from './question.js'
-import { countListeners } from './races.js'
 import { begin, type Wait } from './waits.js'
 
 /** The options of `receiveBatch`. `schema` and `example` describe one event, not the array. */
@@ -72,5 +71,5 @@ export function receiveBatch<T = unknown>(name: string, options: BatchOptions<T>
   const [quiet, longest] = [options.quiet, options.longest].map(time => (time === undefined ? time : seconds(time)))
   const validator = validatorOf(options.schema)
   const m = { ...questionOf(run, name, undefined, options), batch: { most: options.most, quiet, longest } }
-  return countListeners(begin(run, 'receiveBatch', m, validator && listOf(validator)))
+  return begin(run, 'receiveBatch', m, validator && listOf(validator))
 }

@@ -179,6 +179,13 @@ export class Link implements Receiver, Host {
     })
   }
 
+  /** Gives up an open request of a workflow. Its promise never settles. */
+  abandon(n: number, run: Run): void {
+    if (run.over || !this.waits.delete(n)) return
+    run.replay!.abandoned(n)
+    this.send({ op: 'abandon', run: run.message.run, of: n })
+  }
+
   #checkOpen(run?: Run): void {
     if (this.failure || run?.over) throw this.failure ?? new PawlError('ended', `this attempt of ${run!.name} has ended`)
   }

@@ -6,6 +6,7 @@ import { data } from '../values/data.js'
 import { shapeOf, validatorOf, type AnswerSchema, type Schema } from '../values/shape.js'
 import type { Failure } from '../wire/errors.js'
 import { seconds, text, type Duration, type Fields } from '../wire/messages.js'
+import type { Receiving } from './receiving.js'
 
 /** A pending result of type T: an event that `ask` waits for, or the outcome of a child that `delegate` started. */
 export interface Question<T> {
@@ -58,6 +59,7 @@ export interface Part {
   readonly id: string | number | Promise<string>
   readonly validator?: Schema
   readonly isSleep?: boolean
+  readonly receiving?: Receiving
   /** Is called whenever the code waits for the part. */
   awaited?(): void
 }

@@ -1,53 +1,17 @@
-// The loser of a Promise.race still waits, so a receive that has lost takes the next event, which no code then gets. No promise can
-// tell that its listener has lost a race. So this file wraps Promise.race and Promise.any, and the engine reports such events.
-// running/losers.ts does so for a receive inside an async function.
+// No promise can tell that its listener has lost a race. So this file wraps Promise.race and Promise.any, and counts the listeners of each
+// receive, for receiving.ts. running/losers.ts watches a receive inside an async function.
 
+import { adopts } from '../running/adoption.js'
 import { callingWorkflow } from '../running/context.js'
 import { isForeign, Losers } from '../running/losers.js'
+import { losersYield } from '../values/storedtexts.js'
+import { onlyBuildsValue } from './callbacks.js'
 import { parts } from './question.js'
-import { logOnce } from '../wire/logging.js'
-
-/** The listeners of a wait. */
-interface Listeners {
-  all: number
-  lost: number // those of races that have ended without the wait
-  unused: boolean // the engine knows that no code has received the event
-}
-
-const listenersOf = new WeakMap<object, Listeners>()
-
-/** @internal Counts the listeners of a receive from now on. */
-export function countListeners<W extends object>(wait: W): W {
-  listenersOf.set(wait, { all: 0, lost: 0, unused: false })
-  return wait
-}
-
-/** @internal Is called whenever code asks for the value of a wait. */
-export function noteListener(wait: object): void {
-  const listeners = listenersOf.get(wait)
-  if (!listeners) return
-  listeners.all++
-  if (listeners.unused) tellEngine(wait, listeners, false)
-}
-
-/** @internal Is called when a wait has its value. */
-export function noteValue(wait: object): void {
-  const listeners = listenersOf.get(wait)
-  if (!listeners?.lost || listeners.lost < listeners.all) return
-  const { run, name } = parts.get(wait)!
-  logOnce('warn', `${run.name} missed an event "${name}": a receive that had lost a Promise.race was still waiting, and consumed it. Replace Promise.race with Pawl's any({ ... }), whose losers take no event`)
-  tellEngine(wait, listeners, true)
-}
-
-function tellEngine(wait: object, listeners: Listeners, unused: boolean): void {
-  const { run, id } = parts.get(wait)!
-  listeners.unused = unused
-  void Promise.resolve(id).then(inv => run.over || run.effect({ op: 'event', inv, used: !unused }))
-}
+import { Receiving } from './receiving.js'
 
 /** A promise that `then`, `catch` or `finally` has made of a receive. Its first listener stands in for the listener that has made it. */
 interface Derived {
-  wait: object
+  receiving: Receiving
   hasListener: boolean
 }
 
@@ -56,7 +20,7 @@ let counts = true // false while one listener makes several reads of a promise
 
 function listenTo(promise: object): void {
   const own = counts ? derived.get(promise) : undefined
-  if (own?.hasListener) noteListener(own.wait)
+  if (own?.hasListener) own.receiving.listen()
   else if (own) own.hasListener = true
 }
 
@@ -74,7 +38,7 @@ const chaining = (name: 'then' | 'finally'): PropertyDescriptor => ({
   value(this: Promise<unknown>, ...handlers: unknown[]): Promise<unknown> {
     listenTo(this)
     const next: Promise<unknown> = uncounted(() => Reflect.apply(Promise.prototype[name], this, handlers))
-    return counts ? derivedFrom(derived.get(this)!.wait, next) : next
+    return counts ? derivedFrom(derived.get(this)!.receiving, next, handlers) : next
   },
 })
 
@@ -91,9 +55,10 @@ const derivedPrototype: object = Object.create(Promise.prototype, {
   },
 })
 
-/** @internal Counts the listeners of a promise as those of the wait from which it is made. */
-export function derivedFrom<P extends Promise<unknown>>(wait: object, promise: P): P {
-  if (listenersOf.has(wait)) derived.set(Object.setPrototypeOf(promise, derivedPrototype), { wait, hasListener: false })
+/** @internal Counts the listeners of a promise as those of the receive from which it is made with some callbacks. */
+export function derivedFrom<P extends Promise<unknown>>(receiving: Receiving, promise: P, callbacks: unknown[]): P {
+  receiving.canHold &&= callbacks.every(onlyBuildsValue)
+  derived.set(Object.setPrototypeOf(promise, derivedPrototype), { receiving, hasListener: false })
   return promise
 }
 
@@ -105,14 +70,18 @@ export function watchRaces(): void {
   watches = true
   for (const name of ['race', 'any'] as const) {
     const native = Promise[name] as (values: unknown) => Promise<unknown>
-    Reflect.set(Promise, name, function (this: unknown, values: unknown) {
+    Reflect.set(Promise, name, function (this: unknown, given: unknown) {
       const run = callingWorkflow()
-      if (!Array.isArray(values) || !run) return native.call(this, values)
+      if (!run || !(Symbol.iterator in Object(given))) return native.call(this, given)
+      const values = [...(given as Iterable<object>)]
       const race = uncounted(() => native.call(this, values))
       values.forEach(listenTo)
-      const racing = values.flatMap(value => listenersOf.get(derived.get(value)?.wait ?? value) ?? [])
-      const ended = () => racing.forEach(listeners => listeners.lost++)
-      if (racing.length > 0) race.then(ended, ended)
+      const racers = values.flatMap(value => (derived.get(value) ?? parts.get(value))?.receiving ?? [])
+      if (racers.length > 0) {
+        adopts(run, losersYield) // now, so that no crash can come between the end of the race and this record
+        const ended = (): void => Receiving.endRace(racers)
+        race.then(ended, ended)
+      }
       const foreign = values.filter(isForeign)
       if (run.replay && foreign.length > 0) (run.replay.losers ??= new Losers()).watch(race, foreign)
       return race

@@ -11,13 +11,14 @@ import { errorOf, PawlError } from '../wire/errors.js'
 import { restored } from '../wire/marks.js'
 import { moment, text, type Duration, type Fields, type Message, type Time } from '../wire/messages.js'
 import { parts, questionOf, type Answer, type AskOptions, type Part, type Question, type Result } from './question.js'
-import { countListeners, derivedFrom, noteListener, noteValue } from './races.js'
+import { derivedFrom } from './races.js'
+import { Receiving } from './receiving.js'
 
 /**
  * The promise that `sleep` and `receive` return. Await it, or pass it to `all` or `any`. If you do neither, Pawl parks the run.
  *
- * Its time counts from the call, but a `receive` consumes an event only while you wait for it. So a `receive` that lost an `any` consumes
- * no event.
+ * Its time counts from the call, but a `receive` consumes an event only while you wait for it. So a `receive` that lost an `any` or a
+ * `Promise.race` leaves its event to the next `receive` with that name.
  */
 export class Wait<T> implements Promise<T> {
   readonly [Symbol.toStringTag] = 'Wait'
@@ -25,8 +26,10 @@ export class Wait<T> implements Promise<T> {
 
   // oxlint-disable-next-line unicorn/no-thenable -- it is a promise
   then<A = T, B = never>(ok?: ((value: T) => A | PromiseLike<A>) | null, failed?: ((e: any) => B | PromiseLike<B>) | null): Promise<A | B> {
-    if (this.#value) noteListener(this)
-    return derivedFrom(this, (this.#value ??= awaitOne<T>(this)).then(ok, failed))
+    const { receiving } = parts.get(this)!
+    if (this.#value) receiving?.listen()
+    const next = (this.#value ??= awaitOne<T>(this)).then(ok, failed)
+    return receiving ? derivedFrom(receiving, next, [ok, failed]) : next
   }
 
   catch<B = never>(failed?: ((e: any) => B | PromiseLike<B>) | null): Promise<T | B> {
@@ -51,14 +54,25 @@ export class Wait<T> implements Promise<T> {
   }
 }
 
-/** @internal Sends the request that begins a sleep or a `Question`. */
+/** @internal Sends the request that begins a sleep or a receive. */
 export function begin<T>(run: Run, what: string, m: Fields & { name: string }, validator?: Schema): Wait<T> {
   const [wait, begun] = [new Wait<T>(), run.places.note()]
-  const id = run.link.value(m, run) as Promise<string>
-  id.catch(() => {}) // the wait throws the error
+  const receiving = m['op'] === 'ask' ? new Receiving(run, m) : undefined
+  const sleeping = receiving ? undefined : (run.link.value(m, run) as Promise<string>)
+  sleeping?.catch(() => {}) // the wait throws the error
   const complaint = () => stored.unawaitedWait(run.name, what, run.places.at(begun))
   run.unawaited.add(complaint)
-  parts.set(wait, { run, name: m.name, id, validator, isSleep: m['op'] === 'sleep', awaited: () => run.unawaited.delete(complaint) })
+  parts.set(wait, {
+    run,
+    name: m.name,
+    get id() {
+      return sleeping ?? receiving!.id
+    },
+    validator,
+    isSleep: !receiving,
+    receiving,
+    awaited: () => run.unawaited.delete(complaint),
+  })
   return wait
 }
 
@@ -82,8 +96,7 @@ export function sleep(name: string, until: Duration | Time): Wait<void> {
  * const payment = await receive('paid', { within: '7d', schema: Payment })
  * ```
  *
- * It throws `Expired` if no event arrives within `within`. To wait for the first of several things, use `any` and not `Promise.race`, whose
- * losing `receive` would still consume the next event.
+ * It throws `Expired` if no event arrives within `within`. To wait for the first of several things, use `any`.
  */
 export function receive<T = unknown>(name: string, options: AskOptions<T> = {}): Wait<T> {
   const run = runningWorkflow('receive', 'write return onAnswer(await ask(name), this.method)')
@@ -91,7 +104,7 @@ export function receive<T = unknown>(name: string, options: AskOptions<T> = {}):
   for (const other in options) if (!['within', 'schema', 'example'].includes(other)) throw new TypeError(`receive has no option ${other}: use within, schema and example`)
   // The wait for the event then shares one record with its request. Beside open work, the run might go to disk before that wait, and lose the time limit.
   const waits = run.hasOpenWork() ? undefined : true
-  return countListeners(begin(run, 'receive', { ...questionOf(run, name, undefined, options), waits }, validatorOf(options.schema)))
+  return begin(run, 'receive', { ...questionOf(run, name, undefined, options), waits }, validatorOf(options.schema))
 }
 
 /** Anything that `all` and `any` accept: the result of `sleep`, `receive`, `delegate` or `await ask`. For actions and calls, use `Promise.all`. */
@@ -114,7 +127,7 @@ export function all<W extends Awaitable>(waits: Iterable<W>): Promise<Result<Val
 export function all(waits: Iterable<Awaitable>): Promise<unknown> {
   const run = runningWorkflow('all', 'write return onAll(questions, this.method)')
   if (!isIterable(waits)) throw new TypeError('all needs an array: write all([first, second])')
-  const listed = partsOf(run, 'all', [...waits])
+  const listed = listenTo(run, 'all', [...waits])
   return wait(run, 'all', listed, ({ answers = [] }, ids) => Promise.all(listed.map((part, i) => resultOf(part, ids[i]!, answers[i]!))))
 }
 
@@ -127,7 +140,7 @@ export function all(waits: Iterable<Awaitable>): Promise<unknown> {
  * if (first.name === 'late') await actOn('remind', remind, id)
  * ```
  *
- * Use it instead of `Promise.race`, whose losing `receive` would still consume the next event. With `any`:
+ * Prefer it to `Promise.race`, whose losers keep running. With `any`:
  *
  * - Losing children are canceled, as in `onAny`. `any` returns only after they have ended.
  * - Losing sleeps and receives stay open, and consume no event. You can wait for them again, or call `receive` again with the same name. A
@@ -143,7 +156,7 @@ export function any(waits: Iterable<Awaitable> | Record<string, Awaitable>): Pro
   const run = runningWorkflow('any', 'write return onAny(questions, this.method)')
   if (typeof waits !== 'object' || !waits || parts.has(waits)) throw new TypeError('any needs an object or an array: write any({ paid, late })')
   const keys = isIterable(waits) ? undefined : Object.keys(waits)
-  const listed = partsOf(run, 'any', isIterable(waits) ? [...waits] : Object.values(waits))
+  const listed = listenTo(run, 'any', isIterable(waits) ? [...waits] : Object.values(waits))
   return wait(run, 'any', listed, ({ answers, first = 0 }, ids) => resultOf(listed[first]!, ids[first]!, answers![0]!, keys?.[first]))
 }
 
@@ -152,17 +165,17 @@ const isIterable = (value: unknown): value is Iterable<unknown> => Symbol.iterat
 /** @internal Waits for one sleep, question or delegate of a workflow, and returns its value. */
 export function awaitOne<T>(awaitable: object): Promise<T> {
   const run = maybeRunning('a wait') ?? parts.get(awaitable)!.run
-  const listed = partsOf(run, 'a wait', [awaitable])
-  return wait(run, 'all', listed, ({ answers }, ids) => {
-    if (!answers![0]!.error) noteValue(awaitable)
-    return valueOf(listed[0]!, ids[0]!, answers![0]!) as Promise<T>
-  })
+  const part = listenTo(run, 'a wait', [awaitable])[0]!
+  const read = async (reply: Message): Promise<T> => valueOf(part, await part.id, reply.answers![0]!) as Promise<T>
+  if (!part.receiving) return wait(run, 'all', [part], read)
+  return run.track('await', part.receiving.reply(run.link.where?.()).then(reply => (reply.error ? Promise.reject(errorOf(reply.error)) : read(reply))))
 }
 
 /** @internal Closes a `Question` of a workflow. */
 export function closeOne(question: object): Promise<void> {
   const run = runningWorkflow('close', 'let the end of the method close the wait')
-  const { id, name } = partsOf(run, 'close', [question])[0]!
+  const { id, name, receiving } = partsOf(run, 'close', [question])[0]!
+  if (receiving?.hasYielded) return Promise.resolve() // its question belongs to another receive
   if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a child, and only a wait for an event can be closed: to stop the child, use cancelRun or cancel`)
   return run.track('close', (async () => void (await run.link.value({ op: 'close', inv: await id }, run)))())
 }
@@ -170,7 +183,7 @@ export function closeOne(question: object): Promise<void> {
 /** @internal Replies to the event of a `Question`. */
 export function replyTo(question: object, value: unknown): Promise<void> {
   const run = runningWorkflow('reply', 'return the result of a call')
-  const { id, name } = partsOf(run, 'reply', [question])[0]!
+  const { id, name } = listenTo(run, 'reply', [question])[0]!
   if (typeof id === 'number') throw new PawlError('bad_method', `"${name}" is a child, and only an event can get a reply`)
   const reply = present('the reply', value)
   return run.track('reply', (async () => void (await run.link.value({ op: 'reply', inv: await id, value: reply }, run)))())
@@ -182,9 +195,14 @@ function partsOf(run: Run, what: string, waits: object[]): Part[] {
     if (!part) throw new TypeError(`${what} needs the results of sleep(...), receive(...), delegate(...) and await ask(...). For actions and calls, use Promise.all`)
     if (part.run !== run) throw new PawlError('bad_method', `${what} has "${part.name}", which belongs to another run or attempt: keep it in a local variable of the workflow`)
     part.awaited?.()
-    noteListener(one)
     return part
   })
+}
+
+function listenTo(run: Run, what: string, waits: object[]): Part[] {
+  const listed = partsOf(run, what, waits)
+  for (const part of listed) part.receiving?.listen()
+  return listed
 }
 
 function wait<T>(run: Run, member: 'all' | 'any', listed: Part[], read: (reply: Message, ids: (string | number)[]) => Promise<T>): Promise<T> {
@@ -192,6 +210,7 @@ function wait<T>(run: Run, member: 'all' | 'any', listed: Part[], read: (reply: 
   return run.track('await', (async () => {
     const ids = await Promise.all(listed.map(part => part.id))
     const reply = await run.link.request({ op: 'wait', [member]: ids, where }, run)
+    listed.forEach((part, i) => part.receiving?.endJoin(!reply.error && (member === 'all' || i === (reply.first ?? 0))))
     if (reply.error) throw errorOf(reply.error)
     return read(reply, ids)
   })())

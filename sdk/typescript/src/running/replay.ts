@@ -29,8 +29,8 @@ export class Replay {
   validating?: Promise<unknown>
   /** @internal Is set by the first race. */
   losers?: Losers
-  /** See formerhandlers.ts. */
-  caughtAllAt?: number
+  /** The last time at which the code has not followed a rule. See adoption.ts. */
+  declinedAt?: Map<object, number>
   readonly ahead = new Ahead()
   readonly #seed: string
   #draws?: Draws
@@ -61,6 +61,11 @@ export class Replay {
   requested(m: Fields): void {
     this.ahead.open.set(m['n'] as number, m)
     if (m['op'] !== 'acted') this.open++
+  }
+
+  abandoned(n: number): void {
+    this.ahead.open.delete(n)
+    this.open--
   }
 
   answered(done: Message): void {

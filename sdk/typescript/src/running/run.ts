@@ -28,6 +28,7 @@ export interface Host {
   request(m: Fields, run?: Run): Promise<Message>
   report(m: Fields, run: Run): Promise<Message>
   value(m: Fields, run?: Run): Promise<unknown>
+  abandon(n: number, run: Run): void
   takeAhead(run: Run): boolean
   counts(run: Run): boolean
   ended(run: Run): void

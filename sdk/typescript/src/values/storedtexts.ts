@@ -9,6 +9,7 @@ export const clockInAllCode = "the run's clock in all code"
 export const foreignPromise = "a promise that is not Pawl's"
 
 export const narrowFailures = (since: number | string): string => `only declared errors are failures since ${since}`
+export const losersYield = (since: number | string): string => `the losers of races leave their events since ${since}`
 export const recordOfAction = (action: string): string => `the record of ${action}`
 export const schemaOfInput = 'the schema of input'
 export const schemaOfAnswer = 'the schema of the answer'
