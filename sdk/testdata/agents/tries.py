@@ -36,7 +36,16 @@ class PydanticAI(unittest.TestCase):
 
     async def ask_with_later_tool(self, **options: Any) -> str:
         hidden = pydantic_ai.Tool(self.post, name="later", prepare=lambda _ctx, _tool: None)
-        agent = pydantic_ai.Agent("openai-chat:a", tools=[hidden], toolsets=[pydantic_ai.FunctionToolset([self.post])])
+        agent = pydantic_ai.Agent("openai-chat:a", tools=[hidden, self.post])
+        return (await agent.run("Post it.", capabilities=[Durable(**options)])).output
+
+    async def ask_with_open_tools(self, **options: Any) -> str:
+        """The tool `later` exists only after a post."""
+
+        def toolset(_ctx: pydantic_ai.RunContext[Any]) -> Any:
+            return pydantic_ai.FunctionToolset([pydantic_ai.Tool(self.post, name="later")] if self.posts else [])
+
+        agent = pydantic_ai.Agent("openai-chat:a", tools=[self.post], toolsets=[toolset])
         return (await agent.run("Post it.", capabilities=[Durable(**options)])).output
 
     async def ask_with_context(self, tool: Any, context: Any) -> str:
@@ -103,11 +112,24 @@ class PydanticAI(unittest.TestCase):
         self.assertEqual((run.result(), self.posts), ("done", [17, 17]))
         self.assertEqual(server.requests[-1]["messages"][-1]["content"], "found")
 
-    def test_a_misspelt_tool_gets_one_warning(self) -> None:
-        misspelt = f"psot_{type(self).__name__}"  # a process logs each text once
-        with self.assertLogs("pawl", "WARNING") as logs:
-            self.deploy(lambda: self.ask_with_later_tool(at_most_once=["post", "later", misspelt])).result()
-        self.assertEqual(re.findall(r"at_most_once names the tool (\w+)", str(logs.output)), [misspelt])
+    def test_a_misspelt_tool_is_refused(self) -> None:
+        run = self.deploy(lambda: self.ask(self.post, at_most_once=["publish"]))
+        self.assertIn("names the tool publish", self.assert_parks(run))
+        self.assertEqual(self.posts, [])
+
+    def test_a_misspelt_tool_is_refused_although_tools_may_come_later(self) -> None:
+        run = self.deploy(lambda: self.ask_with_open_tools(at_most_once=["psot"]))
+        self.assertIn("names the tool psot", self.assert_parks(run))
+        self.assertEqual(self.posts, [])
+
+    def test_a_hidden_tool_is_known(self) -> None:
+        run = self.deploy(lambda: self.ask_with_later_tool(at_most_once=["later"]))
+        self.assertEqual((run.result(), self.posts), ("done", [17]))
+
+    def test_a_tool_may_come_later(self) -> None:
+        server.play(Reply("", "post"), Reply("", "later"), Reply("done"))
+        run = self.deploy(lambda: self.ask_with_open_tools(at_most_once=["later"]))
+        self.assertEqual((run.result(), self.posts), ("done", [17, 17]))
 
     def test_a_change_that_a_replay_would_lack_stops_the_run(self) -> None:
         async def ask() -> str:
@@ -143,7 +165,8 @@ class PydanticAI(unittest.TestCase):
             return await self.ask(self.post, name="writer")
 
         server.play(Reply("", "write"), Reply("", "post"))
-        self.assertIn("sub-agent", self.assert_parks(self.deploy(lambda: self.ask(write, at_most_once=["post"]))))
+        run = self.deploy(lambda: self.ask(write, at_most_once=["post"], plain_tools=["other"]))
+        self.assertIn("sub-agent is no action", self.assert_parks(run))
         self.assertEqual(self.posts, [])
 
     def test_a_release_replaces_a_retired_model(self) -> None:
@@ -175,6 +198,17 @@ class OpenAIAgents(PydanticAI):
     async def ask_with_later_tool(self, **options: Any) -> str:
         other = agents.Agent("other", tools=[agents.function_tool(self.post, name_override="later")])
         agent = agents.Agent("poster", model="a", tools=[agents.function_tool(self.post)], handoffs=[other])
+        return (await DurableRunner(**options).run(agent, "Post it.")).final_output
+
+    async def ask_with_open_tools(self, **options: Any) -> str:
+        later = [agents.function_tool(self.post, name_override="later")]
+        posts = self.posts
+
+        class Growing(agents.Agent[Any]):
+            async def get_mcp_tools(self, run_context: Any) -> list[Any]:
+                return later if posts else []
+
+        agent = Growing("poster", model="a", tools=[agents.function_tool(self.post)])
         return (await DurableRunner(**options).run(agent, "Post it.")).final_output
 
     async def ask_with_context(self, tool: Any, context: Any) -> str:

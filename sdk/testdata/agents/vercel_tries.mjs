@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, test } from 'node:test'
 import { setTimeout as pause } from 'node:timers/promises'
-import { APICallError, generateText, jsonSchema, stepCountIs, streamText } from 'ai'
+import { APICallError, generateText, jsonSchema, stepCountIs, streamText, ToolLoopAgent } from 'ai'
 import { MockLanguageModelV3 } from 'ai/test'
 import * as pawl from 'pawl'
 import { explore } from 'pawl/testing'
@@ -109,9 +109,18 @@ test('the tool of a sub-agent cannot be at most once', async () => {
   assert.deepEqual(sent, [])
 })
 
-test('a misspelt tool is logged', async () => {
-  await reaches(await deploy('v1', agent(posting(), { atMostOnce: ['psot'] })), 'done')
+test('a misspelt tool is refused', async () => {
+  await reaches(await deploy('v1', agent(posting(), { atMostOnce: ['psot'] })), 'parked')
   assert.match(lines.join(), /names the tool psot/)
+  assert.deepEqual(sent, [])
+})
+
+test('prepareCall may add or remove a tool that is at most once', async () => {
+  const tool = { inputSchema: jsonSchema({ type: 'object' }), execute: posting() }
+  const settings = { model: modelNamed('new'), tools: { refund: tool }, prepareCall: call => ({ ...call, tools: { post: tool } }) }
+  const ask = async () => (await new ToolLoopAgent(durable(settings, { atMostOnce: ['post', 'refund'] })).generate({ prompt: 'Post' })).text
+  await reaches(await deploy('v1', ask), 'done')
+  assert.deepEqual(sent, [970])
 })
 
 for (const [when, isRetired] of Object.entries({ 'before the run': () => true, 'after a tool': output => output })) {
