@@ -6,8 +6,8 @@ import { runningStep } from './agents/steps.js'
 import { durableModel, type Model } from './agents/vercel-model.js'
 import { warnIfUntested } from './agents/versions.js'
 import { Actor } from './calls/actor.js'
+import { misuse } from './running/misuse.js'
 import { inherits } from './wire/errors.js'
-import { logOnce } from './wire/logging.js'
 
 export { Stopped, type DurableOptions } from './agents/actions.js'
 export { toolKey } from './agents/steps.js'
@@ -101,9 +101,17 @@ function withCallbacks(settings: Settings, actions: AgentActions): Settings {
   return Object.fromEntries(entries)
 }
 
-function withActions(settings: Settings, actions: AgentActions): Settings {
-  const { prepareCall } = settings
-  if (prepareCall) return { ...settings, prepareCall: async call => withActions(withCallbacks({ ...((await prepareCall(call)) ?? call), prepareCall: undefined }, actions), actions) }
+/** Refuses a name in atMostOnce that no tool has, since the real tool would be retried. */
+function checkToolNames({ options }: AgentActions, tools: Settings['tools']): void {
+  const unknown = options.atMostOnce.find(name => !Object.hasOwn(tools ?? {}, name))
+  if (unknown !== undefined) throw misuse('bad_method', `atMostOnce names the tool ${unknown}, which the agent does not have: correct the name, or remove it`)
+}
+
+/** `declared` has the tools before prepareCall, which may leave some out. */
+function withActions(settings: Settings, actions: AgentActions, declared?: Settings['tools']): Settings {
+  const { prepareCall, tools } = settings
+  if (prepareCall) return { ...settings, prepareCall: async call => withActions(withCallbacks({ ...((await prepareCall(call)) ?? call), prepareCall: undefined }, actions), actions, tools) }
+  checkToolNames(actions, { ...declared, ...tools })
   const parts = durableParts(settings, actions.begin(identityOf(settings)))
   return {
     ...settings,
@@ -124,7 +132,6 @@ function identityOf(settings: Settings): Identity {
 
 /** Returns the settings that make steps of the model calls and the tools of one run. */
 function durableParts({ tools, _internal, experimental_prepareStep, prepareStep = experimental_prepareStep }: Settings, actions: AgentActions): Settings {
-  for (const name of actions.options.atMostOnce) if (!tools?.[name]) logOnce('warn', `atMostOnce names the tool ${name}, which the agent does not have: check its spelling`)
   return {
     _internal: { generateId: () => actions.nextId(), ..._internal }, // for the ids of approvals
     tools: tools && Object.fromEntries(Object.entries(tools).map(([name, tool]) => [name, durableTool(name, tool, actions)])),

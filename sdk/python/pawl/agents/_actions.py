@@ -204,6 +204,10 @@ class AgentActions:
             advice = "put the tool around it in plain_tools, and give the sub-agent an adapter with at_most_once"
             self.fault = misuse("bad_method", f"the tool {tool} of a sub-agent is no action of its own: {advice}")
             raise self.fault
+        is_retried = not (step.at_most_once or self.parent)
+        if is_retried and (refusal := self.adapter.tool_names.refusal(self.adapter.at_most_once, tool)):
+            self.fault = refusal
+            raise refusal
         await self._find_lane()
         turn, call = self.lane.model_calls, (tool, text_of_arguments(arguments))
         name = self.lane.counted(f"tool {turn} {tool} {call_id}")  # some servers give all calls the same id

@@ -29,6 +29,7 @@ class Adapter(Options):
             raise TypeError(f"at_most_once must be a list of names: write at_most_once=[{self.at_most_once!r}]")
         for tool in sorted(set(self.at_most_once) & set(self.plain_tools)):
             raise TypeError(f"the plain tool {tool} is no action: give AT_MOST_ONCE to the action inside it")
+        self.tool_names.add(may_grow=bool(self.plain_tools))  # a plain tool may run another agent with this adapter
 
     def begin(self, prompt: str, identity: Identity) -> AgentActions:
         """Begins a run for which the application has named this adapter. The caller must end the run."""

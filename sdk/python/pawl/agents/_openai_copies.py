@@ -11,7 +11,7 @@ from agents import Agent, FunctionTool, Handoff, RunContextWrapper, Tool
 from ._openai_callbacks import ORIGINAL, callback, guardrails, hooks, original_of, running, shared_in
 from ._openai_model import durable_model
 from ._openai_tools import durable_tool
-from ._options import warn_of_unknown_tools
+from ._tool_names import ToolNames
 
 R = TypeVar("R")
 
@@ -51,12 +51,11 @@ def with_original_agent(result: R) -> R:
 class Copies:
     """The agents that run inside a step have copies of their own, since they have no plain tools."""
 
-    def __init__(self, plain_tools: Collection[str], at_most_once: Collection[str] = (), nested: bool = False) -> None:
+    def __init__(self, plain_tools: Collection[str], tool_names: ToolNames, nested: bool = False) -> None:
         self._plain_tools = plain_tools
-        self._at_most_once = at_most_once
-        self._tool_names: set[str] = set()  # of all copies
+        self._tool_names = tool_names  # of all copies
         self._copies: dict[int, Agent[Any]] = {}  # by the id of the original, which its copy keeps alive
-        self.nested: Copies = self if nested else Copies((), nested=True)
+        self.nested: Copies = self if nested else Copies((), ToolNames(), nested=True)
 
     def agent(self, agent: Agent[Any]) -> Agent[Any]:
         agent = original_of(agent)
@@ -66,12 +65,10 @@ class Copies:
         self._copies[id(agent)] = durable  # first, since handoffs may loop
         cls: Any = type(agent)
         durable.__class__ = _equal_to_original(cls)
+        self._tool_names.add(may_grow=bool(agent.mcp_servers) or cls.get_mcp_tools is not Agent[Any].get_mcp_tools)
 
         async def get_mcp_tools(run_context: RunContextWrapper[Any]) -> list[Tool]:
-            """The framework calls it before each model call, also for an agent without MCP servers."""
-            tools = [self._tool(tool) for tool in await cls.get_mcp_tools(durable, run_context)]
-            warn_of_unknown_tools(self._at_most_once, self._tool_names)
-            return tools
+            return [self._tool(tool) for tool in await cls.get_mcp_tools(durable, run_context)]
 
         vars(durable).update(
             {ORIGINAL: agent},
@@ -88,7 +85,7 @@ class Copies:
         return durable
 
     def _tool(self, tool: Tool) -> Tool:
-        self._tool_names.add(tool.name)
+        self._tool_names.add([tool.name])
         if tool.name in self._plain_tools:
             return tool
         durable = durable_tool(tool, self.nested is self)
@@ -98,6 +95,7 @@ class Copies:
 
     def _handoff(self, handoff: Handoff[Any, Any]) -> Handoff[Any, Any]:
         target, invoke = handoff._agent_ref and handoff._agent_ref(), handoff.on_invoke_handoff
+        self._tool_names.add(may_grow=target is None)
 
         async def on_invoke_handoff(ctx: RunContextWrapper[Any], arguments: str) -> Agent[Any]:
             code, actions = functools.partial(invoke, ctx, arguments), running.get().actions

@@ -72,7 +72,7 @@ class DurableRunner:
         self._adapter = Adapter(
             actor, name, preview, plain_tools, model_policy, tool_policy, limits, (), (AgentsException,), at_most_once
         )
-        self._copies = Copies(plain_tools, at_most_once)
+        self._copies = Copies(plain_tools, self._adapter.tool_names)
 
     async def run(
         self, agent: Agent[Any], input: _Input, *, run_config: RunConfig | dict[str, Any] | None = None, **options: Any

@@ -34,7 +34,6 @@ from ._actions import DEFAULT_POLICY, STOPPED_TOOL, AgentActions, in_plain_code
 from ._adapter import Adapter, enclosing_step
 from ._errors import Stopped
 from ._identity import Identity
-from ._options import warn_of_unknown_tools
 from ._pydantic_callbacks import Recording, record_functions, record_methods, shared_in
 from ._pydantic_model import DurableModel
 from ._steps import Step, setting
@@ -200,9 +199,13 @@ class _DurableToolset(WrapperToolset[Any]):
 
     async def get_tools(self, ctx: RunContext[Any]) -> dict[str, ToolsetTool[Any]]:
         tools = await super().get_tools(ctx)
-        if names := self.actions.adapter.at_most_once:
+        if self.actions.adapter.at_most_once:
             agent: Any = ctx.agent
-            warn_of_unknown_tools(names, {*tools, *agent._function_toolset.tools})  # `prepare` may hide the latter
+            own = agent._function_toolset  # `prepare` may hide its tools
+            sources: list[AbstractToolset[Any]] = []
+            self.wrapped.apply(sources.append)
+            may_grow = any(source is not own for source in sources) or not tools.keys() <= own.tools.keys()
+            self.actions.adapter.tool_names.add([*tools, *own.tools], may_grow=may_grow)
         return tools
 
     async def call_tool(
