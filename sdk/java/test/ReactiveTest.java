@@ -15,12 +15,12 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
-import java.util.logging.Logger;
 import kotlinx.coroutines.future.FutureKt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import pawl.*;
+import reactor.core.CoreSubscriber;
 import reactor.core.publisher.Flux;
 import reactor.core.publisher.Mono;
 
@@ -69,14 +69,33 @@ class ReactiveTest {
   }
 
   static class Careless extends Actor {
-    public void close() {
-      cleanUp(() -> note("close", 1));
-    }
-
     public void pay() {
       act("charge", key -> note("charge", 1));
       note("mail", 1);
     }
+  }
+
+  static class Untidy extends Actor {
+    public void close() {
+      cleanUp(() -> note("close", 1));
+    }
+  }
+
+  /** A builder that is also a publisher, as the queries of jOOQ are. */
+  static class Query extends Mono<Void> {
+    Query limit(int rows) {
+      SEEN.add("limit " + rows);
+      return this;
+    }
+
+    @Override
+    public void subscribe(CoreSubscriber<? super Void> subscriber) {
+      Mono.<Void>empty().subscribe(subscriber);
+    }
+  }
+
+  static void mail(String key) {
+    note("mail", 1);
   }
 
   static class Reactive extends Actor {
@@ -182,11 +201,10 @@ class ReactiveTest {
   @Test
   void anUndoFunctionRunsItsLastCall() {
     play(() -> {
-      act("count", key -> {}, undoFinally(CountedRefund.class));
       for (String way : List.of("bank", "card")) act(way, String.class, key -> way, undoFinally(Refund.class));
       dropUndos();
     });
-    assertEquals(List.of("refund 1", "transfer 2", "options 0"), SEEN);
+    assertEquals(List.of("refund 1", "transfer 2"), SEEN);
   }
 
   @Test
@@ -198,15 +216,41 @@ class ReactiveTest {
   }
 
   @Test
-  void aMethodAndACleanUpGetAWarning() {
-    var logger = Logger.getLogger("pawl");
-    logger.setFilter(line -> SEEN.add(line.getMessage()));
-    try {
-      Exploration.of(Careless.class).failures(0).explore(() -> {});
-    } finally {
-      logger.setFilter(null);
-    }
-    var places = SEEN.stream().filter(line -> line.contains("drops the Mono of note")).map(line -> line.replaceAll(".*Careless\\.(\\w+).*", "$1"));
-    assertEquals(List.of("close", "pay"), places.sorted().toList());
+  void aFutureThatCannotBeAwaitedIsRefused() {
+    fails("join()", () -> play(() -> act("count", key -> {}, undoFinally(CountedRefund.class))));
+    assertEquals(List.of(), SEEN);
+  }
+
+  @Test
+  void aClassThatDropsAPublisherIsRefused() {
+    fails("Careless.pay drops the Mono of note", () -> Exploration.of(Careless.class).failures(0).explore(() -> {}));
+    fails("Untidy.close drops the Mono of note", () -> Exploration.of(Untidy.class).failures(0).explore(() -> {}));
+  }
+
+  @Test
+  void anActionThatDropsAPublisherDoesNotStart() {
+    List<Runnable> forms = List.of(
+        () -> act("charge", key -> {
+          note("charge", 1);
+          SEEN.add("charged");
+        }),
+        () -> act("charge", String.class, key -> {
+          note("charge", 1);
+          return "receipt";
+        }),
+        () -> act("mail", key -> mail(key)),
+        () -> act("mail", ReactiveTest::mail));
+    for (Runnable form : forms) fails("drops the Mono of note", () -> play(form));
+    assertEquals(List.of(), SEEN);
+  }
+
+  @Test
+  void aBuilderMayBeDropped() {
+    play(() -> act("find", key -> {
+      var query = new Query();
+      query.limit(1);
+      query.block();
+    }));
+    assertEquals(List.of("limit 1"), SEEN);
   }
 }
