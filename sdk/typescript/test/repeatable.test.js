@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict'
 import { once } from 'node:events'
 import { mkdtempSync, rmSync } from 'node:fs'
-import { createServer } from 'node:http'
+import { createServer, get } from 'node:http'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { after, test } from 'node:test'
@@ -151,26 +151,35 @@ test('the check repeats the values, and names a fetch without sending it', async
   assert.equal(mock.callCount(), 0)
 })
 
-test('a timer warns once', async () => {
-  const [first, replayed] = await twice(() => pause(1).then(() => Math.random()))
+test('a timer parks the run, unless a comment allows it', async () => {
+  assert.match(await whyParked(() => pause(1)), /starts a timer .*repeatable\.test\.js:\d+/)
+  const [first, replayed] = await twice(() => pause(1).then(() => Math.random())) // pawl:ignore only the values matter
   assert.equal(replayed, first)
-  assert.equal(lines.filter(line => /starts a timer .*repeatable\.test\.js:\d+/.test(line)).length, 1)
 })
 
-test('a request through a library warns once, unless it is in an action', async t => {
-  const web = createServer((_, response) => response.end()).listen(0, '127.0.0.1')
+test('an open run passes the timer that it has passed before', async () => {
+  let wait = () => {}
+  const { flow, run } = await started(async () => {
+    await wait()
+    await pawl.act('first', () => {})
+    return pawl.receive('go')
+  })
+  wait = () => pause(1)
+  await pawl.offer(flow.ref('a'), 'go', 'on')
+  assert.equal(await run.result(), 'on')
+})
+
+test('a request parks the run before it is sent, unless it is in an action', async t => {
+  let requests = 0
+  const web = createServer((_, response) => response.end(String(++requests))).listen(0, '127.0.0.1')
   t.after(() => web.close().closeAllConnections())
   await once(web, 'listening')
   const url = `http://127.0.0.1:${web.address().port}`
-  const warnings = () => lines.filter(line => line.includes(`flow${workflows} uses the network`))
-  await twice(() => pawl.act('post', () => library.post(url)))
-  assert.deepEqual(warnings(), [])
-  t.mock.method(globalThis, 'fetch', async () => new Response())
-  for (const send of [library.post, library.send]) {
-    await twice(async () => void (await send(url)))
-    assert.equal(warnings().length, 1)
-    assert.match(warnings()[0], /repeatable\.test\.js:\d+/)
+  for (const send of [library.post, library.send, get]) {
+    assert.match(await whyParked(async () => void (await send(url))), /uses the network .*repeatable\.test\.js:\d+/)
   }
+  await twice(() => pawl.act('post', async () => (await library.send(url)).text()))
+  assert.equal(requests, 1)
 })
 
 test('a loop that waits for the clock throws', () => {

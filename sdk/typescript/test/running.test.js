@@ -97,17 +97,25 @@ test('a method changes its fields beside its actions', async () => {
   assert.deepEqual(await Box.ref('beside').peek(), [0, [1, 2]])
 })
 
-test('the changes of a timer are dropped and logged, also while another method runs', async t => {
+test('an assignment by a timer is refused, also while another method runs, and a change in place is dropped', async t => {
   const logged = t.mock.method(console, 'error', () => {})
   const events = new EventEmitter()
-  const timer = change => inside('timer', box => void once(events, 'due').then(() => setTimeout(() => events.emit('fired', change(box)))))
-  const fire = () => events.emit('due') && once(events, 'fired')
+  const timer = change => inside('timer', box => void once(events, 'due').then(() => setTimeout(() => events.emit('fired', Promise.try(change, box).catch(e => e)))))
+  const fire = () => events.emit('due') && once(events, 'fired').then(([outcome]) => outcome)
   await timer(box => box.list.push(1))
   await fire()
   await timer(box => box.n++)
-  await inside('timer', fire)
+  assert.match(await inside('timer', () => fire().then(String)), /Box.n is changed after the end of Box.run \(\S*running.test.js/)
   assert.deepEqual(await Box.ref('timer').peek(), [0, []])
-  assert.match(logged.mock.calls.map(call => call.arguments).join('\n'), /Box.list was changed while no method ran.*\n.*Box.n was changed after the end of Box.run \(\S*running.test.js/)
+  assert.match(logged.mock.calls.map(call => call.arguments).join(), /Box.list was changed while no method ran/)
+})
+
+test('an assignment by code that belongs to no method is refused', async t => {
+  t.mock.method(console, 'error', () => {})
+  let kept
+  await inside('kept', box => void (kept = box))
+  assert.throws(() => kept.n++, { code: 'not_in_method' })
+  assert.equal(kept.n, 0)
 })
 
 test('a method changes a field in the callback of a connection that an earlier one has opened', async t => {
