@@ -99,6 +99,7 @@ final class Actions {
     Object value;
     try {
       if (!own.finishes || run.isOverFor(own)) run.check();
+      if (written != null) DroppedPublishers.checkAction(written);
       value = run.isWorkflow() ? oneTry.call() : run.instance.guard.watch(run, name, oneTry);
       if (strayInterrupt()) throw new InterruptedException("the thread was interrupted, so the result may be incomplete");
     } catch (Throwable thrown) {

@@ -39,7 +39,7 @@ final class ActorType {
     isWorkflow = Workflow.class.isAssignableFrom(of);
     defaultPolicy = DefaultPolicies.of(of);
     isUndoFunction = UndoFunction.class.isAssignableFrom(of);
-    for (Class<?> c = of; c != Actor.class && c != Workflow.class && c != UndoFunction.class; c = c.getSuperclass()) DroppedWork.warnOf(c);
+    for (Class<?> c = of; c != Actor.class && c != Workflow.class && c != UndoFunction.class; c = c.getSuperclass()) DroppedPublishers.checkClass(c);
     if (isUndoFunction) {
       methods.put(UndoFunction.METHOD, ActorMethod.of(this, UndoFunction.RUN));
       return;

@@ -45,8 +45,13 @@ final class DroppedWork {
 
   /** Runs the method run of code that would drop work, and awaits that work. It returns false, and runs nothing, for any other code. */
   static boolean runAndAwait(Object code, Object... arguments) {
+    DroppedPublishers.checkAction(code);
     Source source = SOURCES.get(code.getClass()).updateAndGet(known -> known != null ? known : sourceOf(code, arguments.length)).orElse(null);
-    if (source == null || !canAwait(source)) return false;
+    if (source == null) return false;
+    if (source.handle == null) {
+      String advice = source.isLazy ? "subscribe to it: wait for it, as with block()" : "wait for it, so its error would be lost: call join() or get()";
+      throw new ActionFault(source.text + ", and Pawl cannot " + advice + " (" + source.obstacle + ")");
+    }
     Stream<Object> captured = formOf(code).map(form -> IntStream.range(0, form.getCapturedArgCount()).mapToObj(form::getCapturedArg)).orElse(Stream.of(code));
     try {
       Futures.finish(source.handle.invokeWithArguments(Stream.concat(captured, Stream.of(arguments)).toArray()));
@@ -54,31 +59,6 @@ final class DroppedWork {
       throw Unchecked.rethrow(e);
     }
     return true;
-  }
-
-  /** The work of a future happens anyway, so only lazy work parks the invocation. */
-  private static boolean canAwait(Source source) {
-    if (source.handle != null) return true;
-    if (source.isLazy) throw new ActionFault(source.text + ", and Pawl cannot subscribe to it: wait for it, as with block() (" + source.obstacle + ")");
-    Misuse.logOnce(source.text, source.text + ", and loses its error: call join() or get() (" + source.obstacle + ")");
-    return false;
-  }
-
-  /** Logs the lazy work that the methods of a class drop, unless runAndAwait finds it. Such a call may be harmless, so it is no error. */
-  static void warnOf(Class<?> owner) {
-    boolean runIsAction = !Actor.class.isAssignableFrom(owner) || UndoFunction.class.isAssignableFrom(owner);
-    try {
-      for (MethodBody body : MethodBody.allOf(owner)) {
-        boolean isAction = body.name().matches("lambda\\$.+\\$\\p{XDigit}+\\$\\d+") || runIsAction && body.name().equals("run"); // a Serializable lambda has a hash
-        for (var drop : body.drops()) {
-          if (!Publishers.isLazy(drop.type()) || isAction && drop.isLast()) continue;
-          String text = describe(body, drop);
-          Misuse.logOnce(text, text + ", which does nothing without a subscriber: wait for it inside an action, as with block()");
-        }
-      }
-    } catch (IOException | RuntimeException unreadable) {
-      // The class works without the warning.
-    }
   }
 
   /** It is empty for a class that implements the interface itself, and in a module that is not open. */
@@ -118,7 +98,6 @@ final class DroppedWork {
   }
 
   private static Optional<Source> ofBody(Class<?> owner, String name, MethodType type) throws IOException {
-    if (!Actor.class.isAssignableFrom(owner)) warnOf(owner);
     for (MethodBody body : MethodBody.allOf(owner)) {
       if (!body.name().equals(name) || !body.descriptor().equals(type.descriptorString())) continue;
       var drops = body.drops().stream().filter(MethodBody.Drop::isLast).toList();
@@ -129,7 +108,7 @@ final class DroppedWork {
     return Optional.empty();
   }
 
-  private static String describe(MethodBody body, MethodBody.Drop drop) {
+  static String describe(MethodBody body, MethodBody.Drop drop) {
     String method = body.name().replaceAll("^lambda\\$|\\$.*", "");
     return describe(body.owner.getName() + "." + method, drop.type(), drop.call().member().name());
   }

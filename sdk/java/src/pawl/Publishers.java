@@ -5,6 +5,7 @@ import java.lang.reflect.Proxy;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Subscribes to the values of reactive libraries, which do nothing before that. It knows them by name, so the SDK depends on none. */
@@ -15,7 +16,15 @@ final class Publishers {
     "io.reactivex.rxjava3.core.Single", "io.reactivex.rxjava3.core.Maybe", "io.reactivex.rxjava3.core.Completable", "io.reactivex.rxjava3.core.Observable",
   };
 
+  private static final Pattern ONLY_LAZY = Pattern.compile(
+      "reactor\\.core\\.publisher\\.(Mono|Flux)|io\\.smallrye\\.mutiny\\.Multi|io\\.reactivex(\\.rxjava3\\.core)?\\.Flowable");
+
   private Publishers() {}
+
+  /** Reports whether a type is one of the libraries' own, and no subclass, which may also be a builder or a subscriber. */
+  static boolean isOnlyLazy(Class<?> type) {
+    return Stream.of(LAZY).anyMatch(type.getName()::equals) || ONLY_LAZY.matcher(type.getName()).matches();
+  }
 
   static boolean isLazy(Class<?> type) {
     return supertype(type, LAZY).isPresent();
