@@ -326,6 +326,7 @@ export class Link implements Receiver, Host {
   #drop(obj: number): void {
     const instance = this.instances.get(obj)
     this.instances.delete(obj)
+    instance?.guard?.close()
     if (instance?.state) this.#deactivations.begin(instance.actor, instance.state.object)
   }
 

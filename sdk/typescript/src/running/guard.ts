@@ -1,4 +1,4 @@
-// Only methods should change fields. An assignment is noticed as it happens. A change inside a value
+// Only methods should change fields. An assignment is refused as it happens. A change inside a value
 // is found by comparing: after the code of an action, and before a method begins.
 
 import { executionAsyncResource } from 'node:async_hooks'
@@ -8,6 +8,7 @@ import { context, leaveAction } from './context.js'
 import { data } from '../values/data.js'
 import { logOnce } from '../wire/logging.js'
 import { textOf } from '../wire/marks.js'
+import { misuse } from './misuse.js'
 import { at } from './place.js'
 import { runsOfActors, type Run } from './run.js'
 import type { State } from './state.js'
@@ -17,6 +18,8 @@ function inCallbackOfConnection(): boolean {
   const resource = executionAsyncResource()
   return 'getAsyncId' in resource || 'callback' in resource
 }
+
+const advice = 'change it in a method, and use later for a timer'
 
 const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null
 
@@ -31,6 +34,7 @@ export class Guard {
   #turns = 0 // grows when code of a method may have run beside an action
   #comparing = false
   #intercepted = 0
+  #isClosed = false
   #plain = true // its fields have held no objects, and only methods have assigned them
 
   constructor(readonly state: State) {
@@ -53,34 +57,37 @@ export class Guard {
         return value
       },
       set: (next: unknown) => {
-        if (!this.#allows(name)) return
+        this.#check(name)
         value = next
         this.#plain &&= this.#runs.length > 0 && !isObject(next)
       },
     })
   }
 
-  #allows(name: string): boolean {
+  /** Throws unless a method will record an assignment. */
+  #check(name: string): void {
     leaveAction()
     const { run, origin = run, action } = context.getStore() ?? {}
     if (origin?.actor === this.state.object && (origin.ended || action) && !inCallbackOfConnection()) {
-      if (origin.ended) {
-        this.#log(name, `after the end of ${origin.name}${at(new Error())}`)
-        return false
-      }
+      if (origin.ended) throw this.#refusal(name, `after the end of ${origin.name}`)
       this.#inAction(origin, action!, name, at(new Error()))
       this.#turns++ // the comparison need not find it again
     }
+    if (this.#runs.length === 0 && !this.#isClosed) throw this.#refusal(name, 'while no method runs')
     if (!action) this.#turns++
-    return true
   }
 
   #inAction(run: Run, action: string, name: string, place = ''): void {
     run.complain('read_only', stored.changeInAction(action, this.state.type, name, place))
   }
 
-  #log(name: string, when: string): void {
-    logOnce('error', `${this.state.type}.${name} was changed ${when}. Such changes are dropped: change it in a method, and use later for a timer`)
+  #refusal(name: string, when: string): Error {
+    return misuse('not_in_method', `${this.state.type}.${name} is changed ${when}${at(new Error())}, so nothing would record it: ${advice}`)
+  }
+
+  /** Notes that the actor leaves memory. Its deactivate may clear fields. */
+  close(): void {
+    this.#isClosed = true
   }
 
   /** Notes that a method begins. It drops the changes since the last one has ended. */
@@ -95,7 +102,7 @@ export class Guard {
     }
     if (name === undefined) return
     this.state.rollBack()
-    this.#log(name, 'while no method ran')
+    logOnce('error', `${this.state.type}.${name} was changed while no method ran. Such changes are dropped: ${advice}`)
   }
 
   leave(run: Run): void {
