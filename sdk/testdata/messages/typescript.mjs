@@ -5,8 +5,7 @@ import { advance } from 'pawl/testing'
 
 const { act, actOn, Actor, all, answer, backoff, close, connect, defaultPolicy, delegate, offer, receive, serve, sleep, start, tail, tell, undo, undoFunction, workflow } = pawl
 
-let noteLine = () => {}
-connect({ logger: (_, message) => noteLine(message) })
+connect({ logger: () => {} })
 defaultPolicy(backoff({ timeout: '10s' }))
 
 const print = (situation, text) => console.log(JSON.stringify({ situation, text }))
@@ -93,15 +92,7 @@ await printErrors({
   'An action uses up its attempts.': inOrder(() => actOn('ship', () => Promise.reject(new Error('503')), null, backoff({ attempts: 2, first: 1 }))),
 })
 
-/** Prints the first log line of a workflow that has a fragment. */
-async function printWarning(situation, fragment, code) {
-  const lines = []
-  noteLine = line => lines.push(line)
-  await inOrder(code)()
-  print(situation, lines.find(line => line.includes(fragment)) ?? '')
-}
-
-await printWarning('A workflow calls setTimeout.', 'timer', () => new Promise(resolve => setTimeout(resolve, 1)))
+await printErrors({ 'A workflow calls setTimeout.': inOrder(() => new Promise(resolve => setTimeout(resolve, 1))) })
 await printErrors({ 'The function of an action has an optional second parameter.': inOrder(() => actOn('embed', (text, model = 'small') => text + model, 'hello')) })
 
 /** Returns a release of a workflow whose first step has a name. */

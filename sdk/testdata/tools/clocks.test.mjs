@@ -59,10 +59,11 @@ test("the libraries for dates have the run's time", async () => {
   assert.deepEqual(value, [now, now, now, now])
 })
 
-test('axios outside of an action is logged', async () => {
+test('axios outside of an action parks the run', async () => {
   const client = axios.create({ proxy: false })
-  await twice('posting', () => void client.post(url).catch(() => {}))
-  assert.match(warnings.join(), /posting uses the network outside of an action \(clocks\.test\.mjs:\d+\)/)
+  const flow = pawl.workflow('posting', async () => void (await client.post(url)))
+  await pawl.serve(flow)
+  await assert.rejects(flow.ref('a')(), { code: 'parked', message: /posting uses the network outside of an action \(clocks\.test\.mjs:\d+\)/ })
 })
 
 test("pino has the run's time outside of actions", async () => {

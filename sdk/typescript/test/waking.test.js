@@ -109,8 +109,8 @@ test('the step beyond the limit parks the run, with safe advice', async () => {
 
 test('a time-out of the language comes, and the run goes to disk after its last timer', async () => {
   const wake = await suspended(await serve(async () => {
-    await charge(await Promise.race([receive('never'), delay(50, 'late')]))
-    setTimeout(() => {}, 50)
+    await charge(await Promise.race([receive('never'), delay(50, 'late')])) // pawl:ignore the timer is under test
+    setTimeout(() => {}, 50) // pawl:ignore likewise
     await receive('go')
   }))
   await wake()

@@ -12,7 +12,7 @@ import { useOfDate } from './dateuse.js'
 import { fractionOf, uuidOf } from './draws.js'
 import { keepFormerHandlers } from './formerhandlers.js'
 import type { Run } from './run.js'
-import { stopFetch, warnOfRequest } from './slips.js'
+import { stopFetch, stopsRequest } from './slips.js'
 
 /** A call in the code of a workflow. */
 export interface Call {
@@ -118,10 +118,19 @@ const drawing = (name: string, valueOf: (bytes: Buffer) => unknown) => ({ run, c
 const random = drawing('Math.random', fractionOf)
 const uuid = drawing('crypto.randomUUID', uuidOf)
 
-const requesting = ({ run, callee }: Call): unknown => (run.link.slips ? run.link.slips.noteNetwork(run, callee) : warnOfRequest(run, callee))
+function isStopped({ run, callee }: Call): boolean {
+  run.link.slips?.noteNetwork(run, callee)
+  return !run.link.slips && stopsRequest(run, callee)
+}
 
-/** Only the application's own files are stopped. A fetch in a bundle may be that of a tracer, and an installed package is not the user's to change. */
-const fetching = (call: Call): unknown => (call.caller === 'application' ? stopFetch(call.run) : requesting(call))
+/** A stopped request never gets a socket. An exception could end the process, if nothing awaits the library. */
+const requesting = (call: Call): unknown => (isStopped(call) ? new (process.getBuiltinModule('node:http').ClientRequest)({ createConnection: () => undefined }) : undefined)
+
+/** A fetch in a bundle may be that of a tracer, and an installed package is not the user's to change. */
+function fetching(call: Call): unknown {
+  if (call.caller === 'application') return stopFetch(call.run)
+  return isStopped(call) ? new Promise(() => {}) : undefined
+}
 
 function interceptRequests(): void {
   httpModules ??= [process.getBuiltinModule('node:http'), process.getBuiltinModule('node:https')]

@@ -1,5 +1,6 @@
 // A slip is code of a workflow that can behave differently in a replay. This file reports them.
 
+import { allowedSlip } from '../values/storedtexts.js'
 import { logOnce } from '../wire/logging.js'
 import type { Fn } from '../wire/messages.js'
 import { callersOf, deepStack, isApplication, originOf, textOfFile } from './caller.js'
@@ -36,10 +37,23 @@ export function reportSlip(run: Run, deed: string, remedy: string, stack: Error 
   })
 }
 
-/** Is called by an async hook for each new timer. */
+/** Parks the run for a slip of the application's own code, and reports whether it has done so. */
+function stopSlip(run: Run, deed: string, remedy: string): boolean {
+  return unrepeated(() => {
+    const text = textOfSlip(run, deed, remedy, deepStack())
+    if (!text || run.waivers.passes(allowedSlip(deed))) return false
+    void run.park(`${text}. Then resume the run, or resume it with --accept recorded to continue with the code as it is`)
+    return true
+  })
+}
+
+/** Is called by an async hook for each new timer. A timer that an earlier attempt has passed only delays the replay, so it stops no open run. */
 export function noteTimer(hook: Fn): void {
   const run = repeatedRun()
-  if (run && isApplication(callersOf(hook)[0])) reportSlip(run, 'starts a timer', 'wait with sleep')
+  const caller = run && callersOf(hook)[0]
+  if (!run || !isApplication(caller)) return
+  const isSure = caller === 'application' && !run.link.where && !run.replay!.replays
+  ;(isSure ? stopSlip : reportSlip)(run, 'starts a timer', 'wait with sleep')
 }
 
 /** Parks a run whose code calls fetch. */
@@ -47,8 +61,13 @@ export function stopFetch(run: Run): Promise<never> {
   return run.park(`${run.name} calls fetch outside of an action${at(deepStack())}, so each replay would send the request again. It was not sent: move the call into an action, and resume the run`)
 }
 
-/** Names a request that the application sends or awaits through a library. A tracer's own export has no such origin. */
-export function warnOfRequest(run: Run, callee: Fn): void {
-  const origin = originOf(callee)
-  if (isApplication(origin) || origin === 'bundle') reportSlip(run, 'uses the network', 'move that into an action')
+/**
+ * Examines a request that the application sends or awaits through a library, and reports whether it must not be sent. A tracer's own
+ * export has no such origin, except in a bundle.
+ */
+export function stopsRequest(run: Run, callee: Fn): boolean {
+  const [origin, deed, remedy] = [originOf(callee), 'uses the network', 'move that into an action']
+  if (origin === 'application') return stopSlip(run, deed, remedy)
+  if (origin === 'package' || origin === 'bundle') reportSlip(run, deed, remedy)
+  return false
 }

@@ -8,6 +8,7 @@ export const clockInPackages = "the run's clock in packages"
 export const clockInAllCode = "the run's clock in all code"
 export const foreignPromise = "a promise that is not Pawl's"
 
+export const allowedSlip = (deed: string): string => `the code ${deed} outside of an action`
 export const narrowFailures = (since: number | string): string => `only declared errors are failures since ${since}`
 export const losersYield = (since: number | string): string => `the losers of races leave their events since ${since}`
 export const recordOfAction = (action: string): string => `the record of ${action}`
