@@ -127,6 +127,7 @@ export class Receiving {
     const send = async ([id]: [string]): Promise<void> => {
       if (this.#request === request) this.#take(id, await this.run.link.request(Object.assign(request, { all: [id] }), this.run))
     }
+    // oxlint-disable-next-line unicorn/no-single-promise-in-promise-methods -- it takes as many ticks as the waits of waits.ts, and so keeps their order
     Promise.all([this.id]).then(send).catch(this.#awaited!.reject)
   }
 
