@@ -16,6 +16,7 @@ writeFileSync(file, `
   export const span = () => ({ at: Date.now(), took: performance.now(), id: Math.random(), trace: crypto.randomUUID() })
   export const isDate = value => value.constructor === Date
   export const flushLater = () => void setTimeout(() => {}, 1).unref()
+  export const log = url => void fetch(url)
   export const send = url => Promise.resolve().then(() => fetch(url))`)
 
 export const library = await import(pathToFileURL(file))

@@ -182,6 +182,12 @@ test('a request parks the run before it is sent, unless it is in an action', asy
   assert.equal(requests, 1)
 })
 
+test('a logger that sends its lines does not stop the run', async t => {
+  const { mock } = t.mock.method(globalThis, 'fetch', async () => new Response())
+  await twice(() => library.log('data:,'))
+  assert.equal(mock.callCount(), 2)
+})
+
 test('a loop that waits for the clock throws', () => {
   const replay = new Replay({ seed: '', now: 5 })
   assert.throws(() => {

@@ -101,9 +101,12 @@ const deepest = 40
 /** Returns the sources of the calls that have led to a function, the nearest first, without those of Node. */
 export const callersOf = (top: Fn): Source[] => filesBelow(top, deepest).map(sourceOf).filter(source => source !== 'node')
 
-/** Returns the source of the nearest code that calls or awaits a function through libraries. */
-export const originOf = (top: Fn): Source | undefined =>
-  sitesBelow(top, deepest).map(site => sourceOf(site.getFileName()!)).find(source => source !== 'node' && source !== 'library')
+/** The nearest code that calls or awaits a function through libraries. It `onlyCalls` a library if no await of it is in the stack. */
+export function originOf(top: Fn): { source: Source; onlyCalls: boolean } | undefined {
+  const frames = sitesBelow(top, deepest).map(site => ({ site, source: sourceOf(site.getFileName()!) })).filter(({ source }) => source !== 'node')
+  const origin = frames.find(({ source }) => source !== 'library')
+  return origin && { source: origin.source, onlyCalls: origin !== frames[0] && !origin.site.isAsync() }
+}
 
 /** Returns an error whose stack reaches as far as callersOf. */
 export function deepStack(): Error {

@@ -63,11 +63,11 @@ export function stopFetch(run: Run): Promise<never> {
 
 /**
  * Examines a request that the application sends or awaits through a library, and reports whether it must not be sent. A tracer's own
- * export has no such origin, except in a bundle.
+ * export has no such origin, except in a bundle. A library that is only called may be a logger, which must not stop a run.
  */
 export function stopsRequest(run: Run, callee: Fn): boolean {
   const [origin, deed, remedy] = [originOf(callee), 'uses the network', 'move that into an action']
-  if (origin === 'application') return stopSlip(run, deed, remedy)
-  if (origin === 'package' || origin === 'bundle') reportSlip(run, deed, remedy)
+  if (origin?.source === 'application' && !origin.onlyCalls) return stopSlip(run, deed, remedy)
+  if (isApplication(origin?.source) || origin?.source === 'bundle') reportSlip(run, deed, remedy)
   return false
 }
