@@ -31,6 +31,7 @@ func TestConfigMistakes(t *testing.T) {
 		"it is of host 2":            func(cfg *replica.Config) { cfg.Queues[0].Replica.Self = 2 },
 		"not among the hosts of the": func(cfg *replica.Config) { cfg.Queues[0].Replica.Hosts = []core.HostID{1, 2, 3} },
 		"must exceed the interval":   func(cfg *replica.Config) { cfg.HeartbeatTimeout = time.Millisecond },
+		"needs Acknowledge":          func(cfg *replica.Config) { cfg.Queues[0].Replica.Acknowledge = false },
 		"host id 0":                  func(cfg *replica.Config) { cfg.Peers[1].ID = 0 },
 		"lock queue ": func(cfg *replica.Config) {
 			second := cfg.Queues[0]

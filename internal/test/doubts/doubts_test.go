@@ -112,7 +112,7 @@ func TestADoubtThatIsSafeToRepeatLeavesNoReport(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		run := startRun(w, func(ctx context.Context, _ string) (string, error) {
 			_, _ = pawl.Act(ctx, "hook", func(context.Context) (string, error) { return "", pawl.Retry(errors.New("status 503")) }, pawl.RepeatStep, pawl.Backoff{Attempts: 2})
-			return "", errNoFunds
+			return "", pawl.Final(errors.New("sold out"))
 		})
 		wantEnd(w, run, pawl.StatusFailed)
 		wantProblems(w)
