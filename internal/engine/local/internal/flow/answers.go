@@ -22,12 +22,12 @@ func (p *Pending) isAnswer(f *engine.Failure) bool {
 }
 
 // leftByFiring returns the report of a scheduled run that ends with such an error, or at its deadline. All runs of a schedule share one open report.
-func (f *Flow) leftByFiring(p *Pending, x *record.Ending) []*engine.Request {
+func (f *Flow) leftByFiring(p *Pending, x *record.Ending, isAnswer bool) []*engine.Request {
 	run, fail := p.Request, x.Outcome.Failure
 	if fail == nil || run.Tracked || run.NotBefore.IsZero() {
 		return nil
 	}
-	if isRefused := p.Unheard(x) && p.isAnswer(fail); !isRefused && !p.hasMissedDeadline(x) {
+	if isRefused := p.Unheard(x) && isAnswer; !isRefused && !p.hasMissedDeadline(x) {
 		return nil
 	}
 	r, prefix := newReport(run, nil, run.ID, "", ""), strings.TrimSuffix(run.Actor.ID, run.NotBefore.UTC().Format(time.RFC3339Nano))

@@ -26,6 +26,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	if standsIn && by.Attempt != nil && x.Outcome.Failure.Is(engine.ErrParked) {
 		leftovers = f.takeResult(p, x)
 	}
+	isAnswer := x.Outcome.Failure != nil && p.isAnswer(x.Outcome.Failure) // the doubt of another step does not change that
 	if fail := x.Outcome.Failure; fail != nil && p.InDoubt(x) && !mutant.Is(mutant.DoubtFromCode) {
 		x.Outcome = &engine.Outcome{Failure: fail.Doubted()}
 	}
@@ -42,7 +43,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	if by.Attempt != nil && x.Outcome.Failure != nil {
 		if f.CancelOf(p) != nil {
 			x.Flags |= record.FlagStopped
-		} else if p.Unheard(x) && x.Undos == nil && f.awaitingRun(p) == nil && !p.isAnswer(x.Outcome.Failure) { // else it must not be resumed: its results are taken back
+		} else if p.Unheard(x) && x.Undos == nil && f.awaitingRun(p) == nil && !isAnswer { // else it must not be resumed: its results are taken back
 			x.Flags |= record.FlagKept
 			return nil // after a resume it may still reach its effects
 		}
@@ -59,7 +60,7 @@ func (f *Flow) Settle(p *Pending, x *record.Ending, by Ender) (leftovers []*engi
 	}
 	reports := f.leftBehindUndos(p, slices.Concat(x.Undos, leftovers))
 	if p.Request.IsRun() {
-		reports = slices.Concat(reports, f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x), f.leftUnseen(p, x.Outcome), f.leftByFiring(p, x), f.leftBySkip(p, x))
+		reports = slices.Concat(reports, f.leftByCancel(p, x, by.Obstacle), f.leftInDoubt(p, x), f.leftUnseen(p, x.Outcome), f.leftByFiring(p, x, isAnswer), f.leftBySkip(p, x))
 	} else {
 		reports = slices.Concat(reports, f.leftByMethod(p, x.Outcome), f.leftPartlyDone(p, x, by))
 	}
