@@ -222,7 +222,7 @@ func TestFlappingLink(t *testing.T) {
 func TestAutomaticIsRefused(t *testing.T) {
 	for n, change := range map[int]func(*replica.Config){2: automatic, 3: func(cfg *replica.Config) {
 		automatic(cfg)
-		cfg.Queues[0].Replica.Acknowledge = false
+		cfg.Queues[0].Replica.Acknowledge, cfg.Queues[0].Replica.Strategy = false, replica.Strategy{}
 	}} {
 		c := newCluster(t, n, change)
 		if _, err := replica.Open(c.config(1)); err == nil {

@@ -93,7 +93,9 @@ func TestReadersStopAtCommitted(t *testing.T) {
 func TestReaderLearnsOfForce(t *testing.T) {
 	t.Parallel()
 	for _, acknowledge := range []bool{true, false} {
-		c := newCluster(t, 3, func(cfg *replica.Config) { cfg.Queues[0].Replica.Acknowledge = acknowledge })
+		c := newCluster(t, 3, func(cfg *replica.Config) {
+			cfg.Queues[0].Replica.Acknowledge, cfg.Queues[0].Replica.Strategy = acknowledge, core.Strategy{}
+		})
 		c.openAll()
 		c.awaitSource(1)
 		c.awaitCopying(1, 3)

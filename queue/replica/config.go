@@ -182,6 +182,9 @@ func (c *Config) validateQueues() error {
 		fail := func(format string, args ...any) error {
 			return fmt.Errorf("check config: queue %q: %w", q.Name, fmt.Errorf(format, args...))
 		}
+		if !q.Replica.Acknowledge && q.Replica.Strategy.AsksForSinks() {
+			return fail("the strategy %v needs Acknowledge, without which an append waits for no other host", q.Replica.Strategy)
+		}
 		if q.Replica.Self == 0 {
 			q.Replica.Self = c.Self
 		}

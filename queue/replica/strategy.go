@@ -7,7 +7,7 @@ import "github.com/pawl-go/pawl/internal/replica/core"
 //
 //	Hosts       []HostID // all hosts of the queue, including this one
 //	Master      HostID   // the first source
-//	Acknowledge bool     // sinks confirm entries; without it Strategy is not used
+//	Acknowledge bool     // sinks confirm entries; a Strategy that waits for them needs it
 //	Strategy    Strategy // Majority by default
 type Settings = core.Config
 

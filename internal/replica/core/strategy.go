@@ -20,7 +20,8 @@ type Strategy struct {
 	hold     func(Table) bool
 	over     over
 	patience time.Duration
-	hosts    int // set by Counting; 0: by kind
+	hosts    int  // set by Counting; 0: by kind
+	isNamed  bool // tells Majority from the zero value
 }
 
 type strategyKind uint8
@@ -63,7 +64,7 @@ func Any() Strategy { return Strategy{kind: anyHost} }
 
 // Majority holds each append back until more than half of all hosts, the source
 // included, have the entry.
-func Majority() Strategy { return Strategy{kind: majority} }
+func Majority() Strategy { return Strategy{kind: majority, isNamed: true} }
 
 // All holds each append back until all hosts have the entry.
 func All() Strategy { return Strategy{kind: allHosts} }
@@ -97,6 +98,9 @@ func (s Strategy) OrFlush(patience time.Duration) Strategy {
 	s.over, s.patience = overFlush, patience
 	return s
 }
+
+// AsksForSinks reports whether a program has chosen a strategy that waits for other hosts.
+func (s Strategy) AsksForSinks() bool { return s.isNamed || s.kind != majority && s.kind != unbounded }
 
 // String is the name of the strategy in reports.
 func (s Strategy) String() string {

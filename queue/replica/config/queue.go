@@ -183,7 +183,7 @@ func (p *parser) strategy(key *yaml.Node, q *Queue, s *settings) {
 
 func (s *settings) build() core.Strategy {
 	strategies := map[string]core.Strategy{
-		"": core.Majority(), "unbounded": core.Unbounded(), "any": core.Any(), "majority": core.Majority(),
+		"": {}, "unbounded": core.Unbounded(), "any": core.Any(), "majority": core.Majority(),
 		"all": core.All(), "maxGap": core.MaxGap(s.limit),
 	}
 	st := strategies[s.strategy].Counting(s.counting)
