@@ -48,10 +48,6 @@ def differences(name, plain, way, durable):
 
 
 def faults(name, promise, seen):
-    if promise == "same, in doubt":
-        if "unused_effect" not in seen.pop("error", ""):
-            yield "it leaves no report"
-        promise = "same"
     if promise != "same":
         advice = promise.removeprefix("reported: ").replace("`", "")
         method = seen.get("method, each step", {})

@@ -37,6 +37,15 @@ function add({ order }, { context }) {
   return effect('add')
 }
 
+function timesOut(durable, begin) {
+  async function hang(_, { abortSignal }) {
+    begin()
+    if (!abortSignal.aborted) await once(abortSignal, 'abort')
+    throw abortSignal.reason
+  }
+  return run(durable, 'hang | say Too late.', { hang }, { timeout: { toolMs: 10 } })
+}
+
 class Order {
   constructor(order) { this.order = order }
 }
@@ -74,14 +83,8 @@ await main({
     const repairToolCall = async ({ toolCall }) => ({ ...toolCall, input: (await generateText({ model, prompt: 'say {"order":1} |' })).text })
     return run(durable, 'find={"order":"x"} | say Found.', {}, { repairToolCall })
   },
-  'a tool that times out'(durable) {
-    async function hang(_, { abortSignal }) {
-      effect('hang')
-      if (!abortSignal.aborted) await once(abortSignal, 'abort')
-      throw abortSignal.reason
-    }
-    return run(durable, 'hang | say Too late.', { hang }, { timeout: { toolMs: 10 } })
-  },
+  'a tool that times out': durable => timesOut(durable, () => effect('hang', 'no key')),
+  'a tool that reads its key and times out': durable => timesOut(durable, () => effect('hang')),
   "catching a model's error": durable => statusOf(run(durable, 'find | fail 400')),
   'a model that stays down': durable => statusOf(run(withOptions(durable, { modelPolicy: fewAttempts }), 'fail 503 |')),
   'a fallback model': durable => run(durable, FIND, {}, { model: openai.chat('broken') }).catch(e => APICallError.isInstance(e) && run(durable, FIND)),
