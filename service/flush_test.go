@@ -64,3 +64,26 @@ func TestTheOutputsOfAStepShareAFlush(t *testing.T) {
 		t.Errorf("%d flushes for %d messages", flushes, 10*burst)
 	}
 }
+
+func TestNoOutputOutlastsAnInputOfAnotherProcess(t *testing.T) {
+	for name, start := range map[string]Start{"default": LastWritten, "named": Named} {
+		t.Run(name, func(t *testing.T) {
+			disk := memfs.New()
+			d := onDisk(t, disk, queue.Config{})
+			reader, err := queue.OpenReader("/in", queue.Config{FS: disk, Logger: quiet()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			t.Cleanup(func() { _ = reader.Close() })
+			d.cfg.Inputs[0].Queue, d.cfg.Start, d.cfg.Stateless = reader, start, true
+			d.feed("in", make([]int, 3000)...) // several cycles, which the appender does not flush
+			d.mustRun(pass{})
+			for cut := range uint64(20) {
+				after := onDisk(t, disk.Crash(rand.New(rand.NewPCG(cut, 0))), queue.Config{})
+				if got, want := after.queue("in").Last(), reader.Last(); got != want {
+					t.Errorf("power cut %d: the input ends at %s, and the outputs reach to %s", cut, got, want)
+				}
+			}
+		})
+	}
+}
