@@ -42,7 +42,7 @@
 // # The files
 //
 //   - The queue, its options, indexes and errors: queue.go, config.go, index.go, errors.go.
-//   - Appending and flushing: append.go, slot.go, note.go, flush.go, pages.go, thaw.go.
+//   - Appending and flushing: append.go, slot.go, note.go, flush.go, flush_reader.go, pages.go, thaw.go.
 //   - Creating and sealing cycles: helper.go, room.go, segment.go, sparse.go, format.go.
 //   - Starting the next cycle, and deleting old ones: tend.go, retain.go, files.go.
 //   - Reading: tailer.go, cursor.go, readahead.go, read.go, back.go, search.go, cycles.go.

@@ -9,7 +9,7 @@ import (
 var (
 	// ErrClosed is returned by all calls on a closed queue, tailer or slot.
 	ErrClosed = errors.New("queue is closed")
-	// ErrReadOnly is returned by calls that append, flush or delete on a queue that
+	// ErrReadOnly is returned by calls that append or delete on a queue that
 	// OpenReadOnly has opened.
 	ErrReadOnly = errors.New("queue is open for reading only")
 	// ErrFull is wrapped by the error of an append that needed a new cycle while the

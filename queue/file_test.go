@@ -89,8 +89,11 @@ func TestReadOnlyWritesNothing(t *testing.T) {
 	if err := r.ReleaseBefore(r.Last()); !errors.Is(err, ErrReadOnly) {
 		t.Fatalf("ReleaseBefore: %v", err)
 	}
-	if err := r.WaitDurable(t.Context(), r.Last()); !errors.Is(err, ErrReadOnly) {
-		t.Fatalf("WaitDurable: %v", err)
+	if err := r.WaitDurable(t.Context(), r.Last()); err != nil || r.Durable() != r.Last() {
+		t.Fatalf("WaitDurable: %v, and %s is flushed", err, r.Durable())
+	}
+	if err := r.WaitDurable(t.Context(), r.Last()+1); !errors.Is(err, ErrNotFound) {
+		t.Fatalf("WaitDurable behind the end: %v", err)
 	}
 	if s := r.Stats(); s.Entries != 40 || s.Last != q.Last() {
 		t.Fatalf("Stats %+v", s)

@@ -25,6 +25,8 @@ type flusher struct {
 	// alone is true if nobody but its leader has waited for the last flush. The next leader then does not yield, which
 	// would wake another thread. Only the leader uses it.
 	alone bool
+	// reading is held while a queue that is open for reading flushes.
+	reading sync.Mutex
 }
 
 type flushWaiter struct {
@@ -36,7 +38,7 @@ type flushWaiter struct {
 // WaitDurable returns nil once entry i and all before it are flushed.
 // Concurrent callers share flushes: the first one leads a flush on its own
 // goroutine. If the last flush was shared, it first lets others append (runtime.Gosched).
-// WaitDurable allocates only when its lists grow.
+// WaitDurable allocates only when its lists grow. A queue that is open for reading flushes the files of the process that appends.
 //
 // If ctx ends first, WaitDurable returns its error; the entry may still become
 // durable. A failed flush is final: this and all later calls return the same
@@ -49,7 +51,7 @@ func (q *Queue) WaitDurable(ctx context.Context, i Index) error {
 		return nil
 	}
 	if q.readOnly {
-		return fmt.Errorf("wait for entry %s of queue %s: %w", i, q.path, ErrReadOnly)
+		return q.flushAsReader(i)
 	}
 	if uint64(i) > q.last.Load() {
 		return fmt.Errorf("wait for entry %s of queue %s: %w: the last one is %s", i, q.path, ErrNotFound, q.Last())

@@ -27,7 +27,7 @@ import (
 //
 // Locks are taken in the order releasing, prep.mu, w, set, builder, segment.mu;
 // flush.mu, opened, teller and waiting are leaves. Those that are held across I/O
-// say so: releasing, touching, prep.mu, builder, segment.mu.
+// say so: releasing, touching, flush.reading, prep.mu, builder, segment.mu.
 type Queue struct {
 	dir      Dir
 	path     string
@@ -262,7 +262,7 @@ func (q *Queue) Last() Index {
 }
 
 // Durable returns the index of the last entry known to be flushed, or 0 if
-// there is none. It is always 0 on a queue that is open for reading.
+// there is none. A queue that is open for reading knows only of its own calls of WaitDurable.
 func (q *Queue) Durable() Index { return Index(q.durable.Load()) }
 
 // Err returns the reason why the queue takes no more entries, a *FlushError or

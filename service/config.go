@@ -54,9 +54,7 @@ type Input struct {
 	// Acknowledged waits until an entry is safe. The service calls it before it
 	// writes the outputs, so that no crash leaves an output whose input is lost.
 	// Nil: the service waits until the entry is committed, if Queue is Local of a
-	// replicated queue, and otherwise until it is flushed. It cannot wait for a queue
-	// that is open for reading. A power cut may then lose an input after its output
-	// was written, which the next start reports as a LostInputError.
+	// replicated queue, and otherwise until it is flushed.
 	Acknowledged Wait
 	// Type, if set, is the message type of all entries, and each entry is a
 	// payload. It is for queues that are not written by a Publisher or a service.

@@ -57,8 +57,8 @@ func (e *PanicError) Unwrap() error {
 }
 
 // LostInputError reports that the output queue has outputs of an input that is no
-// longer on its queue: it was lost in a power cut, or in a take-over by another
-// host, after its output was written. Set Input.Acknowledged to prevent it. To continue, restore the input from a copy, or begin a new output queue.
+// longer on its queue: it was damaged, lost in a forced take-over, or lost since Input.Acknowledged
+// did not wait for it. To continue, restore the input from a copy, or begin a new output queue.
 type LostInputError struct {
 	Input  Hop
 	Output queue.Index // entry that names the input; 0: a named position does

@@ -66,7 +66,10 @@ func TestTheOutputsOfAStepShareAFlush(t *testing.T) {
 }
 
 func TestNoOutputOutlastsAnInputOfAnotherProcess(t *testing.T) {
-	for name, start := range map[string]Start{"default": LastWritten, "named": Named} {
+	for name, c := range map[string]struct {
+		start  Start
+		inputs int
+	}{"default": {LastWritten, 10}, "named": {Named, 10}, "several cycles": {LastWritten, 3000}} {
 		t.Run(name, func(t *testing.T) {
 			disk := memfs.New()
 			d := onDisk(t, disk, queue.Config{})
@@ -75,8 +78,8 @@ func TestNoOutputOutlastsAnInputOfAnotherProcess(t *testing.T) {
 				t.Fatal(err)
 			}
 			t.Cleanup(func() { _ = reader.Close() })
-			d.cfg.Inputs[0].Queue, d.cfg.Start, d.cfg.Stateless = reader, start, true
-			d.feed("in", make([]int, 3000)...) // several cycles, which the appender does not flush
+			d.cfg.Inputs[0].Queue, d.cfg.Start, d.cfg.Stateless = reader, c.start, true
+			d.feed("in", make([]int, c.inputs)...) // the appender does not flush them
 			d.mustRun(pass{})
 			for cut := range uint64(20) {
 				after := onDisk(t, disk.Crash(rand.New(rand.NewPCG(cut, 0))), queue.Config{})

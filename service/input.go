@@ -36,12 +36,12 @@ type input struct {
 
 func newInput(in Input) *input {
 	open := progress.Of(in.Queue)
-	switch q := in.Queue; {
+	switch {
 	case in.Acknowledged != nil:
 	case open != nil:
 		in.Acknowledged = open.AwaitCounted
 	default:
-		in.Acknowledged = func(ctx context.Context, i queue.Index) error { return awaitFlush(ctx, q, i) }
+		in.Acknowledged = in.Queue.WaitDurable
 	}
 	return &input{Input: in, isReplicated: open != nil}
 }

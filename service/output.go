@@ -131,15 +131,7 @@ func (o *Output) awaitSafe(ctx context.Context, i queue.Index) error {
 	if err := o.Committed(ctx, i); err != nil {
 		return err
 	}
-	return awaitFlush(ctx, o.Queue, i)
-}
-
-// awaitFlush waits until an entry is on the disk, if this process appends to the queue.
-func awaitFlush(ctx context.Context, q *queue.Queue, i queue.Index) error {
-	if err := q.WaitDurable(ctx, i); !errors.Is(err, queue.ErrReadOnly) {
-		return err
-	}
-	return nil
+	return o.Queue.WaitDurable(ctx, i)
 }
 
 // holding is the next move of the HoldBack positions: to the inputs' positions at
