@@ -14,7 +14,7 @@ func (o Origin) AsStart(r *Request) {
 	switch {
 	case !r.Repeats:
 	case r.Undo != nil:
-		r.Actor.ID += "@" + r.Undo.Of.String()
+		r.Actor = RunOfUndo(r.Actor, r.Undo.Of)
 	default:
 		r.Actor = RunOfFiring(r.Actor, r.Reminder, r.NotBefore)
 	}
@@ -27,6 +27,16 @@ func (o Origin) AsStart(r *Request) {
 	r.Frame, r.Step, r.Method, r.Keyed = Frame{ID: o.RunID(r.Actor), Actor: r.Actor}, 1, WorkflowMethod, true
 	r.Unnamed, r.Input, r.Arrival = false, 0, 0
 	r.Once, r.InPlace, r.Repeats, r.Reminder, r.Generation, r.KeyScope, r.After = false, false, false, "", 0, 0, nil
+}
+
+// RunOfUndo returns the actor of the run that an undo starts if another run has the id that it names. The actor is in the same group.
+func RunOfUndo(a Actor, of ID) Actor {
+	suffix := "@" + of.String()
+	if len(a.ID)+len(suffix) > KeyLimit {
+		a.ID = a.Group()
+	}
+	a.ID += suffix
+	return a
 }
 
 // RunOfFiring returns the actor of the run that a firing of a repeating reminder starts. Two reminders of an actor may be

@@ -201,10 +201,8 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 			delete(ef.Fingerprints, r)
 		}
 		if k.skip[i] && r.Undo != nil && r.IsRun() && p != nil {
-			flow.HoldUndo(r, p.Request.ID)
-			s.e.set.Logger.Warn("an undo did not run: its workflow already has a run with this id", "actor", r.Actor.String(), "report", r.ID.String())
+			s.makeWayForUndo(&k, ef, r, p)
 			k.skip[i] = false
-			delete(ef.Fingerprints, r)
 		}
 		if l := looked[r.ID]; l != nil && !k.skip[i] && r.IsRun() {
 			ef.CancelStart(r, l.cancel, s.e.set.Now)
@@ -226,6 +224,21 @@ func (s *session) check(p *flow.Pending, ef *flow.Effects, looked map[engine.ID]
 		ef.Effects, err = s.e.resolveReminders(p, client, k.withStartReplies(ef.Effects), between)
 	}
 	return k, err
+}
+
+// makeWayForUndo gives the start of an undo a longer id, since another run has its own. If that run may have done the work, an operator
+// has to decide. mu is held.
+func (s *session) makeWayForUndo(k *known, ef *flow.Effects, start *engine.Request, sender *flow.Pending) {
+	hasOtherInput := fingerprint.Differ(ef.Fingerprints[start], k.found.Fingerprint) && showsValue(start.Payload)
+	hasRoom := engine.CheckNames(engine.RunOfUndo(start.Actor, start.Undo.Of), start.Method) == nil
+	if k.found.MayHaveDone(start.Undo, hasOtherInput) || !hasRoom {
+		flow.HoldUndo(start, sender.Request.ID)
+		delete(ef.Fingerprints, start)
+		return
+	}
+	start.Repeats = true
+	s.e.origin.AsStart(start)
+	ef.Fingerprints[start], k.missing = fingerprint.Of(start), append(k.missing, start)
 }
 
 // classify says how request i stands: new, in the flow, ended, or to be looked up in the
@@ -268,7 +281,7 @@ func (s *session) classify(k *known, i int, r *engine.Request, finger uint64, se
 		}
 		return nil
 	}
-	k.skip[i], k.found = true, &flow.FoundRun{Token: l.StartToken, Fingerprint: l.Finger, IsOver: true}
+	k.skip[i], k.found = true, &flow.FoundRun{Token: l.StartToken, Fingerprint: l.Finger, IsOver: true, Ended: l.Ended}
 	if reusesKey(r, finger, l.Finger) {
 		return keyReused(r)
 	}

@@ -45,10 +45,11 @@ func JoinID(note engine.ID) engine.ID { return engine.Derive("join", note.String
 // UndoID returns the id of the invocation that takes back an action, a call or a delegate.
 func UndoID(of engine.ID) engine.ID { return engine.Derive("undo", of.String()) }
 
-// UndoInvocations returns the invocations that do the work of an undo, in their order. An undo for a workflow only starts a run.
+// UndoInvocations returns the invocations that do the work of an undo, in their order. An undo for a workflow only starts a run, under
+// one of two ids.
 func UndoInvocations(u *engine.Request, origin engine.Origin) []engine.ID {
 	if u.Method == engine.WorkflowMethod {
-		return []engine.ID{u.ID, origin.RunID(u.Actor)}
+		return []engine.ID{u.ID, origin.RunID(u.Actor), origin.RunID(engine.RunOfUndo(u.Actor, u.Undo.Of))}
 	}
 	return []engine.ID{u.ID}
 }

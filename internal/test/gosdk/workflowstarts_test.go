@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -31,13 +30,6 @@ func TestUndosThatNameAWorkflow(t *testing.T) {
 		})
 		_, _ = pawl.Call(pawl.WithLabel(w.Context(), "shop", "/x"), aJob, (*job).Run, pawl.None{})
 		w.Advance(day)
-		o.want(w, "2 true/x")
-		for _, report := range slices.Backward(w.Pending()) {
-			if err := w.Admin().Resume(w.Context(), report.ID); err != nil || !strings.Contains(report.Why, "an id of its own") {
-				w.Errorf("resume the report %q: %v", report.Why, err)
-			}
-			w.Advance(day)
-		}
 		o.want(w, "2 true/x", "1 true/x", "0 true/x")
 	}, pawltest.Failures(1))
 }

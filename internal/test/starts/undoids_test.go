@@ -74,10 +74,10 @@ func (s *sales) want(reports int, refunds ...int) {
 func TestUndosWithOneIDAllRunInOrder(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		s := hostSales(w)
-		s.sell("first", 1, 2, 3, 3)
-		s.want(0, 3, 3, 2, 1)
+		s.sell("first", 1, 2, 3)
+		s.want(0, 3, 2, 1)
 		s.sell("second", 3)
-		s.want(0, 3, 3, 2, 1, 3)
+		s.want(0, 3, 2, 1, 3)
 	}, pawltest.Failures(1))
 }
 
@@ -90,17 +90,23 @@ func TestAnUndoRunsBesideOtherWorkWithItsID(t *testing.T) {
 	})
 }
 
-// Somebody may have made this very refund by hand, so only an operator can decide.
-func TestAnUndoAsksIfAnotherStartHasDoneTheSameWork(t *testing.T) {
-	pawltest.Run(t, func(w *pawltest.World) {
-		s := hostSales(w)
-		giveBack.Start(w.Context(), "ann", 5)
-		s.sell("first", 5)
-		s.want(1, 5)
-		if err := w.Admin().Resume(w.Context(), w.Pending()[0].ID); err != nil {
-			w.Fatal(err)
-		}
-		w.Advance(24 * time.Hour)
-		s.want(0, 5, 5)
-	})
+// The other run may be this very refund, so only an operator can decide.
+func TestAnUndoAsksIfAnotherRunMayHaveDoneItsWork(t *testing.T) {
+	for name, scene := range map[string]func(*sales){
+		"by hand":    func(s *sales) { giveBack.Start(s.Context(), "ann", 5); s.sell("first", 5) },
+		"as an undo": func(s *sales) { s.sell("first", 5, 5) },
+	} {
+		t.Run(name, func(t *testing.T) {
+			pawltest.Run(t, func(w *pawltest.World) {
+				s := hostSales(w)
+				scene(s)
+				s.want(1, 5)
+				if err := w.Admin().Resume(w.Context(), w.Pending()[0].ID); err != nil {
+					w.Fatal(err)
+				}
+				w.Advance(24 * time.Hour)
+				s.want(0, 5, 5)
+			})
+		})
+	}
 }

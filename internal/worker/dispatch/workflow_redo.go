@@ -63,7 +63,7 @@ func (r *Run) awaitUndo(ctx context.Context, id engine.ID) error {
 }
 
 // undoTarget returns the actor for an undo. If the undo is a workflow whose id an undo from before a redo or a renewal has used, the id gets the
-// next number. Undos that share an id get the same number, so still only one of them runs. The run may be nil.
+// next number. The run may be nil.
 func (r *Run) undoTarget(undo *Call) engine.Actor {
 	to := undo.To
 	if r == nil || undo.Method != engine.WorkflowMethod {
@@ -72,7 +72,7 @@ func (r *Run) undoTarget(undo *Call) engine.Actor {
 	for n := 2; r.replay.HasAwaitedUndo(r.c.session.Origin().RunID(to)); n++ {
 		to.ID = undo.To.ID + "@" + strconv.Itoa(n)
 	}
-	if engine.CheckNames(to, undo.Method) != nil { // the id has no room for a number, so the undo is reported
+	if engine.CheckNames(to, undo.Method) != nil { // the id has no room for a number, so the engine chooses the id
 		return undo.To
 	}
 	return to

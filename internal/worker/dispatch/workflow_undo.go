@@ -54,7 +54,8 @@ func (r *Run) holdUndo(of engine.ID, s *replay.Step, undo *Call, succeeded func(
 	}
 	ids := []engine.ID{UndoID(of)}
 	if undo.Method == engine.WorkflowMethod {
-		ids = append(ids, r.c.session.Origin().RunID(r.undoTarget(undo)))
+		origin, to := r.c.session.Origin(), r.undoTarget(undo)
+		ids = append(ids, origin.RunID(to), origin.RunID(engine.RunOfUndo(to, of)))
 	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()

@@ -13,8 +13,9 @@ import (
 
 // FoundRun describes the run that has the id of a start.
 type FoundRun struct {
-	Token, Fingerprint uint64 // of the start that has begun the run
-	IsOver             bool   // the run has ended, has failed or is canceled
+	Token, Fingerprint uint64    // of the start that has begun the run
+	IsOver             bool      // the run has ended, has failed or is canceled
+	Ended              time.Time // is zero unless the run has an outcome
 }
 
 // AsFound describes p, which may be a copy of a stored run.

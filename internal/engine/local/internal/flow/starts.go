@@ -16,12 +16,19 @@ import (
 // A start with the id of a run finds that run, and does nothing else. This file has the starts for which that would be a silent loss,
 // and those that meet a cancel.
 
-// HoldUndo turns the start of a run for an undo, whose id is taken, into a report. Sender is the undo that makes the start.
+// MayHaveDone reports whether the run that has the id of an undo may have done the undo's work, as a refund by hand or one run for all
+// effects does. Such a run has the undo's input, and has not ended before the effect could begin.
+func (found *FoundRun) MayHaveDone(undo *engine.Undo, hasOtherInput bool) bool {
+	isEarlier := !found.Ended.IsZero() && found.Ended.Before(undo.Since)
+	return !hasOtherInput && !isEarlier
+}
+
+// HoldUndo turns the start of a run for such an undo into a report. Sender is the undo that makes the start.
 func HoldUndo(start *engine.Request, sender engine.ID) {
 	start.After = &engine.After{Failure: &engine.Failure{
 		Code: engine.CodeUnusedEffect, Invocation: start.ID.String(), Actor: start.Actor.String(), Method: start.Method,
-		Message: "the undo of the key " + start.Undo.Of.String() + " did not run, because its workflow already has a run with this id: give each undo an id of its own. " +
-			"To run the undo under a longer id, use `pawl invocations resume ID`. To keep the effect, dismiss this entry with `pawl invocations skip ID`",
+		Message: "the undo of the key " + start.Undo.Of.String() + " waits, because its workflow already has a run with this id and input, which may have done the same work. " +
+			"If it has not, run the undo under a longer id with `pawl invocations resume ID`. Otherwise dismiss this entry with `pawl invocations skip ID`",
 	}}
 	start.Repeats = true
 	start.ID, start.Keyed, start.Undo = engine.Derive("held", sender.String()), false, &engine.Undo{Of: start.Undo.Of, When: engine.UndoHeld}
