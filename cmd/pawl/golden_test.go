@@ -38,7 +38,7 @@ func readGolden(t *testing.T, dir string) {
 	if blobFiles, _ := filepath.Glob(dir + "/server/state/*.blob"); hasLiners(t) && len(blobFiles) == 0 {
 		t.Error("the checkpoint has no blob file")
 	}
-	prints(t, v1.ExitDone, "restored", "restore", dir+"/backup", "--to", "local:"+dir+"/restored")
+	prints(t, v1.ExitDone, "restored", "restore", dir+"/backup", "--move", "--to", "local:"+dir+"/restored")
 	_, addr := goldenServer(t, dir+"/restored")
 	inherit(t, "pawl://"+addr, "saved", "logged")
 	_, addr = goldenServer(t, dir+"/server")

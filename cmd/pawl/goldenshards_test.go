@@ -44,7 +44,7 @@ func TestGoldenShards(t *testing.T) {
 		inheritShards(t, pg.URL()+"?shards=3&", arrived+" signal-of-"+goldenTenants[0])
 		inheritShards(t, k.url()+"shards=3&", arrived+" signal-of-"+goldenTenants[0])
 		restored := pg.URL() + "?shards=3&schema=restored&"
-		prints(t, v1.ExitDone, "restored", "restore", dir+"/backup", "--to", restored+"keys=876000h&offers=876000h")
+		prints(t, v1.ExitDone, "restored", "restore", dir+"/backup", "--move", "--to", restored+"keys=876000h&offers=876000h")
 		inheritShards(t, restored, arrived)
 	})
 }

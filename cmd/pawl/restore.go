@@ -27,7 +27,7 @@ import (
 
 func (c *commands) restoreCommand() *cobra.Command {
 	var to, name, keyFile string
-	var ls, dryRun bool
+	var ls, dryRun, move bool
 	cmd := &cobra.Command{
 		Use: "restore DIR", Short: "Restore a backup into an engine that has no data yet", Args: cli.Args(1, 1),
 	}
@@ -36,6 +36,7 @@ func (c *commands) restoreCommand() *cobra.Command {
 	f.StringVar(&name, "copy", "", "the copy, as --ls lists it; default: the newest")
 	f.BoolVar(&ls, "ls", false, "list the copies, and restore none")
 	f.BoolVar(&dryRun, "dry-run", false, "only check that the copy is intact, and is compatible with the shards of the URL; connects to no engine")
+	f.BoolVar(&move, "move", false, "the original has run nothing since the copy was made, so no action needs to wait for a settlement")
 	backupKeyFlag(cmd, &keyFile)
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		all, err := backup.List(args[0])
@@ -43,7 +44,7 @@ func (c *commands) restoreCommand() *cobra.Command {
 			return err
 		}
 		if ls {
-			c.WarnIgnored(cmd, "pawl restore --ls", "engine", "app", "to", "copy", "dry-run", "encryption-key-file")
+			c.WarnIgnored(cmd, "pawl restore --ls", "engine", "app", "to", "copy", "dry-run", "move", "encryption-key-file")
 			return c.Show(copies(all...))
 		}
 		if to, err = c.restoreTarget(to); err != nil {
@@ -63,7 +64,11 @@ func (c *commands) restoreCommand() *cobra.Command {
 				return adviseOnKey(err)
 			}
 			c.warnOfLosses(b, backup.NewestWhole(all))
-			return c.restore(cmd.Context(), b, to, dryRun)
+			ctx := cmd.Context()
+			if !move {
+				ctx = engine.WithLostSince(ctx, b.Time)
+			}
+			return c.restore(ctx, b, to, dryRun)
 		}
 		return &cli.Failure{Exit: v1.ExitNotFound, Text: strings.TrimSpace(args[0] + " has no backup " + name), Next: shell.Command("pawl restore", "--ls", args[0])}
 	}

@@ -17,6 +17,7 @@ type Archive interface {
 	// Import fills an engine that has never had a worker. No worker can join
 	// until it returns nil, and then the engine must be opened again. An engine whose
 	// import was interrupted cannot be opened: delete its data. Shards read the records several times.
+	// A restore of a backup passes the context of [WithLostSince].
 	Import(ctx context.Context, records iter.Seq2[[]byte, error]) error
 }
 

@@ -284,6 +284,8 @@ type Delivery struct {
 	// Cut is true if an earlier attempt was cut off before it had announced its actions
 	// (Effects.Announces). The actions that are not in Made are then in doubt.
 	Cut bool
+	// LostTimes has those that end after Request.Earliest. Actions that are not in Made may have begun in them.
+	LostTimes LostTimes
 	// Undos is true if the invocation has undos on record. Its outcome must not be posted, since
 	// they may take its place in the line.
 	Undos bool

@@ -123,7 +123,8 @@ type Result struct {
 	// Lasts and Input are those of Request, for the action of a method.
 	Lasts bool   `cbor:",omitempty"`
 	Input uint64 `cbor:",omitempty"`
-	// Ended is the time to which the step has advanced the clock of a method.
+	// Ended is the time to which the step has advanced the clock of a method. For the beginning of a sleep it is the earliest end of that
+	// sleep in a [LostTime], or zero for Next. For the note [Reached] it is the content.
 	Ended time.Time `cbor:",omitzero"`
 	// Note is set if the result is not that of an action.
 	Note Note `cbor:",omitempty"`

@@ -153,6 +153,8 @@ type Request struct {
 	Within time.Duration
 	// Arrival is the time from Created until the engine has accepted this step of a method. The engine sets it.
 	Arrival time.Duration `cbor:",omitempty"`
+	// Reached is set if the sender may repeat the work of a [LostTime]. It is the result of Earliest, in Unix nanoseconds. A tail call keeps it.
+	Reached int64 `cbor:",omitempty" json:",omitempty"`
 	// Input is a digest of the actor's id and the argument of a method's named call; otherwise 0.
 	Input uint64 `cbor:",omitempty"`
 
@@ -221,6 +223,7 @@ func (r *Request) Tail(to Actor, method string, payload []byte, keep bool) *Requ
 		InPlace: keep && to == r.Actor,
 		Waiter:  r.Waiter,
 		Created: r.Created,
+		Reached: r.Reached,
 		Within:  r.Within,
 		Labels:  r.Labels,
 		Overlap: r.Overlap,

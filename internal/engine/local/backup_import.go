@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"iter"
+	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/divide"
@@ -39,7 +40,7 @@ func (e *Engine) Import(ctx context.Context, records iter.Seq2[[]byte, error]) e
 			at, err = e.importRecord(b)
 		}
 		if err == nil && first {
-			err = e.importAct(ctx)
+			err = errors.Join(e.importAct(ctx), e.importLostTime(ctx))
 		}
 		ahead += len(b)
 		if err == nil && ahead > importAhead {
@@ -72,6 +73,22 @@ func (e *Engine) beginImport() error {
 	}
 	e.mu.imported, e.mu.flow.Live = true, false
 	return nil
+}
+
+// importLostTime records the time since the backup, unless the import is a move.
+func (e *Engine) importLostTime(ctx context.Context) error {
+	lost := engine.LostTime{From: engine.LostSince(ctx), Until: e.set.Now().Round(0)}
+	if lost.From.IsZero() {
+		return nil
+	}
+	if !lost.Until.After(lost.From) { // the clock of this machine is behind, and the open work of the backup must still precede the end
+		lost.Until = lost.From.Add(time.Second)
+	}
+	w := record.NewEncoder()
+	defer w.Free()
+	e.mu.read(func() { w.Opened(e.mu.flow.SameEpoch(lost)) })
+	_, err := e.importRecord(w.Buf)
+	return err
 }
 
 // seedsHosts reports whether this opening restores a directory. It may become that of the first

@@ -93,6 +93,9 @@ func (e *Engine) requestOfNextRun(o *ledger.Offer) *engine.Request {
 			r.Within = r.NotBefore.Add(r.Within).Sub(r.Created)
 		}
 	}
+	if e.mu.flow.LostTimes.EndingAfter(o.Made) != nil && r.NotBefore.IsZero() { // only an import changes them
+		r.Reached = o.Made.UnixNano()
+	}
 	e.origin.AsStart(r)
 	return r
 }

@@ -28,6 +28,7 @@ func TestAnActionAtMostOnceIsNotRepeatedAfterARestore(t *testing.T) {
 		"sleep:10m child mail": false, "sleep:10m start mail": false, "sleep:10m call mail": false, "sleep:10m tell:10m mail": false,
 		"sleep:10m tail mail": false, "tail sleep:10m mail": false, "child sleep:10m mail": false, "tell:10m mail": false,
 		"sleep:10m child sleep:10m call mail": false, "book sleep:10m fail": false, "sleep:10m child book fail": false,
+		"beside sleep:61m | approval sleep:30m mail": true, "beside sleep:61m | sleep:10m sleep:30m mail": false,
 	} {
 		play(t, script, func(s *shop) {
 			s.begin("a", script)
@@ -56,6 +57,7 @@ func TestAnActionThatCannotHaveBegunDoesNotStop(t *testing.T) {
 	for _, script := range []string{
 		"sleep:2h mail", "sleep:10m sleep:40m sleep:40m mail", "sleep:2h child mail", "sleep:2h tail mail", "sleep:2h call mail", "tell:2h mail",
 		"sleep:10m tell:2h mail", "sleep:10m child sleep:2h mail", "sleep:30m sleep:20m tail sleep:20m mail", "book sleep:2h fail", "sleep:2h sleep:48h mail",
+		"beside sleep:2h mail | sleep:3h",
 	} {
 		play(t, script, func(s *shop) {
 			s.begin("a", script)

@@ -110,15 +110,20 @@ func (s *shop) backUp() (restore func(isMove bool)) {
 	}
 }
 
-// doubts returns the invocations that wait for a settlement.
+// doubts returns the invocations that wait for a settlement, each with its one open doubt. A run that waits for such a call is left out.
 func (s *shop) doubts() (list []engine.Info) {
 	operator := probe.Worker(s.app).Session().Operator()
 	for in, err := range operator.Invocations(s.Context(), engine.Query{}) {
-		if s.must(err); in.Status == engine.StatusParked {
-			in, err = operator.Invocation(s.Context(), in.Request.ID)
-			if s.must(err); len(in.Doubts) != 1 || !in.Outcome.Failure.AwaitsSettlement() {
-				s.Fatalf("%v is parked, and has the doubts %v: %s", in.Request.Actor, in.Doubts, in.Why)
-			}
+		if s.must(err); in.Status != engine.StatusParked {
+			continue
+		}
+		in, err = operator.Invocation(s.Context(), in.Request.ID)
+		s.must(err)
+		in.Doubts = slices.DeleteFunc(in.Doubts, func(d engine.Doubt) bool { return d.Settled })
+		if len(in.Doubts) > 1 || !in.Outcome.Failure.AwaitsSettlement() {
+			s.Fatalf("%v is parked, and has the doubts %v: %s", in.Request.Actor, in.Doubts, in.Why)
+		}
+		if len(in.Doubts) == 1 {
 			list = append(list, in)
 		}
 	}
@@ -195,6 +200,13 @@ func (s *shop) follow(ctx context.Context, script string) (_ string, err error) 
 			_, err = pawl.Act(ctx, word, func(context.Context) (string, error) { return "", nil }, pawl.Undo(desk, (*clerk).Follow, "mail"))
 		case "fail":
 			err = pawl.Final(errors.New("sold out"))
+		case "beside":
+			branches := pawl.Branches[string](ctx, 0)
+			for part := range strings.SplitSeq(script, " | ") {
+				branches.Go(func(ctx context.Context) (string, error) { return s.follow(ctx, part) })
+			}
+			_, err = branches.Wait()
+			return "", err
 		case "child":
 			return order.Delegate(ctx, "child", script).Wait(ctx)
 		case "start":

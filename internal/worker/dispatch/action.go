@@ -58,6 +58,7 @@ type Action struct {
 
 	// See keys.go.
 	since         time.Time // the earliest possible use of the key by an earlier attempt; zero without one
+	lostSince     time.Time // the same in a lost time, or zero: see losttime.go
 	runClock      time.Time
 	followsResult bool
 	isTransaction bool
@@ -144,7 +145,7 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 	if undo != nil && attempt.req.Once {
 		attempt.noteUndoOnWay(a.id)
 	}
-	a.Handover = attempt.run.open(step, a.watchHost())
+	a.Handover = attempt.run.open(step, a.passDenial(a.watchHost()))
 	return a, nil
 }
 
@@ -165,6 +166,7 @@ func (a *Action) Begin(ctx context.Context, limits ...Use) error {
 	a.noteUndoable()
 	if a.isTransaction = isTransaction(ctx); a.Kept == nil {
 		a.inheritDoubt()
+		a.inheritLostTime()
 	} else if a.Kept.Failure != nil {
 		attempt.c.mu.Lock()
 		a.watchDoubt(a.Kept, false)

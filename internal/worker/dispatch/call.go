@@ -123,6 +123,7 @@ func (attempt *Attempt) request(p *Wait, call *Call) error {
 		kind = engine.KindCall
 	}
 	attempt.c.request(p, call, kind)
+	attempt.passOnLostTime(&p.req)
 	p.req.Fresh, p.req.CleansUp = attempt.req.Fresh, attempt.cleansUp()
 	if call.Detached {
 		p.req.Waiter = attempt.req.ID
@@ -158,6 +159,7 @@ func (attempt *Attempt) Tell(ctx context.Context, call Call) (engine.ID, error) 
 	}
 	p := &Wait{c: attempt.c}
 	attempt.c.request(p, &call, engine.KindTell)
+	attempt.passOnLostTime(&p.req)
 	if p.req.Fresh = attempt.req.Fresh; p.req.IsRun() {
 		attempt.askForStartReply(&p.req)
 	}

@@ -27,6 +27,7 @@ func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*
 	}
 	p := &Wait{c: c}
 	c.request(p, &call, engine.KindTell)
+	attempt.passOnLostTime(&p.req)
 	r := new(p.req) // 10,000 of them do not keep their Waits alive
 	r.Delegation = &engine.Delegation{For: attempt.req.ID, Name: name}
 	r.Shielded = attempt.run != nil && shielded(ctx)

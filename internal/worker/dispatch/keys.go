@@ -110,6 +110,8 @@ func (attempt *Attempt) markAging(f *engine.Failure) *engine.Failure {
 // checkKey is called right before an attempt. It parks the invocation if an operator wants to settle the action, or if the key is too old.
 func (a *Action) checkKey() error {
 	switch {
+	case !a.doubt && !a.lostSince.IsZero():
+		return a.checkLostTime()
 	case !a.doubt:
 		return nil
 	case a.isHeld():
@@ -118,12 +120,15 @@ func (a *Action) checkKey() error {
 	case fate.MayTry(a.policy(), a.past()):
 		return nil
 	}
-	settle := "pawl invocations settle"
-	if a.attempt.req.IsRun() {
-		settle = "pawl runs settle"
-	}
 	return a.stopForSettlement(fmt.Sprintf("the action %q may have happened, and is not retried: its idempotency key is %v old, so the provider may have forgotten the key. "+
-		"Ask the provider what happened to the key %s, and record its answer with `%s`", a.name, time.Since(a.since).Round(time.Second), a.Key(), settle))
+		"Ask the provider what happened to the key %s, and record its answer with `%s`", a.name, time.Since(a.since).Round(time.Second), a.Key(), a.settleCommand()))
+}
+
+func (a *Action) settleCommand() string {
+	if a.attempt.req.IsRun() {
+		return "pawl runs settle"
+	}
+	return "pawl invocations settle"
 }
 
 func (a *Action) stopForSettlement(why string) error {
@@ -167,6 +172,7 @@ func (a *Action) renewKey(ctx context.Context, cause *engine.Failure) error {
 	attempt.run.forgetUndo(old)
 	attempt.c.mu.Unlock()
 	attempt.run.noteUndo(next, a.step, a.undo)
+	a.inheritLostTime()
 	return a.begin(ctx, a.undo, time.Time{})
 }
 

@@ -107,6 +107,9 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 	if err = cmp.Or(attempt.writable("send events"), err, attempt.BeforeEffect(o.Declared, shielded(ctx))); err != nil {
 		return err
 	}
+	for _, start := range e.Requests {
+		attempt.passOnLostTime(start)
+	}
 	if attempt.run != nil {
 		return attempt.run.sendOnce(replay.Offer, nameOf(o.Actor, o.Name), inputOf(&Call{Payload: o.Value}), o.Declared, e)
 	}

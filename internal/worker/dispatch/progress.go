@@ -48,6 +48,7 @@ type progress struct {
 	telling      bool         // a goroutine sends stay
 	slowAttempts []*Action    // see slowattempts.go
 
+	reached    time.Time               // of a method: see losttime.go
 	holdsUntil time.Time               // see awaitMove
 	unfinished bool                    // an action was given up or abandoned, so that another attempt might differ
 	awaitsLost bool                    // see awaitLostAttempts

@@ -199,7 +199,7 @@ func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
 		return nil, err
 	}
 	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
-	if attempt.run != nil {
+	if attempt.keepLostTime(r); attempt.run != nil {
 		r.Release = attempt.c.cfg.Version
 	} else if t.Method != engine.WorkflowMethod {
 		r.Release = attempt.c.releaseFor(t.To.Type, t.Payload)

@@ -107,9 +107,10 @@ func (c *Worker) prepareRun(attempt *Attempt) (err error) {
 		return m == nil || m.ID != id || m.Renewed || !m.Failed && !m.Join
 	})
 	r.replay.RenewDelegates(func(name string) bool { return r.renewalOf(name) != nil })
-	// Labels and waivers are the notes that belong to no step. They are reached first, so that only a step's result counts as inherited.
+	// Labels, waivers and engine.Reached are the notes that belong to no step. They are reached first, so that only a step's result counts as inherited.
 	r.loadLabels()
 	r.loadWaivers()
+	e.history.reach(engine.Reached)
 	if r.hasRecord = !r.replay.Fresh(); !r.hasRecord && !r.replay.HasAwaitedUndos() {
 		r.inherit()
 	} else if c.rehearsal == nil {

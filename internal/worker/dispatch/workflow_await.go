@@ -23,6 +23,8 @@ type inRun struct {
 	replied bool            // see Question.Reply
 	taken   *engine.Outcome // the answer, once a wait has returned it
 
+	earliestEnd time.Time // of a sleep that was not over when the code came to it: see losttime.go
+
 	rejection string // see Question.Reject
 	departing
 }
@@ -38,8 +40,9 @@ func (r *Run) Sleep(ctx context.Context, name string, until time.Time) (*Questio
 	n, err := r.beginNote(replay.Sleep, name, nil)
 	if err == nil && n.Note == 0 {
 		now := time.Now()
-		until = now.Add(min(max(until.Sub(now), 0), longestWait)).Round(0)
-		err = r.keep(engine.Result{ID: n.ID, Name: n.step.Unique, Note: engine.NoteSleep, Next: until})
+		d := min(max(until.Sub(now), 0), longestWait)
+		n.Next, n.When = now.Add(d).Round(0), r.attempt.endOfSleepInLostTime(d)
+		err = r.keep(engine.Result{ID: n.ID, Name: n.step.Unique, Note: engine.NoteSleep, Next: n.Next, Ended: n.When})
 	}
 	if err != nil {
 		return nil, err
@@ -47,6 +50,7 @@ func (r *Run) Sleep(ctx context.Context, name string, until time.Time) (*Questio
 	r.declare(ctx, n.step, Undeclared)
 	r.sleeps.Store(true)
 	q := &Question{attempt: r.attempt, ask: engine.Ask{ID: n.ID, Name: name, Shielded: shielded(ctx)}, inRun: inRun{step: n.step, sleep: true}}
+	q.earliestEnd = cmp.Or(n.When, n.Next)
 	r.passOverPart(ctx, q)
 	return q, nil
 }
@@ -239,6 +243,9 @@ func (w *Awaiting) work(ctx context.Context) (_ replay.End, err error) {
 
 // leave is Handover.ended. A question whose answer the code does not get stays open for the next Ask with its name.
 func (w *Awaiting) leave(got bool) {
+	if got && w.isOver && w.run.attempt.e.d.LostTimes != nil {
+		w.run.passWait(w.earliestEnd())
+	}
 	for i, q := range w.join.Parts {
 		won := got && w.isOver && (w.join.All || i == w.first)
 		switch q.step.Close(); {

@@ -57,7 +57,7 @@ func (r *Run) keepLater(result *engine.Result) {
 
 // noted adds the result of a note to the history. Worker.mu is held.
 func (r *Run) noted(result *engine.Result) {
-	m := engine.Made{ID: result.ID, Note: result.Note, Next: result.Next}
+	m := engine.Made{ID: result.ID, Note: result.Note, Next: result.Next, When: result.Ended}
 	if result.Next.IsZero() {
 		m.Result = new(result.Outcome)
 	}

@@ -46,6 +46,7 @@ func (attempt *Attempt) startRun() Result {
 // holdStart lets the attempt's outcome start a run with all that the attempt's request has.
 func (attempt *Attempt) holdStart() error {
 	start := new(*attempt.req)
+	attempt.keepLostTime(start)
 	if !start.Repeats && start.Undo == nil { // a backfill may have made such a firing, and such an undo has its own report
 		start.Starter = attempt.asStarter()
 	}

@@ -182,6 +182,7 @@ func request(c *coder, m *engine.Request) {
 	number(c, 83, &m.Arrival)
 	c.flag(92, &m.BriefKey)
 	number(c, 84, &m.Input)
+	number(c, 93, &m.Reached)
 }
 
 func starter(c *coder, m *engine.Starter) {
@@ -293,6 +294,7 @@ func delivery(c *coder, m *engine.Delivery) {
 	c.flag(88, &m.OutlastsCancel)
 	c.flag(89, &m.IsHandedOver)
 	c.flag(90, &m.HasNewerHost)
+	rareList(c, 91, (*[]engine.LostTime)(&m.LostTimes))
 }
 
 func state(c *coder, m *engine.State) { repeated(c, 1, &m.Fields, field) }

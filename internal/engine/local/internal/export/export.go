@@ -3,7 +3,7 @@
 // A backup consists of records, since a copy of the files would neither
 // be of one moment nor fit other engines. The records come in this order, which an import relies on:
 //
-//	imported{begin}, opened     the application and its epoch
+//	imported{begin}, opened     the application, its epoch and its lost times
 //	request, outcome            an ended invocation that is still kept, the oldest first
 //	writes                      entries of the ledger for runs, in the order of time
 //	writes                      durable fields of an actor, in the order of the store
@@ -116,7 +116,7 @@ func (x *exporter) begin(f *flow.Flow) {
 		writer.Shard, writer.Shards = f.Shard.Index, len(f.Shard.Peers)
 	}
 	x.w.Imported(flow.ImportBegin, writer.Encode())
-	x.w.Opened(&record.OpenedOp{Epoch: f.Epoch, App: f.App, Tokens: f.Tokens, Origin: f.Origin})
+	x.w.Opened(f.SameEpoch())
 	x.next()
 }
 

@@ -32,6 +32,8 @@ type recorded struct {
 	Shard *Shard
 	// Epoch counts the openings of the engine.
 	Epoch uint64
+	// LostTimes has the times that restores have lost. The slice is replaced and never changed, since deliveries share it.
+	LostTimes engine.LostTimes
 	// Tokens is the newest fence token that was given out.
 	Tokens uint64
 	// Last is the newest record that is applied.

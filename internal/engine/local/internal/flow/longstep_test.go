@@ -39,7 +39,7 @@ func TestIndexesOfALongStep(t *testing.T) {
 			continue
 		}
 		withIndexes++
-		plain := &Pending{Keeps: p.Keeps, owed: &owed{undos: p.Undos()}}
+		plain := &Pending{Request: p.Request, Keeps: p.Keeps, owed: &owed{undos: p.Undos()}}
 		for name := range uint64(names + 2) {
 			if id := (engine.ID{Hi: name}); p.keptAs(id) != plain.keptAs(id) || p.undoOf(id) != plain.undoOf(id) {
 				t.Fatalf("round %d: the indexes differ for name %d", round, name)

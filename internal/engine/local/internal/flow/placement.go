@@ -177,6 +177,9 @@ func (f *Flow) deliverNow(p *Pending) {
 	d.WasHeld, d.OutlastsCancel, d.IsHandedOver = p.links().wasHeld, p.links().outlastsCancel, p.isHandedOver()
 	d.HasNewerHost = d.FromNewer && f.hasHostAsNewAsSender(p)
 	d.Moves = f.belongsElsewhere(a)
+	if f.LostTimes != nil {
+		d.LostTimes = f.LostTimes.EndingAfter(p.Request.Earliest())
+	}
 	if p.Child != nil && !mutant.Is(mutant.NoAwait) {
 		for c := range p.Children {
 			d.Await = append(d.Await, c.Request.ID)

@@ -155,6 +155,7 @@ func (f *Flow) replayOutcome(b []byte, at engine.Position) error {
 		x.Outcome.Tail = p.Request.Tail(t.Request.Actor, t.Request.Method, t.Request.Payload, t.Request.InPlace)
 		x.Outcome.Tail.Step, x.Outcome.Tail.Labels, x.Outcome.Tail.After = t.Request.Step, t.Request.Labels, t.Request.After
 		x.Outcome.Tail.Release, x.Outcome.Tail.Arrival = t.Request.Release, t.Request.Arrival
+		x.Outcome.Tail.Reached = t.Request.Reached
 	}
 	f.Conclude(p, &x.Ending, at)
 	return nil

@@ -64,6 +64,7 @@ func (f *Flow) EncodeMarker() []byte {
 	w.Flag(8, f.Importing != nil)
 	w.Uint(9, f.Tokens)
 	w.Uint(10, uint64(f.Origin))
+	w.LostTimes(fieldLostTime, f.LostTimes)
 	WriteIndexed(w, 20, f.Indexes.Declared())
 	for _, s := range f.Sessions {
 		w.Joined(6, &s)
@@ -144,6 +145,8 @@ func (f *Flow) DecodeMarker(b []byte) error {
 			f.Shard, d.Err = decodeShard(d.Body)
 		case fieldWatchedSince:
 			f.Reminders.watchedSince, isWatched = engine.Position(d.Num-1), true
+		case fieldLostTime:
+			f.LostTimes = append(f.LostTimes, d.LostTime())
 		case fieldFieldSets:
 			d.Err = f.decodeFieldSets(d.Body)
 		case fieldReleases:

@@ -46,6 +46,9 @@ func (f *Flow) NextEpoch(now time.Time) record.OpenedOp {
 // ApplyOpened applies the op opened.
 func (f *Flow) ApplyOpened(x *record.OpenedOp) {
 	f.Epoch, f.App, f.Tokens, f.Origin = x.Epoch, x.App, x.Tokens, x.Origin
+	if x.LostTimes != nil {
+		f.LostTimes = x.LostTimes
+	}
 	if x.Continues == 0 {
 		clear(f.Sessions)
 	}

@@ -88,7 +88,7 @@ func (f *Flow) writeSettled(w *record.Encoder, p *Pending, x settling, person st
 			f.writeHold(w, p, &answered)
 		}
 	}
-	w.Progress(record.OpWorkflow, record.NoteOp(id, &engine.Result{ID: engine.SettlementOf(x.ID), Name: settledKey + x.ID.String(), Outcome: engine.Outcome{Value: note}}, now))
+	w.Progress(record.OpWorkflow, record.NoteOp(id, &engine.Result{ID: engine.SettlementOf(x.ID), Name: settledKey + x.ID.String(), Outcome: engine.Outcome{Value: note}, Ended: now}, now))
 }
 
 func (x settling) words() string {

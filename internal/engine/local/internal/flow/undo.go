@@ -36,6 +36,7 @@ func (p *Pending) undoOf(of engine.ID) *engine.Request {
 // WithResult returns an undo of p as it is sent: an undo function gets the value of its step, if that is on record.
 // The undo of a transaction learns of its success. Any undo gets the progress of an action in doubt.
 func (p *Pending) WithResult(u *engine.Request) *engine.Request {
+	u = p.withReached(u)
 	k := p.KeptOf(u.Undo.Of)
 	if k == nil {
 		return u

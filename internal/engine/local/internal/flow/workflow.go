@@ -41,16 +41,19 @@ var keptKinds = map[record.WorkflowKind]keptKind{
 // keptOfNote returns the entry for a note of one of these kinds.
 func keptOfNote(x *record.ProgressOp, at engine.Position) Kept {
 	if x.Workflow == record.SleepBegins {
-		return Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, failing: &setback{next: x.Due}}
+		return Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, when: nanosOf(x.Ended), failing: &setback{next: x.Due}}
 	}
 	return Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], when: nanosOf(x.Ended), recordedAt: record.Nanos(x.When)}
 }
 
-// givesWayTo reports whether a note replaces its entry, which may be nil: the end of a sleep does, and so does a second read of a parked invocation.
+// givesWayTo reports whether a note replaces its entry, which may be nil: the end of a sleep does, and so do engine.Reached and a
+// second read of a parked invocation.
 func (k *Kept) givesWayTo(note *engine.Result) bool {
 	switch {
 	case k == nil:
 		return true
+	case k.ID == engine.Reached:
+		return note.Ended.After(k.answeredAt())
 	case k.Outcome == nil:
 		return note.Next.IsZero()
 	}

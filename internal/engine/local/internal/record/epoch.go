@@ -3,6 +3,8 @@ package record
 import (
 	"time"
 
+	"google.golang.org/protobuf/encoding/protowire"
+
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
@@ -14,6 +16,8 @@ type OpenedOp struct {
 	Origin engine.Origin
 	// Continues is the last record of the epoch before, if its sessions stay on record.
 	Continues engine.Position
+	// LostTimes is set in a backup and in a restore, and then has all of the data.
+	LostTimes engine.LostTimes
 }
 
 // Opened writes the op opened.
@@ -24,7 +28,33 @@ func (w *Encoder) Opened(x *OpenedOp) {
 	w.Uint(3, x.Tokens)
 	w.Uint(4, uint64(x.Origin))
 	w.Uint(5, uint64(x.Continues))
+	w.LostTimes(6, x.LostTimes)
 	w.Shut(at)
+}
+
+// LostTimes writes a field for each lost time.
+func (w *Encoder) LostTimes(field protowire.Number, all engine.LostTimes) {
+	for _, lost := range all {
+		at := w.Open(field)
+		w.Time(1, lost.From)
+		w.Time(2, lost.Until)
+		w.Shut(at)
+	}
+}
+
+// LostTime reads such a field.
+func (d *Decoder) LostTime() (lost engine.LostTime) {
+	in := Decoder{Rest: d.Body}
+	for in.Next() {
+		switch in.Field {
+		case 1:
+			lost.From = in.Time()
+		case 2:
+			lost.Until = in.Time()
+		}
+	}
+	d.Err = in.Err
+	return lost
 }
 
 // Decode reads the body of the op.
@@ -42,6 +72,8 @@ func (x *OpenedOp) Decode(b []byte) error {
 			x.Origin = engine.Origin(d.Num)
 		case 5:
 			x.Continues = engine.Position(d.Num)
+		case 6:
+			x.LostTimes = append(x.LostTimes, d.LostTime())
 		}
 	}
 	if x.Tokens == 0 {

@@ -140,6 +140,9 @@ func (w *Encoder) Callers(c *engine.Frame) {
 	}
 }
 
+// fieldReached is engine.Request.Reached.
+const fieldReached = 140
+
 // Sequel writes the fields of a request that few requests have.
 func (w *Encoder) Sequel(r *engine.Request) {
 	w.Str(22, string(r.Labels))
@@ -153,6 +156,7 @@ func (w *Encoder) Sequel(r *engine.Request) {
 	w.Starter(80, r.Starter)
 	w.Uint(81, protowire.EncodeZigZag(int64(r.Arrival)))
 	w.Uint(82, r.Input)
+	w.Uint(fieldReached, uint64(r.Reached))
 	if r.Undo != nil {
 		w.undo(r.Undo)
 	}
@@ -240,6 +244,8 @@ func (x *RequestOp) Decode(b []byte, names *Names) error {
 			r.Arrival = time.Duration(protowire.DecodeZigZag(d.Num))
 		case 82:
 			r.Input = d.Num
+		case fieldReached:
+			r.Reached = int64(d.Num)
 		case 34:
 			r.KeyScope = d.Num
 		case 22, 23, 24, 25, 26:
