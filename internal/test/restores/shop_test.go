@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net"
 	"slices"
 	"strings"
 	"sync"
@@ -14,6 +15,8 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/devtools/sim"
+	"github.com/pawl-go/pawl/internal/engine/remote"
+	"github.com/pawl-go/pawl/internal/test/kit/memnet"
 	"github.com/pawl-go/pawl/internal/worker/probe"
 )
 
@@ -25,24 +28,28 @@ const (
 // shop is an application with the outside world, which no restore takes back.
 type shop struct {
 	*testing.T
-	eng engine.Engine
-	app *pawl.App
+	isServed bool
+	eng      engine.Engine
+	server   *remote.Server // nil unless isServed
+	app      *pawl.App
 
 	mu      sync.Mutex
 	effects []string
 	keys    map[string]time.Time
 }
 
-// play runs a scene on a simulated clock.
+// play runs a scene on a simulated clock: with an embedded engine, and with a server, to which a worker sends its notes lazily.
 func play(t *testing.T, name string, scene func(*shop)) {
-	t.Run(name, func(t *testing.T) {
-		synctest.Test(t, func(t *testing.T) {
-			s := &shop{T: t, keys: map[string]time.Time{}}
-			s.start(sim.NewDisk(1))
-			defer func() { s.must(s.app.Close()) }()
-			scene(s)
+	for place, isServed := range map[string]bool{"embedded": false, "served": true} {
+		t.Run(name+"/"+place, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				s := &shop{T: t, isServed: isServed, keys: map[string]time.Time{}}
+				s.start(sim.NewDisk(1))
+				defer s.stop()
+				scene(s)
+			})
 		})
-	})
+	}
 }
 
 func (s *shop) must(err error) {
@@ -59,12 +66,50 @@ func (s *shop) open(disk *sim.Disk) engine.Engine {
 
 func (s *shop) start(disk *sim.Disk) {
 	s.eng = s.open(disk)
-	app, err := probe.NewApp(s.eng, pawl.Config{App: "shop", Logger: slog.New(slog.DiscardHandler)})
+	eng := s.eng
+	if s.isServed {
+		eng = s.serve()
+	}
+	app, err := probe.NewApp(eng, pawl.Config{App: "shop", Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	s.app = app.(*pawl.App)
 	pawl.RegisterWorkflow(s.app, order, s.follow)
 	pawl.RegisterFunc(s.app, func(string) *clerk { return &clerk{s} })
 	s.must(s.app.Start(s.Context()))
+}
+
+// serve offers the engine on a network in memory, and returns its client.
+func (s *shop) serve() engine.Engine {
+	options := engine.Options{App: "shop", Logger: slog.New(slog.DiscardHandler)}
+	host := memnet.New(func() time.Duration { return time.Millisecond }).Host()
+	l, err := host.Listen(s.Context(), "")
+	s.must(err)
+	s.server, err = remote.NewServer(sim.Archive(s.eng).(remote.Host), remote.ServerConfig{App: options.App, Logger: options.Logger, Heartbeat: time.Hour})
+	s.must(err)
+	s.server.Serve(l, "")
+	client, err := remote.Connect(s.Context(), line{host, l.Addr().String()}, options)
+	s.must(err)
+	return client
+}
+
+// line is a remote.Dialer.
+type line struct {
+	host    *memnet.Host
+	address string
+}
+
+func (l line) String() string { return l.address }
+
+func (l line) Dial(ctx context.Context) (net.Conn, string, error) {
+	conn, err := l.host.Dial(ctx, l.address)
+	return conn, "", err
+}
+
+func (s *shop) stop() {
+	if s.must(s.app.Close()); s.isServed {
+		s.must(errors.Join(s.server.Close(), s.eng.Close()))
+		s.pass(time.Second) // the connections end
+	}
 }
 
 func (s *shop) client() context.Context { return s.app.Context(s.Context()) }
@@ -94,7 +139,7 @@ func (s *shop) backUp() (restore func(isMove bool)) {
 		return nil
 	}))
 	return func(isMove bool) {
-		s.must(s.app.Close())
+		s.stop()
 		ctx, disk := s.Context(), sim.NewDisk(2)
 		if !isMove {
 			ctx = engine.WithLostSince(ctx, made)
