@@ -39,7 +39,7 @@ func TestRestoreIntoShards(t *testing.T) {
 		if hasVoyages(t) {
 			prints(t, v1.ExitFailed, "4 open trees of invocations span groups", "restore", saved, "--to", shards("4"), "--dry-run")
 			prints(t, v1.ExitFailed, "Convoy-third.Heard is a child of Voyage/saved.Convoy", "restore", saved, "--to", shards("4"))
-			prints(t, v1.ExitDone, "restored", "restore", saved, "--to", "local:"+dir+"/one")
+			prints(t, v1.ExitDone, "restored", "restore", saved, "--move", "--to", "local:"+dir+"/one")
 			_, addr := goldenServer(t, dir+"/one")
 			inheritVoyages(t, "pawl://"+addr, "saved", "logged")
 			saved = dir + "/later"
@@ -47,7 +47,7 @@ func TestRestoreIntoShards(t *testing.T) {
 		}
 		prints(t, v1.ExitDone, "can restore orders", "restore", saved, "--to", shards("4"), "--dry-run")
 		createsNothing("4")
-		prints(t, v1.ExitDone, "restored orders", "restore", saved, "--to", shards("4"))
+		prints(t, v1.ExitDone, "restored orders", "restore", saved, "--move", "--to", shards("4"))
 
 		app, shows := hostEstates(t, shards("4"), false)
 		shows("orders", "backup "+dir+"/four")

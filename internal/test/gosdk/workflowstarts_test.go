@@ -18,7 +18,7 @@ func TestUndosThatNameAWorkflow(t *testing.T) {
 		var o outside
 		var charges [3]string
 		refund := func(ctx context.Context, n int) (string, error) {
-			err := pawl.Sleep(ctx, "wait", time.Hour)
+			err := pawl.Sleep(ctx, "wait", time.Duration(3-n)*time.Hour) // the undos of a method run side by side
 			return "", errors.Join(err, o.act(ctx, fmt.Sprint(n, pawl.UndoneID(ctx) == charges[n], pawl.Label(ctx, "shop"))))
 		}
 		hostFlow(w, &refund)

@@ -45,6 +45,7 @@
 //   - Its attempts and their recorded history: actionattempts.go, attempttoken.go, actiontimeout.go, actionbugs.go, slowattempts.go, history.go.
 //   - Waiting for the next attempt or for a limit: delay.go, waiting.go, rest.go, limit.go, actionlimit.go.
 //   - Actions in doubt, their keys, and settlements: announce.go, atmostonce.go, keys.go, fault.go, finding.go, doubts.go, doubtsatend.go, workflow_doubts.go.
+//   - Actions that may have begun between a backup and its restore: losttime.go, workflow_losttime.go.
 //   - The saved progress and the live preview of a long action: saved.go, preview.go.
 //   - Undos: progress.go, undo.go.
 //

@@ -3,12 +3,10 @@ package dispatch
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/rules/fate"
-	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
 // Between a backup and its restore, the original may have continued the open work (engine.LostTime). So an attempt knows the earliest time at
@@ -64,44 +62,6 @@ func (attempt *Attempt) keepLostTime(r *engine.Request) {
 		defer attempt.c.mu.Unlock()
 		r.Reached = attempt.earliest().UnixNano()
 	}
-}
-
-// endOfSleepInLostTime returns engine.Result.Ended for a sleep that begins now. The original may have begun the sleep earlier.
-func (attempt *Attempt) endOfSleepInLostTime(d time.Duration) time.Time {
-	if t := attempt.reachedInLostTime(); !t.IsZero() {
-		return t.Add(d)
-	}
-	return time.Time{}
-}
-
-// earliestEnd returns the earliest time at which the original can have ended a wait, or zero if it can have done so at once.
-func (w *Awaiting) earliestEnd() time.Time {
-	ends := make([]time.Time, len(w.join.Parts))
-	for i, q := range w.join.Parts {
-		if q.placeholder == nil {
-			ends[i] = q.earliestEnd
-		}
-	}
-	switch {
-	case len(ends) == 0:
-		return time.Time{}
-	case w.join.All:
-		return slices.MaxFunc(ends, time.Time.Compare)
-	}
-	return slices.MinFunc(ends, time.Time.Compare)
-}
-
-// passWait is called when the code gets the end of a wait that the original cannot have ended before a time. Worker.mu is held.
-func (r *Run) passWait(end time.Time) {
-	if r.replay.Count(replay.Held, replay.Looking, replay.Polling, replay.Working, replay.Ready) != len(r.blocked) {
-		return
-	}
-	for other := range r.blocked {
-		if t := other.of.earliestEnd(); t.Before(end) {
-			end = t
-		}
-	}
-	r.attempt.reach(end)
 }
 
 // deniedAt returns the time at which an operator has settled that the action has not happened, or zero.

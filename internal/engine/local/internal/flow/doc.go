@@ -116,7 +116,7 @@
 // Storage and shards:
 //   - The rows that a checkpoint writes: rows.go, rowtracker.go, snapshot.go, storedruns.go, indexes.go.
 //   - The row of a long run, which is stored in parts: rowparts.go, rowlists.go.
-//   - Backups, formats, and the large results that the history omits: import.go, format.go, omitted.go.
+//   - Backups, formats, and the large results that the history omits: import.go, losttime.go, format.go, omitted.go.
 //   - The shard of the data, and the messages to and from other shards: shard.go, parcels.go.
 //   - Restoring a backup into several shards: divide_links.go, divide_records.go.
 //
