@@ -55,7 +55,7 @@ func TestMakeTakesTheRanges(t *testing.T) {
 	if testing.Short() {
 		t.Skip("runs make, whose inputs the cache of test results does not see")
 	}
-	const ten = " PROGRAMS=10 TWINS=10 REPAIRS=10 CARELESS=10 UNKIND=10 WALLETS=10"
+	const ten = " PROGRAMS=10 TWINS=10 REPAIRS=10 CARELESS=10 UNKIND=10 WALLETS=10 EVOLUTIONS=10"
 	for seeds, want := range map[string]string{"1/1": " -programs 10 -from 1", "1/3": " -programs 3 -from 1", "2/3": " -programs 3 -from 4", "3/3": " -programs 4 -from 7"} {
 		parts, err := choose(release, []string{"sim:" + seeds})
 		succeeds(t, err)
