@@ -132,4 +132,11 @@ func (s *shop) testClosedKey(t *testing.T) {
 	must(t, err)
 	s.bank.answer(o.name, "paid")
 	o.expect(o.story(), "paid with 2 keys")
+
+	o = s.start(t, Input{Place: "transact"}, "held unknown, unknown") // the key closes between a rollback and the transaction that confirms it
+	s.bank.proceed <- struct{}{}
+	_, err = s.db.ExecContext(t.Context(), lateAttempt, o.received("charge")[0])
+	must(t, err)
+	s.bank.answer(o.name, "paid")
+	o.expect(o.story(), "paid with 2 keys")
 }

@@ -6,7 +6,6 @@ import java.sql.SQLWarning;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
-import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /** One attempt of a transaction that is an action. The Go package database explains the protocol. The isolation level may be null. */
@@ -28,18 +27,21 @@ record Transaction(DataSource source, String isolation, String key) {
     own.inTransaction = true;
     var worked = new AtomicBoolean();
     var committing = new AtomicBoolean();
+    Work<T> noting = row -> { // the second transaction may be the first to find the key closed
+      own.foundKeyClosed = key.equals(own.key) && row.state() == KeyRow.State.CLOSED;
+      return work.run(row);
+    };
     try {
       return runPastConflicts(row -> {
         worked.set(true);
         committing.set(false);
-        own.foundKeyClosed = key.equals(own.key) && row.state() == KeyRow.State.CLOSED;
-        T value = work.run(row);
+        T value = noting.run(row);
         committing.set(row.loan().refusal == null);
         return value;
       });
     } catch (Exception e) {
       if (e instanceof Retry || e instanceof ActionFault || Network.caused(e) || SqlState.classOf(e) != SqlState.FINAL || Pawl.cancelled()) throw e;
-      return confirm(own, work, e, worked.get() && !SqlState.of(e).isEmpty() || committing.get());
+      return confirm(own, noting, e, worked.get() && !SqlState.of(e).isEmpty() || committing.get());
     }
   }
 
