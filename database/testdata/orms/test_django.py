@@ -114,7 +114,7 @@ class Transactions(Case):
 
     def test_start_in_post_save_names_the_outbox(self):
         self.on_save(lambda **_: pawl.start(flow.ref("a")))
-        with self.assertRaisesRegex(Exception, r"write outbox\(connection"):
+        with self.assertRaisesRegex(Exception, "once the action has returned, .* with pawl.outbox"):
             transact(lambda: insert("a"))
         self.assertEqual(names(), [])
 

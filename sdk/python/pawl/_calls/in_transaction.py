@@ -25,6 +25,8 @@ def refuse_in_transaction(what: str) -> None:
         how = "once commit() has returned"
     else:
         return
+    if code.action:  # its callbacks belong to the action, which may not send
+        how = "once the action has returned"
     raise misuse(
         "bad_method",
         f"{what} is inside a transaction that has written, and a rollback would not undo it. Send it after the commit, "
