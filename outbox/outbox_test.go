@@ -155,6 +155,28 @@ func TestARowIsFlushedBeforeItIsSent(t *testing.T) {
 	}
 }
 
+// The check moves rows too. A later attempt of it may find none, since any relay may have moved the rest.
+func TestTheCheckEndsWhenOthersHaveMovedTheRows(t *testing.T) {
+	s := newSite(t, rig.Postgres(t, "").URL())
+	s.exec(`INSERT INTO pawl_outbox (type, id, method, labels) VALUES ('Inbox', 'a', 'Take', '1')`)
+	app, _, err := start(t.Context(), "local:"+t.TempDir(), s.url)
+	s.must(err)
+	defer func() { s.must(app.Close()) }()
+	ended := make(chan error)
+	go func() {
+		_, err := pawl.CallRaw(app.Context(t.Context()), "PawlOutbox", "watch", "Check", nil)
+		ended <- err
+	}()
+	for hasFailed := false; !hasFailed; <-time.After(5 * time.Millisecond) {
+		for in, err := range app.Admin().Invocations(t.Context(), pawl.Query{}) {
+			s.must(err)
+			hasFailed = hasFailed || strings.Contains(in.LastError, "a row cannot be sent")
+		}
+	}
+	s.exec(`DELETE FROM pawl_outbox`)
+	s.must(<-ended)
+}
+
 func TestStartAndOffers(t *testing.T) {
 	s, ctx, engine := newSite(t, rig.Postgres(t, "").URL()), t.Context(), "local:"+t.TempDir()
 	s.exec(`INSERT INTO pawl_outbox (type, id, method, input) VALUES ('sum', 'a', '@offer', '7')`)

@@ -84,7 +84,7 @@ func (r *Relay) look(ctx context.Context) (moved int, err error) {
 	if some, err := r.hasRows(query, s); !some {
 		return 0, err
 	}
-	return pawl.Call(ctx, pawl.Actor[*mover]("pawl_outbox"), (*mover).Move, pawl.None{})
+	return pawl.Call(ctx, pawl.Actor[*mover]("pawl_outbox"), (*mover).Move, pawl.None{}, pawl.RepeatStep) // a retry of Check may find no rows
 }
 
 func (r *Relay) hasRows(ctx context.Context, s share) (some bool, err error) {
