@@ -112,7 +112,11 @@ func TestForeignPagesAreRefused(t *testing.T) {
 		if resp, text := s.send("POST", pause, "", "Cookie", cookie, "Sec-Fetch-Site", "same-origin"); resp.StatusCode != 204 {
 			t.Fatalf("the console's own request: %s", text)
 		}
-		for _, h := range [][]string{{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Site", "same-site"}, {"Origin", "https://evil.example"}, {"Host", "evil.example"}} {
+		foreign := [][]string{{"Sec-Fetch-Site", "cross-site"}, {"Sec-Fetch-Site", "same-site"}, {"Origin", "https://evil.example"}}
+		if s.server != nil { // an application's own login decides under which names it answers
+			foreign = append(foreign, []string{"Host", "evil.example"})
+		}
+		for _, h := range foreign {
 			for _, with := range []string{cookie, ""} {
 				if resp, _ := s.send("POST", pause, "", h[0], h[1], "Cookie", with); resp.StatusCode != 403 && resp.StatusCode != 401 {
 					t.Errorf("%s with %v and the cookie %q: %s", s.url, h, with, resp.Status)

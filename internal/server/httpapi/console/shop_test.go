@@ -132,7 +132,11 @@ func (s *shop) send(method, path, body string, headers ...string) (*http.Respons
 // do makes a request to /v1 as the application, which must succeed.
 func (s *shop) do(method, path, body string) string {
 	s.Helper()
-	resp, text := s.send(method, "/v1/"+path, body, "Authorization", "Bearer "+ownToken)
+	token := ownToken
+	if s.asOwner {
+		token = string(owner.Find())
+	}
+	resp, text := s.send(method, "/v1/"+path, body, "Authorization", "Bearer "+token)
 	if resp.StatusCode >= 300 {
 		s.Fatalf("%s %s: %s", method, path, text)
 	}
