@@ -243,7 +243,7 @@ func (w *Awaiting) work(ctx context.Context) (_ replay.End, err error) {
 
 // leave is Handover.ended. A question whose answer the code does not get stays open for the next Ask with its name.
 func (w *Awaiting) leave(got bool) {
-	if got && w.isOver && w.run.attempt.e.d.LostTimes != nil {
+	if got && w.isOver && !w.known && w.run.attempt.e.d.LostTimes != nil { // a known wait has been passed, and ends before it has a Handover
 		w.run.passWait(w.earliestEnd())
 	}
 	for i, q := range w.join.Parts {
