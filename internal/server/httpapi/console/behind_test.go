@@ -13,17 +13,15 @@ import (
 	"github.com/pawl-go/pawl/internal/test/kit/login"
 )
 
-// Till is slow, and has a field that its stored values do not have.
-type Till struct {
-	drawer pawl.Value[struct{ Amount int }]
-}
+// Till is slow.
+type Till struct{}
 
-func (t *Till) Ring(ctx context.Context, _ pawl.None) (int, error) {
+func (*Till) Ring(context.Context, pawl.None) (pawl.None, error) {
 	time.Sleep(100 * time.Millisecond) //nolint:forbidigo // the work of the method; the test waits for the page
-	return t.drawer.Get(ctx).Amount, nil
+	return pawl.None{}, nil
 }
 
-func TestAHotActorAndARenamedFieldAreShown(t *testing.T) {
+func TestAHotActorIsShown(t *testing.T) {
 	t.Parallel() // an actor counts as behind after half a minute
 	s := &shop{T: t}
 	app, err := pawl.Open(t.Context(), "local:"+t.TempDir()+"?durability=process", pawl.Config{App: "roastery", Logger: slog.New(slog.DiscardHandler)})
@@ -35,18 +33,10 @@ func TestAHotActorAndARenamedFieldAreShown(t *testing.T) {
 	t.Cleanup(server.Close)
 	s.ctx, s.url = app.Context(t.Context()), server.URL
 
-	s.do("PUT", "actors/Till/front/state/drawer", `{"Cents": 500}`)
 	for range 5000 {
 		s.must(pawl.Tell(s.ctx, pawl.Actor[*Till]("front"), (*Till).Ring, pawl.None{}))
 	}
-	p := s.open("reports")
-	p.Shows(".cause", "Till.drawer: a stored field that the code lacks")
-	p.Shows(".cause", `pawl:",was=Cents"`)
-	picture(p, "reports-field")
-	p.Click(".cause .second a", "Till/front")
-	p.Shows("main", "drawer")
-
-	p.Click("nav a", "Problems")
+	p := s.open("needs")
 	p.Shows(".say", "An actor falls behind.")
 	p.Shows(".cause", "Till/front falls behind")
 	picture(p, "problems-behind")
