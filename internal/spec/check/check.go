@@ -100,6 +100,7 @@ type Checker struct {
 	rests      map[spec.ID]uint64       // the record on which the next attempt depends
 	debts      map[spec.ID][]debt       // the undos of each invocation
 	decided    map[spec.ID]bool         // invocations whose outcome an operator has set
+	overruled  map[spec.ID]bool         // likewise, also if that record was lost: workers hear of it before the commit
 	outcomes   map[spec.ID]outcome      // final outcomes, and the answers for parked invocations
 	held       map[spec.ID]bool         // true for a held method, and false once it is resumed
 	cleansUp   map[spec.ID]bool         // an operator has canceled it: a run then begins again after a failure, to clean up
@@ -140,6 +141,7 @@ func New(o Options) *Checker {
 		rests:      map[spec.ID]uint64{},
 		debts:      map[spec.ID][]debt{},
 		decided:    map[spec.ID]bool{},
+		overruled:  map[spec.ID]bool{},
 		held:       map[spec.ID]bool{},
 		cleansUp:   map[spec.ID]bool{},
 		reopened:   map[spec.ID]bool{},

@@ -156,7 +156,7 @@ func (c *Checker) endIdle(e *trace.Event, v spec.Value) error {
 // above id.
 func (c *Checker) belowDecided(id spec.ID) bool {
 	for id = c.caller[id]; id != ""; id = c.caller[id] {
-		if c.decided[id] {
+		if c.decided[id] || c.overruled[id] {
 			return true
 		}
 	}

@@ -65,6 +65,7 @@ func (c *Checker) apply(e *trace.Event) error {
 		return c.outcome(e)
 	case trace.Overrule:
 		put(c, c.decided, id, true)
+		c.overruled[id] = true
 		put(c, c.cleansUp, id, e.Code == "canceled")
 		c.s.Wake(id)
 		return c.s.Overrule(id, valueOf(e))
@@ -321,6 +322,7 @@ func (c *Checker) park(e *trace.Event) error {
 			return err
 		}
 		take(c, c.decided, id)
+		take(c, c.overruled, id)
 	}
 	if err := c.s.Park(id, valueOf(e)); err != nil {
 		return err

@@ -62,6 +62,7 @@ func (c *Checker) reopen(e *trace.Event) error {
 		return edge("%s is reopened, but has not ended with an error", id)
 	}
 	take(c, c.decided, id)
+	take(c, c.overruled, id)
 	put(c, c.reopened, id, true)
 	put(c, c.debts, id, x.debts)
 	c.s.Parked, c.s.Kept = append(slices.Clip(c.s.Parked), x.request), append(slices.Clip(c.s.Kept), x.kept...)
