@@ -132,7 +132,7 @@ func (s *shop) approve(id string) {
 
 // backUp makes a backup. The result restores it on a new disk, and replaces the application.
 func (s *shop) backUp() (restore func(isMove bool)) {
-	made := time.Now()
+	made := time.Now() //nolint:forbidigo // the clock of the bubble
 	var records [][]byte
 	s.must(sim.Archive(s.eng).Export(s.Context(), func(b []byte) error {
 		records = append(records, slices.Clone(b))
@@ -209,8 +209,8 @@ func (s *shop) mail(_ context.Context, text string) (string, error) {
 func (s *shop) charge(ctx context.Context, text string) (string, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if key := pawl.StepID(ctx); time.Since(s.keys[key]) > day {
-		s.keys[key], s.effects = time.Now(), append(s.effects, text)
+	if key := pawl.StepID(ctx); time.Since(s.keys[key]) > day { //nolint:forbidigo // the clock of the bubble
+		s.keys[key], s.effects = time.Now(), append(s.effects, text) //nolint:forbidigo // likewise
 	}
 	return "", nil
 }
