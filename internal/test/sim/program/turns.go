@@ -121,6 +121,9 @@ func (w *world) sees(t *turn, s sign, r *engine.Request, host *worker) {
 	x.Lock()
 	defer x.Unlock()
 	if (t.purged || t.forced) && s != signUndo {
+		if t.purged && t.stay != nil && r.Created.After(t.stay.firstAt) { // a backfill repeats it, and the new run's children are not of that stay
+			t.stay = nil
+		}
 		return
 	}
 	x.signs++
