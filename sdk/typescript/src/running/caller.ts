@@ -101,11 +101,14 @@ const deepest = 40
 /** Returns the sources of the calls that have led to a function, the nearest first, without those of Node. */
 export const callersOf = (top: Fn): Source[] => filesBelow(top, deepest).map(sourceOf).filter(source => source !== 'node')
 
-/** The nearest code that calls or awaits a function through libraries. It `onlyCalls` a library if no await of it is in the stack. */
-export function originOf(top: Fn): { source: Source; onlyCalls: boolean } | undefined {
+const httpClients = /node_modules[\\/](axios|got|ky|superagent|node-fetch|cross-fetch|ofetch|needle)[\\/]/
+
+/** The nearest code that calls or awaits a function through libraries. It `mayLog` if it only calls a library, which is no HTTP client. */
+export function originOf(top: Fn): { source: Source; mayLog: boolean } | undefined {
   const frames = sitesBelow(top, deepest).map(site => ({ site, source: sourceOf(site.getFileName()!) })).filter(({ source }) => source !== 'node')
-  const origin = frames.find(({ source }) => source !== 'library')
-  return origin && { source: origin.source, onlyCalls: origin !== frames[0] && !origin.site.isAsync() }
+  const i = frames.findIndex(({ source }) => source !== 'library')
+  const [called, origin] = [frames[i - 1], frames[i]]
+  return origin && { source: origin.source, mayLog: !!called && !origin.site.isAsync() && !httpClients.test(called.site.getFileName()!) }
 }
 
 /** Returns an error whose stack reaches as far as callersOf. */

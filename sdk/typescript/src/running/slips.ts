@@ -67,7 +67,7 @@ export function stopFetch(run: Run): Promise<never> {
  */
 export function stopsRequest(run: Run, callee: Fn): boolean {
   const [origin, deed, remedy] = [originOf(callee), 'uses the network', 'move that into an action']
-  if (origin?.source === 'application' && !origin.onlyCalls) return stopSlip(run, deed, remedy)
+  if (origin?.source === 'application' && !origin.mayLog) return stopSlip(run, deed, remedy)
   if (isApplication(origin?.source) || origin?.source === 'bundle') reportSlip(run, deed, remedy)
   return false
 }
