@@ -36,7 +36,7 @@ class Conversion:
             elif p.default is p.empty:
                 raise Mismatch(f"{p.name} has no stored value: give the parameter a default")
         result: object = self._function(**arguments)
-        if not isinstance(result, Mapping):
+        if not isinstance(result, Mapping):  # pyright: ignore[reportUnnecessaryIsInstance]
             raise TypeError(f"it must return a dict of the new fields, and not a {type(result).__name__}")
         return list(arguments), result
 

@@ -36,7 +36,7 @@ def caller_of(run: Run, what: str, code: Callable[..., Any], inputs: int) -> Cal
     except ValueError:  # a compiled function may have no signature; the call fails unless it takes a key
         return _by_position
     positional = [p for p in parameters if p.kind <= Parameter.POSITIONAL_OR_KEYWORD]
-    given = code.keywords if isinstance(code, functools.partial) else {}
+    given = _keywords_of(code)
     free = [p for p in parameters[len(positional[:inputs]) :] if p.name not in given]
     key = key_among(free)
     is_wrapped = hasattr(function_of(code), "__wrapped__")  # a decorator may supply arguments
@@ -71,6 +71,10 @@ def key_among(free: list[Parameter]) -> Parameter | None:
         return first
     by_name = Parameter.POSITIONAL_OR_KEYWORD, Parameter.KEYWORD_ONLY
     return next((p for p in free if p.name in _NAMES and p.kind in by_name), None)
+
+
+def _keywords_of(code: object) -> dict[str, Any]:
+    return code.keywords if isinstance(code, functools.partial) else {}
 
 
 def _refuse(run: Run, code: Callable[..., Any], text: str) -> NoReturn:

@@ -7,7 +7,7 @@ from .._wire.messages import Message
 
 class Steady:
     def __init__(self, now: int, seed: str) -> None:
-        self.now = now  # the recorded clock, in Unix milliseconds
+        self.now: int = now  # the recorded clock, in Unix milliseconds
         self._seed = seed
         self._draws: dict[str, int] = {}
 

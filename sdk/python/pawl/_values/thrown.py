@@ -4,7 +4,7 @@ import contextlib
 import functools
 import types
 from collections.abc import Callable, Mapping
-from typing import Any
+from typing import Any, cast
 
 from .._wire.errors import PROBLEM, Failure, PawlException, RemoteTraceback, Unexpected, error_of, set_doubt
 from .._wire.messages import Message
@@ -115,8 +115,8 @@ def located(problem: Message, home: str, lose: Callable[[str], None]) -> Message
 
     def part(plain: Any, main: str | None) -> Any:
         match plain:
-            case ["exception", dict() as thrown]:
-                return ["exception", exception(thrown)]
+            case ["exception", dict()]:
+                return ["exception", exception(cast("dict[str, Any]", plain[1]))]
             case ["dict", *items]:
                 return ["dict", *([part(key, main), part(item, main)] for key, item in items)]
             case ["model" | "dataclass" | "data" as form, str() as recorded, value]:
@@ -125,7 +125,8 @@ def located(problem: Message, home: str, lose: Callable[[str], None]) -> Message
                 return [form, name, part(value, main)]
             case [form, *items]:
                 return [form, *(part(item, main) for item in items)]
-        return plain
+            case _:
+                return plain
 
     found, is_declared = dict(problem), bool(problem.get("code"))
     for field in "thrown", "last_thrown":
@@ -227,10 +228,9 @@ def _all_of(cls: type, *copies: type) -> Any:
     """Returns a class that the handlers in each copy of a module catch."""
     with contextlib.suppress(TypeError):  # classes with slots do not combine
         if copies:
-            code = {"code": cls.code} if issubclass(cls, Failure) else {}
-            return type(
-                cls.__name__, (cls, *copies), {"__module__": cls.__module__, "__qualname__": cls.__qualname__} | code
-            )
+            code: dict[str, Any] = {"code": cls.code} if issubclass(cls, Failure) else {}
+            bases: Any = (cls, *copies)
+            return type(cls.__name__, bases, {"__module__": cls.__module__, "__qualname__": cls.__qualname__} | code)
     return cls
 
 

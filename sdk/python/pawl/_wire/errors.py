@@ -66,7 +66,7 @@ def _also_failure(cls: type) -> Any:
 class Handlers:
     """Until Pawl 0.10, `except Failure` caught every PawlException. A replay must reach the handler that ran then."""
 
-    caught_all: ClassVar[Callable[[], bool]] = bool  # for the calling code; former_handlers.py sets it
+    caught_all: ClassVar[Callable[..., bool]] = bool  # for the calling code; former_handlers.py sets it
 
     @staticmethod
     def class_for(error: Any) -> Any:
@@ -77,7 +77,8 @@ class PawlError(PawlException):
     """An error from Pawl itself. `code` says which, such as `canceled`, `parked`, `no_method` or `deadlock`."""
 
     def __new__(cls, *args: Any, **_: Any) -> Self:
-        return cast(Self, super().__new__(Handlers.class_for(cls), *args))
+        made: Self = super().__new__(Handlers.class_for(cls), *args)
+        return made
 
     def __init__(self, code: str, message: str) -> None:
         super().__init__(message)

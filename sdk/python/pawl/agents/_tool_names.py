@@ -1,7 +1,6 @@
 """Finds the names in `at_most_once` that are misspelt, since the real tool would then be retried."""
 
 import logging
-import os
 import re
 from collections.abc import Collection, Iterable
 
@@ -34,11 +33,15 @@ class ToolNames:
         return None
 
 
+def _common_start(short: str, long: str) -> int:
+    return next((i for i, letter in enumerate(short) if letter != long[i]), len(short))
+
+
 def _resemble(a: str, b: str) -> bool:
     """Allows for case, separators, a prefix such as that of a server, and one slip of the keyboard."""
     short, long = sorted((re.sub(r"[\W_]", "", name).casefold() for name in (a, b)), key=len)
-    start = len(os.path.commonprefix([short, long]))
-    end = len(os.path.commonprefix([short[start:][::-1], long[start:][::-1]]))
+    start = _common_start(short, long)
+    end = _common_start(short[start:][::-1], long[start:][::-1])
     of_short, of_long = short[start : len(short) - end], long[start : len(long) - end]
     is_swap = len(of_long) == 2 and of_short == of_long[::-1]
     return long.endswith(short) or len(of_long) <= 1 or is_swap
