@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // client makes the scenario's calls, as a client outside the process. It outlives
@@ -323,3 +324,18 @@ func (c *client) Leave(ctx context.Context) error {
 
 // Close implements engine.Engine.
 func (c *client) Close() error { return nil }
+
+// PutChunk implements large.Place.
+func (c *client) PutChunk(ctx context.Context, id large.ID, frame []byte) error {
+	return c.now().PutChunk(ctx, id, frame)
+}
+
+// Chunk implements large.Place.
+func (c *client) Chunk(ctx context.Context, id large.ID) ([]byte, error) {
+	return c.now().Chunk(ctx, id)
+}
+
+// KeepChunks implements large.Place.
+func (c *client) KeepChunks(ctx context.Context, ids []large.ID) error {
+	return c.now().KeepChunks(ctx, ids)
+}

@@ -1,4 +1,4 @@
-// Package compressed compresses the large results of actions, each into one frame of Zstandard. The process that has run the action
+// Package compressed compresses the results of actions and the chunks of large values, each into one frame of Zstandard. The process that has run the action
 // makes the frame. The wire, the journal, the store and the backups all get those same bytes (decision 244).
 package compressed
 
@@ -52,6 +52,24 @@ func Of(plain []byte, always bool) *Value {
 		return &Value{plain, bytes.Clone(*buffer)}
 	}
 	return &Value{Plain: plain}
+}
+
+// Frame compresses some bytes, even if that saves nothing.
+func Frame(plain []byte) []byte { return Of(plain, true).Frame }
+
+// Expand decompresses a frame into room, which has the size of its content.
+func Expand(room, frame []byte) error {
+	if size := PlainSize(frame); size > len(room) {
+		return fmt.Errorf("the frame has %d bytes in place of %d", size, len(room))
+	}
+	plain, err := decoder.DecodeAll(frame, room[:0:len(room)])
+	if err == nil && len(plain) != len(room) {
+		err = fmt.Errorf("the frame has %d bytes in place of %d", len(plain), len(room))
+	}
+	if err == nil && &plain[0] != &room[0] { // the decoder has wanted spare room
+		copy(room, plain)
+	}
+	return err
 }
 
 // Open decompresses a frame, and keeps that slice. It returns an error if the frame is damaged.

@@ -5,6 +5,8 @@ import (
 	"context"
 	"strings"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // Position is the number of a record. Positions increase over the life of an engine's
@@ -86,6 +88,10 @@ func (m Method) Internal() bool {
 // use. After the session is fenced they fail with ErrFenced and record
 // nothing.
 type Session interface {
+	// Place has the chunks of the large values. Any opaque value of a record may be a reference to such a value. Send, Begin and Finish
+	// return ErrNotFound for a reference whose chunks are gone.
+	large.Place
+
 	// Number returns the session's number. Numbers increase, and are unique among the
 	// sessions on these data. A copy of the data continues the same numbers.
 	Number() uint64

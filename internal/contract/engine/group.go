@@ -74,3 +74,12 @@ type Sharded interface {
 	// Shards returns the session with each shard. The slice is shared and must not be changed.
 	Shards() []Session
 }
+
+// SessionOf returns the session with the log of an actor: s itself, unless that is Sharded.
+func SessionOf(s Session, a Actor) Session {
+	if sharded, ok := s.(Sharded); ok {
+		all := sharded.Shards()
+		return all[a.Shard(len(all))]
+	}
+	return s
+}

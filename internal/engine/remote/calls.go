@@ -185,6 +185,8 @@ func (a *agent) call(c *wire.Call) error {
 			a.reply(c, r, a.act(c, r))
 		})
 		return nil
+	case wire.OpPutChunk, wire.OpChunk, wire.OpKeepChunks:
+		return a.serveChunks(c)
 	case wire.OpInvocations:
 		a.list(c)
 		return nil

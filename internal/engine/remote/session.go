@@ -9,6 +9,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/sync/semaphore"
+
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 )
@@ -31,10 +33,11 @@ type session struct {
 	starts  starts
 	notes   notes
 	pacer   pacer
-	replies sync.Pool     // of the channels that have brought their reply
-	groups  bool          // see engine.Grouped
-	traced  atomic.Uint64 // the number of the newest event of the trace
-	lists   atomic.Uint64 // the number of the newest list
+	chunks  *semaphore.Weighted // see chunkWindow
+	replies sync.Pool           // of the channels that have brought their reply
+	groups  bool                // see engine.Grouped
+	traced  atomic.Uint64       // the number of the newest event of the trace
+	lists   atomic.Uint64       // the number of the newest list
 	ids     *engine.Series
 	roster  engine.Roster
 	origin  engine.Origin
@@ -62,8 +65,8 @@ var _ interface {
 func newSession(c *Client, m engine.Worker, h engine.Handler, lister engine.Lister, w *wire.Welcome) *session {
 	s := &session{
 		c: c, handler: h, lister: lister, member: engine.Member{Worker: m},
-		admitted: true,
-		permits:  newPermits(), ids: engine.NewSeries(c.random), origin: w.Origin,
+		admitted: true, chunks: semaphore.NewWeighted(chunkWindow),
+		permits: newPermits(), ids: engine.NewSeries(c.random), origin: w.Origin,
 		fenced: make(chan struct{}), over: make(chan struct{}),
 	}
 	s.groups = max(w.Shards, c.shard.Count) > 0

@@ -5,6 +5,7 @@ import (
 	"errors"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // session is the engine and the session of a pass. It has no way to a real engine: it discards each record, and
@@ -93,6 +94,10 @@ func (*session) Acquire(*engine.Permit, func(engine.Grant)) engine.Grant {
 func (s *session) Load(context.Context, engine.Actor) ([]engine.Field, error) {
 	return nil, s.refuse()
 }
+
+func (s *session) PutChunk(context.Context, large.ID, []byte) error { return nil }
+func (s *session) KeepChunks(context.Context, []large.ID) error     { return nil }
+func (s *session) Chunk(context.Context, large.ID) ([]byte, error)  { return nil, s.refuse() }
 
 func (s *session) Lookup(context.Context, engine.Actor, engine.Key) ([]byte, bool, error) {
 	return nil, false, s.refuse()

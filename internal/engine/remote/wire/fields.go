@@ -49,6 +49,8 @@ func (m *Call) fields(c *coder) {
 	repeated(c, 46, &m.Actors, actor)
 	rareList(c, 50, &m.Clears)
 	rareList(c, 110, &m.More)
+	c.bytes(111, &m.Chunks)
+	c.bytes(112, &m.Frame)
 	repeated(c, 1000, &m.Large, largeResult) // stays the last field
 }
 

@@ -164,6 +164,13 @@ const OpEndList Op = 87
 // OpDrain is engine.Session.Drain. It has no reply.
 const OpDrain Op = 88
 
+// The ops of large.Place.
+const (
+	OpPutChunk Op = iota + 90
+	OpChunk       // the Value of its reply is the frame
+	OpKeepChunks
+)
+
 // OfOperator reports whether the op is a method of engine.Operator.
 func (op Op) OfOperator() bool {
 	return op >= OpInvocations && op <= OpReady || op >= OpQuestions && op <= OpPauseReminder || op == OpTryNow || op == OpHolders ||
@@ -238,6 +245,9 @@ type Call struct {
 	// OpRetry has these fields of engine.Setback.
 	KeepsRefusals, NamedWait, CleansUp bool
 	Unseen                             []engine.ID
+
+	Chunks []byte // the ids for an op of large.Place: see large.Pack
+	Frame  []byte // of OpPutChunk
 
 	// Large has the values that the results of Effects lack. It is the last field, so a sender may append it to an encoded call.
 	Large []LargeResult

@@ -44,6 +44,7 @@
 //	StuckChore stuck      actor or join, number           a Chore that waits for an unreadable entry
 //	Tickets    tickets    number                          Ticket
 //	Parcels    parcels    shard, number                   messages to another shard, until that has confirmed them
+//	chunks     chunks     chunk of a large value          its frame, or its place in a pack
 //	erasures   erased     mark                            the last record that the mark is for
 //
 // # Writing and reading
