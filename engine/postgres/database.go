@@ -30,6 +30,8 @@ type database struct {
 	listener       listener
 	sharesSessions atomic.Bool // Examine has found a pooler in transaction mode
 
+	written atomic.Pointer[shelfHead] // nil unless this process writes the shelf
+
 	schema    string
 	unsettled bool // the URL says public: see settle
 

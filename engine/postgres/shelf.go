@@ -3,6 +3,7 @@ package postgres
 import (
 	"context"
 	"fmt"
+	"math"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -128,6 +129,7 @@ func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
 		return shelf.ErrFellBack
 	}
 	s.n++
+	s.written.Store(&shelfHead{s.tenure, s.n})
 	s.changed.Add(s.places.noteSaved(w))
 	return nil
 }
@@ -166,7 +168,33 @@ func text(s string) string { return strings.ToValidUTF8(strings.ReplaceAll(s, "\
 
 func (s *files) ShowsFields() bool { return true }
 
+// IsAsSafeAsLog holds since both are in one WAL, and checkShelf notices a loss that has come between a write and the next frame.
+func (s *files) IsAsSafeAsLog() bool { return true }
+
+func (s *files) Room(context.Context) int64 { return math.MaxInt64 }
+
+// shelfHead is the row of the table head after a write.
+type shelfHead struct{ tenure, n int64 }
+
+// checkShelf rejects a connection of the log to a server that lacks a write of this process to the shelf, as a promoted replica may.
+// The next frame could refer to a large value in that write.
+func (d *database) checkShelf(ctx context.Context, conn *pgx.Conn) error {
+	written := d.written.Load()
+	if written == nil {
+		return nil
+	}
+	var hasIt bool
+	err := conn.QueryRow(ctx, d.sql(`SELECT (tenure, n) >= ($1, $2) FROM pawl.head WHERE one`), written.tenure, written.n).Scan(&hasIt)
+	if err == nil && !hasIt {
+		return shelf.ErrFellBack
+	}
+	return err
+}
+
 func (s *files) Close() error {
+	if written := s.written.Load(); written != nil && written.tenure == s.tenure {
+		s.written.CompareAndSwap(written, nil)
+	}
 	s.endUpkeep()
 	s.conns.Close()
 	return nil

@@ -8,14 +8,14 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/shelf"
 )
 
-// fileRings has the names of the rings of files. Files of one kind live about equally long: blob files for a Keep, the history
+// fileRings has the names of the rings of files. Files of one kind live about equally long: blob files and packs for a Keep, the history
 // for its retention, and the store's tables until their next compaction. The few other files are with those tables.
 var fileRings = [...]string{"chunks_sst", "chunks_blob", "chunks_history"}
 
 // ringOf returns the index in fileRings for the name of a file.
 func ringOf(name string) int {
 	switch {
-	case path.Ext(name) == ".blob":
+	case path.Ext(name) == ".blob", path.Ext(name) == shelf.PackExt:
 		return 1
 	case strings.HasPrefix(name, "/history/"):
 		return 2

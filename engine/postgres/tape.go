@@ -40,7 +40,13 @@ type table struct {
 
 func (d *database) Tape(context.Context) (_ tape.Tape, err error) {
 	t := &table{database: d, handed: make(chan handed, 1), grown: make(chan struct{}, 1), newest: tape.Frame{At: -1}}
-	if t.writer, err = d.pool(1, t.sameLog); err != nil {
+	sameData := func(ctx context.Context, conn *pgx.Conn) error {
+		if err := t.sameLog(ctx, conn); err != nil {
+			return err
+		}
+		return d.checkShelf(ctx, conn)
+	}
+	if t.writer, err = d.pool(1, sameData); err != nil {
 		return nil, err
 	}
 	if t.readers, err = d.pool(2, t.sameLog); err != nil {

@@ -33,6 +33,9 @@ func (e *Engine) writeCopy(ctx context.Context, meet Meeting, give func(record [
 		return err
 	}
 	defer e.reads.Done()
+	if e.packs != nil {
+		defer e.packs.KeepAll()()
+	}
 	m, err := e.moment(ctx, meet)
 	if err != nil {
 		return fmt.Errorf("export: %w", err)
@@ -46,7 +49,7 @@ func (e *Engine) writeCopy(ctx context.Context, meet Meeting, give func(record [
 			return fmt.Errorf("export: %w", err)
 		}
 	}
-	err = m.Write(e.done, e.views, e.describeLosses, func(b []byte) error {
+	err = m.Write(e.done, e.views, e.packs, e.describeLosses, func(b []byte) error {
 		select {
 		case <-e.quit:
 			return unavailable(errClosed)

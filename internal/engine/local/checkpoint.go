@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/store"
 	"github.com/pawl-go/pawl/queue"
@@ -158,6 +159,7 @@ func (e *Engine) checkpointThen(drop func(marker engine.Position) error) (err er
 		e.failCheckpoint(c)
 		return fmt.Errorf("make checkpoint: %w", err)
 	}
+	e.noteCheckpoint(c.marker)
 	if err := e.done.Save(c.marker); err != nil {
 		e.again.Warn("local engine: an index of ended invocations is not written; opening will take longer", "dir", e.set.dir, "error", err)
 	}
@@ -217,6 +219,8 @@ type checkpointing struct {
 	bytes  int64
 	ahead  engine.Position // the newest record of which the store has something
 	isLast bool            // the engine closes
+
+	mentioned []large.ID // see chunkUses
 }
 
 func (e *Engine) beginCheckpoint() *checkpointing {
@@ -226,6 +230,8 @@ func (e *Engine) beginCheckpoint() *checkpointing {
 	c := &checkpointing{marker: f.Last, origin: f.Origin, actors: f.Dirty, bytes: e.saver.bytes, isLast: e.mu.closing}
 	f.Dirty, f.Pages.Unsaved = nil, 0
 	e.saver.bytes = 0
+	c.mentioned, e.mu.chunks.mentioned = e.mu.chunks.mentioned, nil
+	e.mu.chunks.taken = c.marker
 	e.st.Empty = false
 	if e.copied != nil {
 		f.Saved, f.History = f.Last, e.copied.q.EpochOf(queue.Index(f.Last))
@@ -249,6 +255,7 @@ func (e *Engine) saveRows(c *checkpointing) error {
 	if err := store.SaveRows(b, c.rows, &e.st.Fields); err != nil {
 		return err
 	}
+	b.NoteUse(c.mentioned)
 	c.ahead = max(c.ahead, c.upto)
 	if err := e.writeAhead(b.Batch, c, nil); err != nil {
 		return err
@@ -288,6 +295,7 @@ func (e *Engine) failCheckpoint(c *checkpointing) {
 	defer e.mu.Unlock()
 	e.mu.flow.SaveAllRows()
 	e.saver.bytes += c.bytes
+	e.mu.chunks.mentioned = append(e.mu.chunks.mentioned, c.mentioned...)
 }
 
 // restore brings the flow back as of the newest checkpoint, and returns its

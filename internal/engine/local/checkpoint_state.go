@@ -108,7 +108,7 @@ func (e *Engine) writeChanges(part []unsaved, c *checkpointing) error {
 
 // newBatch returns a batch of a checkpoint with room for some bytes.
 func (e *Engine) newBatch(size int, c *checkpointing) *store.Batch {
-	return store.NewBatch(e.st.DB, size, store.ValueLog{At: c.ahead, From: e.set.disk.LargeValuesFrom})
+	return e.st.NewBatch(size, store.ValueLog{At: c.ahead, From: e.set.disk.LargeValuesFrom, Now: e.set.Now()})
 }
 
 // writeAhead completes a batch of a checkpoint, which has some changes of the ledger or nil.

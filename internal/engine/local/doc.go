@@ -72,6 +72,7 @@
 //   - The format of the data, and hosts with an older one: engine_format.go, engine_upgrade.go.
 //   - The engine's own faults: engine_bug.go, engine_faults.go.
 //   - The store and its damaged files, and loading one invocation from it: store.go, store_damage.go, stored.go.
+//   - The chunks of large values: chunks.go, chunks_use.go, chunks_inspect.go.
 //   - Traces: trace.go.
 //
 // A worker or client, through its session:
@@ -92,7 +93,7 @@
 //   - Repairs of runs: operator_redo.go, operator_drypass.go, operator_resumed.go, operator_settle.go, parkedcalls.go.
 //   - Limits, releases, waits for events, and following the journal: operator_limits.go, operator_releases.go, operator_questions.go,
 //     operator_tail.go.
-//   - Purging and erasing an actor: operator_purge.go, erase.go, erase_files.go.
+//   - Purging and erasing an actor: operator_purge.go, erase.go, erase_files.go, erase_chunks.go.
 //   - Backups: backup_export.go, backup_import.go.
 //   - The access of package views to the flow and the store: inspect.go, inspect_bug.go, inspect_follow.go, inspect_frozen.go.
 //   - Lists and reports: inspect_actors.go, inspect_backlog.go, inspect_invocations.go, inspect_reminders.go, inspect_reports.go,
@@ -112,10 +113,12 @@
 //   - The clock, which fires reminders and delayed tells: clock.go, clock_firing.go, clock_overdue.go.
 //   - The pager, which moves tells and timers to the ledger and back: backlog.go, backlog_pager.go, backlog_timers.go.
 //   - The saver, which writes checkpoints: checkpoint.go, checkpoint_state.go, checkpoint_brake.go.
+//   - The sweep of the chunks that have no owner: chunks_sweep.go, chunks_packs.go.
 //   - The historian, which moves old files of the journal into the history: checkpoint_historian.go, checkpoint_history.go.
 //
 // Other hosts and systems:
-//   - The messages (parcels) to and from other shards: shard_border.go, shard_in.go, shard_out.go, shard_send.go, shard_starters.go.
+//   - The messages (parcels) to and from other shards: shard_border.go, shard_in.go, shard_out.go, shard_send.go, shard_starters.go,
+//     shard_chunks.go.
 //   - A host with a copy of the journal: standby.go, standby_hosts.go, standby_journal.go, standby_erase.go.
 //   - Such a host when it is cut off, or lacks records or state: standby_cutoff.go, standby_loss.go, standby_refill.go,
 //     standby_sendstate.go.

@@ -20,6 +20,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/limiter"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/pace"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/packs"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/store"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/views"
@@ -170,6 +171,17 @@ type Engine struct {
 	past      *chronicle.Chronicle
 	historian historian
 
+	// packs has the frames of the chunks. It is nil unless the files are as safe as the journal.
+	packs *packs.Packs
+	// unreviewed has the packs of earlier leaders that the sweep of the chunks has yet to look at. Only that sweep uses it.
+	unreviewed []packs.Pack
+	// reviewing has one slot, which is filled during reviewPack.
+	reviewing chan struct{}
+	// chunksChanged wakes the sweep of the chunks. It has one slot.
+	chunksChanged chan struct{}
+	// lacksRoom is true if a chunk was refused for lack of room since the last sweep.
+	lacksRoom atomic.Bool
+
 	// views answers the inquiries of operators.
 	views *views.Views
 	// failedQuery is nil unless a query has panicked.
@@ -221,7 +233,8 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 		return 0, unavailable(err)
 	}
 	size := w.Size()
-	i, err := e.log.Append(w.Parts()...)
+	parts := w.Parts()
+	i, err := e.log.Append(parts...)
 	if err == nil {
 		e.mu.applying = engine.Position(i)
 		if w.Call != nil {
@@ -238,6 +251,7 @@ func (e *Engine) append(w *record.Encoder) (engine.Position, error) {
 		if e.trace != nil {
 			e.traceAppended(w, engine.Position(i))
 		}
+		e.noteMentions(engine.Position(i), parts...)
 		e.countUnsaved(size)
 		if e.saver.bytes >= e.set.checkpointBytes {
 			e.saver.due()

@@ -25,6 +25,8 @@ type guarded struct {
 	fairmutex.Mutex
 	// flow is the result of applying the journal.
 	flow *flow.Flow
+	// chunks has the chunks of large values that are in use.
+	chunks chunkUses
 	// members are the living workers.
 	members []*flow.Member
 	// joined is closed when a worker has joined. The first goroutine that waits for that creates the channel.

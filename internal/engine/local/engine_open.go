@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/packs"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/sparing"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/storefs"
 	"github.com/pawl-go/pawl/internal/sys/secret"
@@ -194,7 +195,10 @@ func recoverEngine(ctx context.Context, s *settings) (_ *Engine, err error) {
 	e.changingKeys, e.copyingKeys = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.indexer.wake, e.indexer.busy = make(chan struct{}, 1), make(chan struct{}, 1)
 	e.damage.found, e.damage.byPath = make(chan struct{}, 1), map[string]*damagedFile{}
-	e.erasing = make(chan struct{}, 1)
+	e.erasing, e.chunksChanged, e.reviewing = make(chan struct{}, 1), make(chan struct{}, 1), make(chan struct{}, 1)
+	if s.hasPacks {
+		e.packs = packs.New(s.disk.Files, s.drawPack)
+	}
 	e.leaveBudget = e.joinBudget()
 	e.prover.asked, e.raised = make(chan *proof, 1), make(chan struct{})
 	defer func() {
@@ -351,6 +355,7 @@ func (e *Engine) run(ctx context.Context) (err error) {
 		e.spawnWriter(e.keepCopyingOldKeys)
 	}
 	e.spawnWriter(e.keepSaving)
+	e.spawnWriter(e.keepSweepingChunks)
 	if e.set.shared != nil {
 		e.spawnWriter(e.keepMovingOld)
 	}

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -60,6 +61,9 @@ type settings struct {
 	show   func(*shelf.Fields) error // updates a readable copy of the state; nil: there is none
 	shared SharedJournal             // nil: the journal is in dir
 	brake  *brake                    // is set with shared, or under a limit of memory
+
+	hasPacks  bool                        // see shelf.Shelf.IsAsSafeAsLog
+	shelfRoom func(context.Context) int64 // is set with shared: see shelf.Shelf.Room
 
 	budget      memory.Budget                                           // at the opening
 	watchBlocks func(missed func(file string, offset int64, bytes int)) // is set with shared: see shelffs.FS.WatchBlocks

@@ -72,6 +72,7 @@ func (e *Engine) replayOne(b []byte, at engine.Position) (err error) {
 			return err
 		}
 	}
+	e.noteMentions(at, b)
 	e.saver.bytes += e.mu.flow.Parts.TakeCost()
 	e.countUnsaved(len(b))
 	return e.mu.flow.ReplayRecord(b, at)

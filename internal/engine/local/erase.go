@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
@@ -55,6 +56,9 @@ func (e *Engine) erase(ctx context.Context, q *engine.Inquiry) (*engine.Erasure,
 	out := &engine.Erasure{Invocations: len(ids)}
 	if e.set.shared == nil {
 		out.FilesBy = e.set.Now().Add(e.set.retain + 3*e.set.erasePause())
+		if e.st.HasChunks() { // the sweep comes once in a lease, and spares a chunk for at least one
+			out.FilesBy = out.FilesBy.Add(3 * large.Lease)
+		}
 	}
 	return out, nil
 }

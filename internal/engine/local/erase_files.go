@@ -24,6 +24,9 @@ type eraser struct {
 	compacted engine.Position // the store has nothing that is erased up to this record
 	rewritten engine.Position // the journal and the history have nothing that is erased up to this record
 	isNoted   atomic.Bool     // the file erasureNoteName exists
+
+	chunks  []chunkErasure  // the oldest first
+	ownMark engine.Position // see rewriteWithoutChunks
 }
 
 // keepErasing calls round while there are marks, until ctx ends. It sets no timer while there are none.
@@ -56,7 +59,14 @@ func (e *Engine) eraseAsLeader(ctx context.Context) error {
 			return err
 		}
 	}
+	before := e.eraser.compacted
 	done, err := e.eraseFiles(ctx, last, e.checkpoint)
+	if e.eraser.compacted > before {
+		e.noteErasedChunks(before, last)
+	}
+	if err == nil {
+		done, err = e.eraseChunks(ctx, done)
+	}
 	if err != nil {
 		return err
 	}

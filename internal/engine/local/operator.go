@@ -87,6 +87,10 @@ func (o operator) Answer(ctx context.Context, id engine.ID, out *engine.Outcome)
 	if out == nil || out.Tail != nil {
 		return fmt.Errorf("answer %s: the outcome must be a value or a failure", id)
 	}
+	out, err := out.Apart(ctx, o.e)
+	if err != nil {
+		return err
+	}
 	return o.end(ctx, id, func(*flow.Pending) *engine.Outcome { return out }, false)
 }
 
@@ -384,6 +388,10 @@ func (o operator) Write(ctx context.Context, id engine.Actor, writes []engine.Wr
 			a.Forget()
 		}
 		return o.e.usable()
+	}
+	writes, err := engine.WritesApart(ctx, o.e, writes)
+	if err != nil {
+		return err
 	}
 	w := record.NewEncoder()
 	defer w.Free()

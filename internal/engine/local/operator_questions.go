@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
@@ -29,12 +30,17 @@ func (o operator) Questions(ctx context.Context, q engine.AskQuery) (page []engi
 
 // Reply implements engine.Operator.
 func (o operator) Reply(ctx context.Context, id engine.ID, answer []byte) error {
+	answer, err := engine.ValueApart(ctx, o.e, answer, large.From)
+	if err != nil {
+		return err
+	}
 	o, answer = o.as(ctx), bytes.Clone(answer) // the flow keeps the answer
 	at, err := o.close(id, func(a *engine.Ask) (engine.Outcome, error) {
 		if a.Name == "" { // only the sweep answers a join
 			return engine.Outcome{}, engine.NoQuestion(id.String())
 		}
-		return engine.Outcome{Value: answer}, a.Check(answer)
+		_, misfit, err := o.e.checkAnswer(a, answer)
+		return engine.Outcome{Value: answer}, cmp.Or(err, misfit)
 	})
 	if err != nil {
 		return err
@@ -42,9 +48,11 @@ func (o operator) Reply(ctx context.Context, id engine.ID, answer []byte) error 
 	if at != 0 {
 		return o.acted(ctx, at)
 	}
-	known, same, err := o.e.ledger.Answered(id, answer)
-	if known && !same {
-		_, same, err = o.e.ledger.Answered(id, engine.EncodeAnswers([]engine.Answered{{Outcome: engine.Outcome{Value: answer}}})) // as a batch
+	known, same, err := o.e.wasAnswered(id, answer)
+	if known && !same && large.Is(answer) && large.Size(answer) <= large.Inspected { // format 47 has recorded it whole
+		if answer, err = large.Fetch(ctx, o.e, answer); err == nil {
+			_, same, err = o.e.wasAnswered(id, answer)
+		}
 	}
 	switch err = cmp.Or(err, o.e.wait(ctx, engine.Position(o.e.last.Load()))); {
 	case err != nil:
@@ -55,6 +63,14 @@ func (o operator) Reply(ctx context.Context, id engine.ID, answer []byte) error 
 		return &engine.Error{Code: engine.ErrAnswered, Err: fmt.Errorf("the wait %v already received a different event, and only the first event counts", id)}
 	}
 	return nil
+}
+
+// wasAnswered is Reader.Answered, also for a question that takes a batch.
+func (e *Engine) wasAnswered(question engine.ID, answer []byte) (known, same bool, err error) {
+	if known, same, err = e.ledger.Answered(question, answer); known && !same {
+		_, same, err = e.ledger.Answered(question, engine.EncodeAnswers([]engine.Answered{{Outcome: engine.Outcome{Value: answer}}}))
+	}
+	return known, same, err
 }
 
 // close records the outcome of a question. It returns 0 if the question is not open.

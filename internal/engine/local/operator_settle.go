@@ -15,6 +15,10 @@ func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement)
 	if s.Step == "" {
 		return o.hold(ctx, id)
 	}
+	s, err := s.Apart(ctx, o.e)
+	if err != nil {
+		return err
+	}
 	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
 		p, err := o.e.fetchWithCallers(id)
 		if waiting := f.Requests[id]; waiting != nil && waiting.FindingAwaitsHost() {

@@ -25,6 +25,8 @@ type session struct {
 	call *record.SessionOp // see Numbered; nil for none
 
 	arrival *record.ShardOp // is set if the session stands for another shard, and records one of its parcels
+	// acceptsLostChunks is true for a parcel whose sender has lost a part of a large value.
+	acceptsLostChunks bool
 }
 
 func (s *session) Number() uint64 { return s.m.Number }
@@ -83,6 +85,22 @@ func late(code engine.Code, by engine.Attempt) error {
 func (s *session) Send(by engine.Attempt, sent *engine.Effects) (_ engine.Position, err error) {
 	defer s.endOnPanic(by, sent, &err)
 	times.Bound(sent, s.e.again)
+	uses, err := s.e.pinChunksOf(sent, nil)
+	if err != nil && !s.acceptsLostChunks {
+		return 0, err
+	}
+	defer s.e.unpin(uses)
+	at, err := s.sendPinned(by, sent)
+	if uses != nil && errors.Is(err, engine.ErrKeyReused) {
+		if whole := s.e.withWholeInputs(sent); whole != nil {
+			return s.sendPinned(by, whole)
+		}
+	}
+	return at, err
+}
+
+// sendPinned is the rest of Send.
+func (s *session) sendPinned(by engine.Attempt, sent *engine.Effects) (_ engine.Position, err error) {
 	e := s.e
 	if err := e.raiseFormat(); err != nil {
 		return 0, err
@@ -272,6 +290,11 @@ func endingOf(by engine.Attempt, ef *engine.Effects, o *engine.Outcome, now time
 func (s *session) Begin(by, under engine.Attempt, writes []engine.Write) (_ engine.Position, err error) {
 	defer s.endOnPanic(by, nil, &err)
 	e := s.e
+	uses, err := e.pinChunksOf(&engine.Effects{Writes: writes}, nil)
+	if err != nil {
+		return 0, err
+	}
+	defer e.unpin(uses)
 	w := s.encoder(by)
 	defer w.Free()
 	w.Maker.Under = under
@@ -331,6 +354,11 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 	defer s.endOnPanic(by, made, &err)
 	times.Bound(made, s.e.again)
 	e := s.e
+	uses, err := e.pinChunksOf(made, o)
+	if err != nil {
+		return 0, err
+	}
+	defer e.unpin(uses)
 	if err := s.recordActivated(made.Activated); err != nil {
 		return 0, err
 	}

@@ -5,24 +5,25 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/compressed"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
 // compressResults gives the record in w the compressed forms of the large results of an attempt's progress, which may be nil. It makes
 // those that the sender has not made, except for results that are on record already: an attempt repeats those that it has sent lazily.
-// mu is not held.
+// A reference to a large value stays plain, since the sweep has to see it. mu is not held.
 func (e *Engine) compressResults(w *record.Encoder, by engine.Attempt, g *engine.Progress) {
 	if g == nil {
 		return
 	}
 	for i := range g.Results {
-		if r := &g.Results[i]; r.Compressed.IsOf(r.Outcome.Value) {
+		if r := &g.Results[i]; r.Compressed.IsOf(r.Outcome.Value) && !large.MayBeIn(r.Outcome.Value) {
 			w.UseCompressed(r.Compressed)
 		}
 	}
 	from := e.set.disk.LargeValuesFrom
 	isLeft := func(r engine.Result) bool {
-		return r.Note == 0 && compressed.IsLarge(r.Outcome.Value, from) && !r.Compressed.IsOf(r.Outcome.Value)
+		return r.Note == 0 && compressed.IsLarge(r.Outcome.Value, from) && !large.MayBeIn(r.Outcome.Value) && !r.Compressed.IsOf(r.Outcome.Value)
 	}
 	if !slices.ContainsFunc(g.Results, isLeft) {
 		return

@@ -2,6 +2,7 @@ package local
 
 import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
@@ -43,7 +44,7 @@ func (e *Engine) mayMatch(run *flow.Pending) bool {
 // takes reports whether an offer answers a question by itself.
 func takes(a *engine.Ask, o *ledger.Offer) bool {
 	inTime := a.Expires.IsZero() || !a.Expires.Before(o.Made)
-	return inTime && a.Name != "" && !a.TakesBatch() && len(o.Value) < mostMatched && a.Check(o.Value) == nil
+	return inTime && a.Name != "" && !a.TakesBatch() && len(o.Value) < mostMatched && !large.Is(o.Value) && a.Check(o.Value) == nil
 }
 
 // matchOffer returns the decision for effects that are one offer, or nil. Only the store knows whether a key is new.

@@ -1,7 +1,6 @@
 package local
 
 import (
-	"encoding/json"
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -57,9 +56,6 @@ func (s *session) answerStart(a *startAnswers, r *engine.Request, finger uint64,
 func asksForResult(start *engine.Request) bool {
 	return start.Kind != engine.KindTell && start.Undo == nil && start.Delegation == nil
 }
-
-// showsValue reports whether an input is JSON, or absent. Another codec may encrypt it, and so give one value different bytes each time.
-func showsValue(input []byte) bool { return len(input) == 0 || json.Valid(input) }
 
 // withStartReplies returns the effects with the offers of the start replies.
 func (a *startAnswers) withStartReplies(ef *engine.Effects) *engine.Effects {

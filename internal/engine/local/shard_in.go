@@ -67,27 +67,27 @@ func (in *Inbound) Take(ctx context.Context, x *Batch, r *Receipt) error {
 			return ErrNewerLine
 		}
 		e.border.update(func() { e.border.state.Cleared(in.from, x.Cleared) })
-		if len(x.Parcels) == 0 {
-			return nil
+		if err := in.putChunks(ctx, x); err != nil || len(x.Parcels) == 0 {
+			return err
 		}
 		if next := e.peer(in.from).Received + 1; x.First != next {
 			return fmt.Errorf("shard %d has sent parcel %d in place of %d", in.from, x.First, next)
 		}
 		err := e.gathered(ctx)
 		for i := 0; i < len(x.Parcels) && err == nil; i++ {
-			err = in.record(x.First+uint64(i), x.Parcels[i], x.Cleared, r)
+			err = in.record(x.First+uint64(i), x.Parcels[i], x, r)
 		}
 		return err
 	})
 }
 
-func (in *Inbound) record(number uint64, body []byte, cleared uint64, r *Receipt) error {
+func (in *Inbound) record(number uint64, body []byte, of *Batch, r *Receipt) error {
 	ef, starts, err := record.DecodeParcel(body)
 	if err != nil {
 		return fmt.Errorf("read parcel %d of shard %d, which may run a newer release: %w", number, in.from, err)
 	}
-	s := session{e: in.e, m: in.member}
-	s.arrival = &record.ShardOp{Kind: record.Arrived, Shard: in.from, Number: number, Check: crc64.Checksum(body, checksums), Cleared: min(cleared, number), Starts: starts}
+	s := session{e: in.e, m: in.member, acceptsLostChunks: of.LacksChunks}
+	s.arrival = &record.ShardOp{Kind: record.Arrived, Shard: in.from, Number: number, Check: crc64.Checksum(body, checksums), Cleared: min(of.Cleared, number), Starts: starts}
 	at, err := s.Send(engine.Attempt{}, ef)
 	if err != nil {
 		return fmt.Errorf("record parcel %d of shard %d: %w", number, in.from, err)

@@ -30,6 +30,9 @@ type Batch struct {
 	First   uint64   `cbor:"1,keyasint,omitempty"` // the number of the first one
 	Parcels [][]byte `cbor:"2,keyasint,omitempty"`
 	Cleared uint64   `cbor:"3,keyasint,omitempty"` // see package parcels
+	// Chunks are for these parcels or the next one. LacksChunks is true if the sender could not read one for these parcels.
+	Chunks      []Chunk `cbor:"4,keyasint,omitempty"`
+	LacksChunks bool    `cbor:"5,keyasint,omitempty"`
 }
 
 // ErrMisfit is matched when two shards do not belong together.
@@ -67,6 +70,7 @@ type Outbound struct {
 	to            int
 	sent, cleared uint64
 	begun         bool
+	ahead         chunksAhead
 }
 
 // Compare opens a line, given the answer of the shard to. If a log has lost records, it returns ErrMisfit, and this shard shows
@@ -169,6 +173,11 @@ func (o *Outbound) batch(ctx context.Context, newest uint64, at engine.Position)
 		body, err := o.e.ledger.Parcel(o.to, o.sent+1)
 		if err != nil {
 			return x, err
+		}
+		if isComplete, err := o.addChunks(ctx, &x, body, &size); err != nil {
+			return x, err
+		} else if !isComplete {
+			break
 		}
 		x.Parcels, size = append(x.Parcels, body), size+len(body)
 	}

@@ -98,6 +98,7 @@ func openShared(ctx context.Context, j SharedJournal, s shelf.Shelf, tenure uint
 	if b := set.brake; set.budget.IsLimited() {
 		b.awayThreshold = max(b.threshold, set.unsavedBytes-awaySteps*b.step)
 	}
+	set.hasPacks, set.shelfRoom = s.IsAsSafeAsLog(), s.Room
 	set.vault, _ = s.(chronicle.Vault)
 	if keyed, ok := s.(interface{ IsEncrypted() bool }); ok {
 		set.isEncrypted = keyed.IsEncrypted()

@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 )
 
@@ -41,8 +42,8 @@ func (g *batchCount) add(o *ledger.Offer) {
 	if g.count++; g.count == 1 {
 		g.oldest = o.Made
 	}
-	if g.newest, g.bytes = o.Made, g.bytes+len(o.Value)+len(o.Key); o.NextRun != nil {
-		g.bytes += len(o.NextRun.Input)
+	if g.newest, g.bytes = o.Made, g.bytes+large.Size(o.Value)+len(o.Key); o.NextRun != nil {
+		g.bytes += large.Size(o.NextRun.Input)
 	}
 }
 
@@ -112,7 +113,11 @@ func (s sweeper) gather(a *engine.Ask, g *batchCount, end uint64) (offers []*led
 		if o.Number >= end || g.isFull(a.Batch) {
 			break
 		}
-		if g.next = o.Number + 1; a.Misfit(o.Value) == "" {
+		reason, err := s.e.misfit(a, o.Value)
+		if err != nil {
+			return nil, err
+		}
+		if g.next = o.Number + 1; reason == "" {
 			g.add(o)
 			offers = append(offers, o)
 		} else {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 )
@@ -77,7 +78,8 @@ func (e *Engine) addPassedOver(in *engine.Info) error {
 		if a == nil {
 			continue
 		}
-		if reason := a.Misfit(b.Value); reason != "" {
+		var reason string
+		if reason, err = e.misfit(a, b.Value); reason != "" {
 			in.Why += fmt.Sprintf("; the event %q sent at %s is skipped: %s", a.Name, b.Made.Format(time.RFC3339), reason)
 			break
 		}
@@ -96,13 +98,13 @@ type offerBytes struct {
 func (c *offerBytes) add(b *ledger.Offer) {
 	if b.Number >= c.end && !b.Returned {
 		c.end = b.Number + 1
-		c.sum.Add(int64(len(b.Value)))
+		c.sum.Add(int64(large.Size(b.Value)))
 	}
 }
 
 func (c *offerBytes) drop(b *ledger.Offer) {
 	if c.known && b.Number < c.end && !b.Returned {
-		c.sum.Add(-int64(len(b.Value)))
+		c.sum.Add(-int64(large.Size(b.Value)))
 	}
 }
 
@@ -117,7 +119,7 @@ func (e *Engine) countOffers(end uint64) error {
 			return err
 		}
 		if b.Number < end && !b.Returned {
-			sum += len(b.Value)
+			sum += large.Size(b.Value)
 		}
 	}
 	c.known, c.end = true, end

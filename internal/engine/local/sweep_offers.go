@@ -201,7 +201,10 @@ func (s sweeper) firstOffer(at ledger.Slot, end uint64, a *engine.Ask) (*ledger.
 		case a == nil:
 			return b, nil
 		}
-		reason := a.Misfit(b.Value)
+		reason, err := s.e.misfit(a, b.Value)
+		if err != nil {
+			return nil, err
+		}
 		if reason == "" {
 			return b, nil
 		}

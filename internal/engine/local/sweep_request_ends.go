@@ -155,9 +155,20 @@ func (s sweeper) rejectMisfit(m misfitRequest, earlier *ledger.Changes) error {
 		return err
 	}
 	for i := range asks {
-		if other, err := s.e.ledger.Question(asks[i].ID); err != nil || other != nil && other.Check(o.Value) == nil {
+		other, err := s.e.ledger.Question(asks[i].ID)
+		if err != nil {
 			return err
 		}
+		if other == nil {
+			continue
+		}
+		if _, misfit, err := s.e.checkAnswer(other, o.Value); misfit == nil {
+			return err
+		}
+	}
+	_, misfit, err := s.e.checkAnswer(m.question, o.Value)
+	if misfit == nil {
+		return err
 	}
 	if err := s.bookEntries(earlier); err != nil {
 		return err
@@ -166,7 +177,7 @@ func (s sweeper) rejectMisfit(m misfitRequest, earlier *ledger.Changes) error {
 	if q == nil {
 		return err
 	}
-	return s.void(q, o, requestFails(o, engine.ErrBadPayload, engine.FailureOf(m.question.Check(o.Value)).Message))
+	return s.void(q, o, requestFails(o, engine.ErrBadPayload, engine.FailureOf(misfit).Message))
 }
 
 // failLeftRequests does the chore RequestsLeft, which has the number n. An offer leaves its run only for the unused offers, or behind its

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/remote/wire"
 	"github.com/pawl-go/pawl/internal/engine/times"
 )
@@ -52,6 +53,10 @@ func (o operator) Cancel(ctx context.Context, id engine.ID, reason string, force
 
 // Answer implements engine.Operator.
 func (o operator) Answer(ctx context.Context, id engine.ID, out *engine.Outcome) error {
+	out, err := out.Apart(ctx, o.s)
+	if err != nil {
+		return err
+	}
 	return o.act(ctx, &wire.Call{Op: wire.OpAnswer, ID: id, Outcome: out})
 }
 
@@ -75,6 +80,10 @@ func (o operator) Questions(ctx context.Context, q engine.AskQuery) ([]engine.As
 
 // Reply implements engine.Operator.
 func (o operator) Reply(ctx context.Context, question engine.ID, answer []byte) error {
+	answer, err := engine.ValueApart(ctx, o.s, answer, large.From)
+	if err != nil {
+		return err
+	}
 	return o.act(ctx, &wire.Call{Op: wire.OpReply, ID: question, Outcome: &engine.Outcome{Value: answer}})
 }
 
@@ -95,6 +104,10 @@ func (o operator) TryNow(ctx context.Context, id engine.ID) error {
 
 // Settle implements engine.Operator.
 func (o operator) Settle(ctx context.Context, id engine.ID, s engine.Settlement) error {
+	s, err := s.Apart(ctx, o.s)
+	if err != nil {
+		return err
+	}
 	return o.act(ctx, &wire.Call{Op: wire.OpSettle, ID: id, From: s.Step, Name: s.Seen, Outcome: s.Outcome, More: s.More, On: s.StaysParked})
 }
 
@@ -140,6 +153,10 @@ func (o operator) Purge(ctx context.Context, a engine.Actor) error {
 
 // Write implements engine.Operator.
 func (o operator) Write(ctx context.Context, a engine.Actor, writes []engine.Write) error {
+	writes, err := engine.WritesApart(ctx, o.s, writes)
+	if err != nil {
+		return err
+	}
 	return o.act(ctx, &wire.Call{Op: wire.OpWrite, Actor: a, Writes: writes})
 }
 

@@ -30,8 +30,16 @@ type Shelf interface {
 	// ShowsFields reports whether the shelf keeps a copy of the state that its users can read. Only then does
 	// Write get changes with Fields.
 	ShowsFields() bool
+	// IsAsSafeAsLog reports whether the shelf loses a write only together with all later frames of the log. It then has the only copy
+	// of the large values, in files that end with PackExt.
+	IsAsSafeAsLog() bool
+	// Room returns the bytes that large values may still take, or math.MaxInt64 if the shelf knows of no limit.
+	Room(ctx context.Context) int64
 	Close() error
 }
+
+// PackExt ends the name of a file with the chunks of large values.
+const PackExt = ".pack"
 
 // Overdrawn is a Shelf whose limit is a setting that a write can exceed.
 type Overdrawn interface {

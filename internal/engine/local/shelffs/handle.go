@@ -90,6 +90,8 @@ func (h *handle) fetch(off, end, saved int64) ([]byte, error) {
 	switch {
 	case !isNumbered(h.name):
 		return x.pages.load(x.life, id, off, end)
+	case isPack(h.name):
+		return x.shelf.Read(x.life, id, off, int(end-off))
 	case off < saved-footerBytes:
 		x.missed(id, off, int(end-off))
 		return x.shelf.Read(x.life, id, off, int(end-off))

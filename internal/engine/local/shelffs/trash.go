@@ -27,8 +27,12 @@ const (
 	leastTrash, mostTrash = 2 * chunk, 32 * chunk
 )
 
-// isNumbered reports whether a file is a table or a blob file of the store, whose names are never used again.
-func isNumbered(name string) bool { return path.Ext(name) == ".sst" || path.Ext(name) == ".blob" }
+// isNumbered reports whether a file is a pack, or a table or a blob file of the store. Their names are never used again.
+func isNumbered(name string) bool {
+	return path.Ext(name) == ".sst" || path.Ext(name) == ".blob" || isPack(name)
+}
+
+func isPack(name string) bool { return path.Ext(name) == shelf.PackExt }
 
 // accept adds a file, unless it has to be removed in its turn.
 func (t *trash) accept(name string, f *file) bool {

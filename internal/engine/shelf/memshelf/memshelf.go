@@ -4,6 +4,7 @@ package memshelf
 import (
 	"context"
 	"maps"
+	"math"
 	"slices"
 	"sync"
 
@@ -12,6 +13,9 @@ import (
 
 // Disk holds the files. Each process opens a Shelf on it.
 type Disk struct {
+	// IsAsSafeAsLog is the answer of its shelves. Set it before Open, and only if FallBack is never called.
+	IsAsSafeAsLog bool
+
 	mu      sync.Mutex
 	moments []moment // the newest one last
 }
@@ -30,7 +34,7 @@ func NewDisk() *Disk { return &Disk{moments: []moment{{}}} }
 func (d *Disk) Clone() *Disk {
 	d.mu.Lock()
 	defer d.mu.Unlock()
-	return &Disk{moments: []moment{d.now()}}
+	return &Disk{IsAsSafeAsLog: d.IsAsSafeAsLog, moments: []moment{d.now()}}
 }
 
 // Open returns the shelf of one more process.
@@ -134,6 +138,12 @@ func (s *Shelf) Write(_ context.Context, changes []shelf.Change) error {
 
 // ShowsFields implements shelf.Shelf.
 func (s *Shelf) ShowsFields() bool { return false }
+
+// IsAsSafeAsLog implements shelf.Shelf.
+func (s *Shelf) IsAsSafeAsLog() bool { return s.d.IsAsSafeAsLog }
+
+// Room implements shelf.Shelf.
+func (s *Shelf) Room(context.Context) int64 { return math.MaxInt64 }
 
 // Close implements shelf.Shelf.
 func (s *Shelf) Close() error { return nil }

@@ -2,6 +2,7 @@ package redis
 
 import (
 	"context"
+	"math"
 	"strconv"
 	"strings"
 	"time"
@@ -14,25 +15,14 @@ import (
 // Examine checks the settings of the server that has the shelf, and its clock against now. It uses INFO, since
 // managed servers do not offer CONFIG.
 func (s *Shelf) Examine(ctx context.Context, now func() time.Time) (_ []engine.Finding, err error) {
-	db := s.db
-	cluster, asCluster := db.(*redis.ClusterClient)
-	if asCluster {
-		if db, err = cluster.MasterForKey(ctx, s.head()); err != nil {
-			return nil, s.failed("examine", err)
-		}
-	}
-	text, err := db.Info(ctx).Result()
+	i, err := s.info(ctx)
 	if redis.HasErrorPrefix(err, "NOPERM") || redis.HasErrorPrefix(err, "unknown command") {
 		return []engine.Finding{engine.Found("eviction", engine.Warning, "the user may not run INFO, so the settings of Redis are unknown: allow +info, or %s", checkPolicy)}, nil
 	}
 	if err != nil {
 		return nil, s.failed("examine", err)
 	}
-	i := info{}
-	for line := range strings.Lines(text) {
-		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
-		i[name] = value
-	}
+	_, asCluster := s.db.(*redis.ClusterClient)
 	found := []engine.Finding{i.eviction(), i.memory(), i.copies()}
 	if i["cluster_enabled"] == "1" && !asCluster {
 		found = append(found, engine.Found("cluster", engine.Warning, "Redis is in cluster mode and is used as a single server, so the engine stops at a fail-over: "+
@@ -42,6 +32,34 @@ func (s *Shelf) Examine(ctx context.Context, now func() time.Time) (_ []engine.F
 		found = append(found, engine.CompareClock("Redis", now(), time.UnixMicro(usec)))
 	}
 	return found, nil
+}
+
+// info asks the server that has the state.
+func (s *Shelf) info(ctx context.Context, sections ...string) (_ info, err error) {
+	db := s.db
+	if cluster, asCluster := db.(*redis.ClusterClient); asCluster {
+		if db, err = cluster.MasterForKey(ctx, s.head()); err != nil {
+			return nil, err
+		}
+	}
+	text, err := db.Info(ctx, sections...).Result()
+	i := info{}
+	for line := range strings.Lines(text) {
+		name, value, _ := strings.Cut(strings.TrimSpace(line), ":")
+		i[name] = value
+	}
+	return i, err
+}
+
+// Room implements shelf.Shelf. It leaves a tenth of maxmemory to the other work, which a full Redis would stop.
+func (s *Shelf) Room(ctx context.Context) int64 {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	i, err := s.info(ctx, "memory")
+	if err != nil || i.number("maxmemory") == 0 {
+		return math.MaxInt64
+	}
+	return i.number("maxmemory")/10*9 - i.number("used_memory")
 }
 
 const checkPolicy = "make sure that maxmemory-policy is noeviction"

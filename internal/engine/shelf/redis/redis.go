@@ -121,6 +121,9 @@ func (s *Shelf) write(ctx context.Context, changes []shelf.Change, limit string)
 // ShowsFields implements shelf.Shelf.
 func (s *Shelf) ShowsFields() bool { return false }
 
+// IsAsSafeAsLog implements shelf.Shelf. Redis may lose its newest writes, while Kafka keeps the log.
+func (s *Shelf) IsAsSafeAsLog() bool { return false }
+
 // Close implements shelf.Shelf.
 func (s *Shelf) Close() error { return s.db.Close() }
 

@@ -8,6 +8,7 @@
 //	writes                      entries of the ledger for runs, in the order of time
 //	writes                      durable fields of an actor, in the order of the store
 //	purged, writes              what has changed since the last checkpoint
+//	booked                      a chunk of a large value, the oldest first
 //	imported{reminder}          with its generation: its firings keep their ids
 //	paused, indexed, joined
 //	imported{row}               an invocation that has not ended
@@ -23,9 +24,11 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/completed"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/packs"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/store"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/views"
@@ -78,14 +81,15 @@ func At(last queue.Index, snap *pebble.Snapshot, tail func(from queue.Index) vie
 
 // Write gives the records of the backup. It reads the ended invocations from the engine's index and views. Describe
 // puts the losses of the backup into words, if there are any.
-func (m *Moment) Write(done *completed.Index, v *views.Views, describe func(Losses) string, give func(record []byte) error) error {
-	x := &exporter{w: &record.Encoder{}, describe: describe, give: give}
+func (m *Moment) Write(done *completed.Index, v *views.Views, p *packs.Packs, describe func(Losses) string, give func(record []byte) error) error {
+	x := &exporter{w: &record.Encoder{}, packs: p, mentioned: map[large.ID]bool{}, describe: describe, give: give}
 	defer x.w.Free()
 	x.begin(m.f)
 	x.ended(done, v, m.f.Last)
 	m.f.RemoveLooseParts()
 	x.state(m)
 	x.changes(m.f)
+	x.chunks(m)
 	x.flow(m.f)
 	return x.err
 }
@@ -95,6 +99,10 @@ type exporter struct {
 	w    *record.Encoder
 	give func([]byte) error
 	err  error
+
+	packs *packs.Packs // nil if the engine has none
+	// mentioned has the chunks to which the records refer, apart from those that copy the checkpoint. The store knows the chunks of these.
+	mentioned map[large.ID]bool
 
 	losses   Losses
 	describe func(Losses) string
@@ -146,6 +154,7 @@ func (x *exporter) ended(done *completed.Index, v *views.Views, upto engine.Posi
 		f.ID, f.Flags = c.ID, f.Flags&^(record.FlagKept|record.FlagForced)
 		x.w.Request(r, engine.ID{}, false)
 		x.w.Outcome(record.OpOutcome, &f.Ending)
+		x.noteMentions(x.w.Buf)
 		x.next()
 	}
 }
@@ -159,7 +168,17 @@ func (x *exporter) changes(f *flow.Flow) {
 		if a.Changes.Wiped {
 			x.w.Purged(a.Actor())
 		}
-		x.w.Writes(engine.ID{}, a.Actor(), slices.DeleteFunc(a.Changes.Writes(), func(w engine.Write) bool { return ledger.IsLeftOutOfCopies(a.Actor(), w.Field) }))
+		ws := slices.DeleteFunc(a.Changes.Writes(), func(w engine.Write) bool { return ledger.IsLeftOutOfCopies(a.Actor(), w.Field) })
+		for len(ws) > 0 { // all changes of the ledger could have the size of many checkpoints
+			n := 0
+			for size := 0; n < len(ws) && size < mostWrites; n++ {
+				size += len(ws[n].Entry) + len(ws[n].Value)
+			}
+			x.w.Writes(engine.ID{}, a.Actor(), ws[:n])
+			x.noteMentions(x.w.Buf)
+			ws = ws[n:]
+			x.next()
+		}
 		x.next()
 	}
 }

@@ -83,9 +83,7 @@ func (x *exporter) standIn(m *Moment, c *store.Copier, key engine.Key, e store.E
 	if m.hasChanged(key) {
 		return nil
 	}
-	if x.losses.Entries = append(x.losses.Entries, key); x.losses.Damage == nil {
-		x.losses.Damage = e.Damage
-	}
+	x.noteLoss(key, e.Damage)
 	run, lost := ledger.LostWith(key)
 	if lost != ledger.LostResult {
 		return nil
@@ -93,6 +91,12 @@ func (x *exporter) standIn(m *Moment, c *store.Copier, key engine.Key, e store.E
 	value, err := ledger.WithoutResult(run, e.Value, c.Lapses[run])
 	x.fail(err)
 	return value
+}
+
+func (x *exporter) noteLoss(key engine.Key, damage *storefs.Damage) {
+	if x.losses.Entries = append(x.losses.Entries, key); x.losses.Damage == nil {
+		x.losses.Damage = damage
+	}
 }
 
 // hasChanged reports whether an entry of the ledger was replaced or deleted after the checkpoint.

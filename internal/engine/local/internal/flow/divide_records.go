@@ -47,6 +47,7 @@ func DecodeCopyRecord(b []byte) (*CopyRecord, error) {
 			x.Actor, d.Err = op.Actor, err
 		case record.OpOpened, record.OpJoined, record.OpIndexed, record.OpOverride, record.OpWorkflow:
 			x.Shared = append(x.Shared, rest[:len(rest)-len(d.Rest)]...)
+		case record.OpBooked: // a chunk, which each shard gets. Its sweep deletes those without an owner there
 		default:
 			if !record.IsGuard(d.Field) {
 				d.Err = fmt.Errorf("a copy has no op %d: %w", d.Field, record.ErrBad)

@@ -16,12 +16,14 @@ import (
 //	's' type id 'f' field         -> value    a flat field
 //	's' type id 'm' field entry   -> value    an entry of a map
 //	'f' ...                      -> rows of the flow, see internal/flow/rows.go of the engine
+//	'l' ...                      -> the owners of the chunks of large values, see internal/store/owners.go of the engine
 //	'r' ...                      -> the index of the ended runs, see internal/runindex of the engine
 //	'v' ...                      -> the value log, see internal/store/valuelog.go of the engine
 //	'x' ...                      -> rows of indexes, see internal/store/index_rows.go of the engine
 const (
 	State  = 's'
 	Flow   = 'f'
+	Large  = 'l'
 	Runs   = 'r'
 	Values = 'v'
 	Flat   = 'f'

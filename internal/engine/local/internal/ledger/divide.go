@@ -25,7 +25,7 @@ var owners = map[string]func(record.Entry) (Owner, error){
 	mapRequests: idInKey, mapUnreplied: idInValue, mapReplied: idInValue,
 	mapTallies: idInKey, mapDelegates: idInKey, mapResults: idInKey,
 	mapStored: idInKey, mapParts: idInKey, mapRecent: idInValue, mapFailed: idInValue,
-	ChunksMap: everyShard, mapRuns: everyShard, mapEras: everyShard, mapDeparted: everyShard, mapEndedKeys: ownerOfEndedKey, mapKeySlots: everyShard,
+	mapRuns: everyShard, mapEras: everyShard, mapDeparted: everyShard, mapEndedKeys: ownerOfEndedKey, mapKeySlots: everyShard,
 	mapEndedRuns: idInKey, mapEndedRows: idInKey, mapRetrying: idInKey, mapStarters: idInKey, mapHeldResults: idInKey,
 	mapQueued: actorInKey, mapDelayed: actorInKey, mapReminders: actorInKey, mapTimers: ownerOfTimer,
 	mapDue: ownerOfDue, mapChores: ownerOfChore, mapSetAside: idInKey, mapTickets: ownerOfTicket, mapStuck: ownerOfStuck,

@@ -45,6 +45,7 @@
 //	Tickets    tickets    number                          Ticket
 //	Parcels    parcels    shard, number                   messages to another shard, until that has confirmed them
 //	chunks     chunks     chunk of a large value          its frame, or its place in a pack
+//	           packed     pack, chunk                     that place
 //	erasures   erased     mark                            the last record that the mark is for
 //
 // # Writing and reading

@@ -31,6 +31,7 @@ func (r Reader) Parcel(to int, number uint64) ([]byte, error) {
 }
 
 // IsLeftOutOfCopies reports whether a map belongs to one log, and so to no backup. A backup waits until all parcels are confirmed.
+// It has the chunks in records of their own.
 func IsLeftOutOfCopies(a engine.Actor, field string) bool {
-	return HoldsErasures(a, field) || a == Actor && field == mapParcels
+	return HoldsErasures(a, field) || a == Actor && (field == mapParcels || IsOfChunks(field))
 }

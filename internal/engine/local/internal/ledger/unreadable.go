@@ -80,6 +80,7 @@ type Lost uint8
 // The entries that can be in a blob file.
 const (
 	LostOpenRun Lost = iota
+	LostChunk
 	LostResult
 	LostSteps
 )
@@ -87,6 +88,8 @@ const (
 // LostWith returns the run of an entry that can be in a blob file, and the data that the entry has.
 func LostWith(entry engine.Key) (engine.ID, Lost) {
 	switch id := firstID(entry.Entry); entry.Field {
+	case ChunksMap:
+		return engine.ID{}, LostChunk
 	case mapEndedRuns:
 		return id, LostResult
 	case mapEndedRows:
@@ -98,7 +101,10 @@ func LostWith(entry engine.Key) (engine.ID, Lost) {
 
 // Of describes the loss for a person.
 func (l Lost) Of(run string) string {
-	return [...]string{"the record of the open run ", "the result of ", "the steps of the ended run "}[l] + run
+	if l == LostChunk {
+		return "parts of large values, at which the work that reads them parks"
+	}
+	return [...]string{LostOpenRun: "the record of the open run ", LostResult: "the result of ", LostSteps: "the steps of the ended run "}[l] + run
 }
 
 var (

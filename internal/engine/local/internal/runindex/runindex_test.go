@@ -103,7 +103,7 @@ func (s *site) checkpoint(withIndex bool) {
 
 // save writes one batch of a checkpoint.
 func (s *site) save(changes *flow.Changes, withIndex bool) {
-	whole := store.NewBatch(s.db, 0, store.ValueLog{At: s.record, From: 1})
+	whole := (&store.Store{DB: s.db}).NewBatch(0, store.ValueLog{At: s.record, From: 1})
 	defer whole.Close()
 	b := whole.Batch
 	if changes != nil {

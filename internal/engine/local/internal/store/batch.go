@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
+	"time"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -13,25 +14,27 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/storefs"
 )
 
-// Batch is a batch of a checkpoint. Its methods keep the value log in step with the entries of the ledger. For that they read the
-// store, so no other batch may change the ledger between NewBatch and Commit.
+// Batch is a batch of a checkpoint. Its methods keep the value log and the index of owners in step with the entries. For that they read the
+// store, so no other batch may change an entry between NewBatch and Commit.
 type Batch struct {
 	*pebble.Batch
 	db       *pebble.DB
 	log      ValueLog
 	released int64            // bytes of the value log that the batch deletes
-	it       *pebble.Iterator // finds the pointers that are replaced; nil before its first use
+	it       *pebble.Iterator // reads the store; nil before its first use
+	owned    ownerChanges
 }
 
 // ValueLog says how a batch uses the value log. With the zero value, a batch adds nothing to the log.
 type ValueLog struct {
 	At   engine.Position // is the newest record of the checkpoint
 	From int             // replaces the sizes from which values are in the log, unless it is 0
+	Now  time.Time       // is the time of the checkpoint, for the index of owners
 }
 
 // NewBatch returns a batch with room for some bytes. The caller must close it.
-func NewBatch(db *pebble.DB, size int, log ValueLog) *Batch {
-	return &Batch{Batch: db.NewBatchWithSize(size), db: db, log: log}
+func (s *Store) NewBatch(size int, log ValueLog) *Batch {
+	return &Batch{Batch: s.DB.NewBatchWithSize(size), db: s.DB, log: log, owned: ownerChanges{mayHaveOwners: s.HasChunks()}}
 }
 
 // Close releases the batch, whether it is committed or not.
@@ -44,6 +47,12 @@ func (b *Batch) Close() {
 
 // Commit applies a batch, without a flush.
 func (s *Store) Commit(b *Batch) error {
+	if err := b.writeChunkStates(); err != nil {
+		return err
+	}
+	if b.owned.chunks != nil {
+		s.hasChunks.Store(true)
+	}
 	s.blobs.released.Add(b.released)
 	return b.Commit(pebble.NoSync)
 }
@@ -61,6 +70,11 @@ func (b *Batch) largeField() int {
 
 // put sets a key. A nil value deletes the key.
 func (b *Batch) put(key, value []byte) error {
+	return cmp.Or(b.noteValue(key, value), b.write(key, value))
+}
+
+// write is put without the index of owners.
+func (b *Batch) write(key, value []byte) error {
 	if m := loggedMapOf(key); m != nil {
 		if err := b.release(func(it *pebble.Iterator) bool { return it.SeekPrefixGE(key) }, nil); err != nil {
 			return err
@@ -88,16 +102,14 @@ func (b *Batch) deleteRange(from, to []byte) error {
 			return err
 		}
 	}
-	return b.DeleteRange(from, to, nil)
+	return cmp.Or(b.noteDeletion(from, to), b.DeleteRange(from, to, nil))
 }
 
 // release deletes the values to which some entries of the store point: the entry that seek finds, and unless end is nil all
 // further entries below end. The size in each deletion tells Pebble how much space a compaction would return.
 func (b *Batch) release(seek func(*pebble.Iterator) bool, end []byte) (err error) {
-	if b.it == nil {
-		if b.it, err = b.db.NewIter(&pebble.IterOptions{UseL6Filters: true}); err != nil { // most look-ups are for new runs
-			return ReadFailed(err)
-		}
+	if err := b.openIterator(); err != nil {
+		return err
 	}
 	for ok := seek(b.it); ok && err == nil && (end == nil || bytes.Compare(b.it.Key(), end) < 0); ok = end != nil && b.it.Next() {
 		if logKey, size := target(b.it.Key(), b.it.Value()); logKey != nil {
@@ -108,4 +120,22 @@ func (b *Batch) release(seek func(*pebble.Iterator) bool, end []byte) (err error
 		return err
 	}
 	return cmp.Or(err, ReadFailed(b.it.Error()))
+}
+
+func (b *Batch) openIterator() (err error) {
+	if b.it == nil {
+		b.it, err = b.db.NewIter(&pebble.IterOptions{UseL6Filters: true}) // most look-ups are for keys that the store lacks
+	}
+	return ReadFailed(err)
+}
+
+// lookUp returns the value that the store has without the batch, or nil. The value is valid until the next read of the batch.
+func (b *Batch) lookUp(key []byte) ([]byte, error) {
+	if err := b.openIterator(); err != nil {
+		return nil, err
+	}
+	if b.it.SeekPrefixGE(key) {
+		return b.it.Value(), nil
+	}
+	return nil, ReadFailed(b.it.Error())
 }

@@ -110,7 +110,7 @@ func savePart(b *Batch, prefix []byte, m *overlay.Map) error {
 // SaveRows puts the rows of the flow into a batch.
 func SaveRows(b *Batch, s *flow.Snapshot, fields *RowFields) (err error) {
 	if s.ReplacesAll() {
-		*fields, err = RowFields{}, b.DeleteRange([]byte{keys.Flow}, []byte{keys.Flow + 1}, nil)
+		*fields, err = RowFields{}, b.deleteRange([]byte{keys.Flow}, []byte{keys.Flow + 1})
 	}
 	var pacer pace.Pacer
 	for key, value := range s.All {

@@ -152,7 +152,7 @@ func (o *runOrder) isCurrent(it *pebble.Iterator, isFound bool, run *listedRun) 
 	return err == nil && o.IndexKeyOf(head) == run.IndexKey, err
 }
 
-// Others yields the entries that Runs has left out, and ends after an error. Runs must have come to its end.
+// Others yields the entries that Runs and Chunks have left out, and ends after an error. Runs must have come to its end.
 func (c *Copier) Others() iter.Seq2[Entry, error] {
 	return withValues(c.snap, func(yield func(Entry, error) bool) {
 		runs, err := c.snap.NewIter(&pebble.IterOptions{UseL6Filters: true})
@@ -166,8 +166,8 @@ func (c *Copier) Others() iter.Seq2[Entry, error] {
 			return
 		}
 		for e, err := range scan(c.snap, []byte{keys.State}) {
-			isListed := false
-			if err == nil {
+			isListed := bytes.HasPrefix(e.Key, chunksPrefix) || bytes.HasPrefix(e.Key, packedPrefix)
+			if err == nil && !isListed {
 				isListed, err = c.wasListed(runs, e.Key)
 			}
 			if isListed && err == nil {

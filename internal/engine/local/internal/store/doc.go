@@ -13,6 +13,7 @@
 //	S4 The indexes wait for no commit. Their head has the checksum of their newest record, and they are built again
 //	   if the journal has lost that record.
 //	S5 The value log has exactly the values to which an entry points. One [Batch] changes both.
+//	S6 The index in owners.go has exactly the references to chunks that the entries and the rows contain. One [Batch] changes both.
 //
 // The engine decides when to write (internal/engine/local/checkpoint.go), and lays the newer changes over what it reads here.
 package store

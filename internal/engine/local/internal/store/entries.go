@@ -27,9 +27,14 @@ type Entry struct {
 const pageEntries, pageBytes = 64, 8 << 20
 
 // scan yields the entries with a prefix as they are stored, and ends after an error. An entry is valid until the next entry.
-func scan(snap *pebble.Snapshot, prefix []byte) iter.Seq2[Entry, error] {
+func scan(r pebble.Reader, prefix []byte) iter.Seq2[Entry, error] {
+	return scanRange(r, prefix, keys.After(prefix))
+}
+
+// scanRange is scan for the keys from one key on and below another.
+func scanRange(r pebble.Reader, from, to []byte) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
-		it, err := snap.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keys.After(prefix)})
+		it, err := r.NewIter(&pebble.IterOptions{LowerBound: from, UpperBound: to})
 		if err != nil {
 			yield(Entry{}, ReadFailed(err))
 			return

@@ -59,6 +59,9 @@ func (x *RowFields) put(b *Batch, key, row []byte) (err error) {
 	if before == nil {
 		before = &fieldsOfRow{}
 	}
+	if err := b.noteValue(key, row); err != nil {
+		return err
+	}
 	if large := b.largeField(); large > 0 && len(row) >= longRow*large {
 		row, after, err = before.setApart(b, key, row, large)
 	}
@@ -66,7 +69,7 @@ func (x *RowFields) put(b *Batch, key, row []byte) (err error) {
 		err = errors.Join(err, b.Delete(fieldKey(key, number), nil))
 	}
 	x.note(key, after)
-	return errors.Join(err, b.put(key, row))
+	return errors.Join(err, b.write(key, row))
 }
 
 func (x *RowFields) note(key []byte, fields *fieldsOfRow) {

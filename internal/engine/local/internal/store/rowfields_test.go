@@ -45,7 +45,7 @@ func TestLargeFieldsOfARowAreWrittenOnce(t *testing.T) {
 			list = append(list, record.PutBytes(nil, 10, s.message([]int{20, 2000}[r.IntN(2)])))
 		}
 		row := slices.Concat(list...)
-		b := NewBatch(s.DB, 0, ValueLog{At: 1})
+		b := s.NewBatch(0, ValueLog{At: 1})
 		if s.must(s.Fields.put(b, key, row)); wasLong && b.Len() > 4000 && len(row) >= longRow*record.LargeValue/2 {
 			t.Fatalf("a change of one field writes %d bytes", b.Len())
 		}

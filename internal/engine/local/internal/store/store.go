@@ -3,6 +3,7 @@ package store
 import (
 	"errors"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -24,6 +25,8 @@ type Store struct {
 
 	Fields RowFields
 	blobs  blobPolicy
+
+	hasChunks atomic.Bool
 }
 
 // Open opens the store in the directory of a guard.
@@ -40,6 +43,7 @@ func Open(g *storefs.Guard, o *pebble.Options) (_ *Store, err error) {
 		return nil, fmt.Errorf("open state: %w", errors.Join(err, s.Close()))
 	}
 	s.blobs.isChecked.Store(true)
+	s.noteChunks()
 	return s, nil
 }
 

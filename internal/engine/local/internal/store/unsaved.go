@@ -71,6 +71,9 @@ func (s *Store) Freed(u *Unsaved) (bytes int64, withTables bool, _ error) {
 			_, logged := target(key, it.Value())
 			inLog, inTables = inLog+int64(logged), inTables+int64(len(key)+len(it.Value()))
 		}
+		if s.HasChunks() { // the sweep deletes those next
+			inLog += bytesOwnedBy(it, key)
+		}
 	}
 	ofAll := func(sampled int64) int64 { return sampled * int64(u.deleted) / int64(cmp.Or(len(u.sample), 1)) }
 	bytes = ofAll(inLog) + s.blobs.released.Load() + s.blobs.beingReclaimed.Load()

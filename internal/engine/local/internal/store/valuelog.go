@@ -21,8 +21,8 @@ import (
 // Pebble keeps the values of the keys 'v' in blob files, which compactions do not rewrite. A blob file has values of one
 // checkpoint. Those mostly lapse together, so the file is then deleted as a whole. Only this package sees pointers.
 //
-// The head of an ended run is its entry without the result, so the sweep never reads a payload. Other values have no head, and nor
-// have the pointers of release 0.9.
+// The head of an ended run is its entry without the result, so the sweep never reads a payload. That of a chunk is its first bytes.
+// Other values have no head, and nor have the pointers of release 0.9.
 
 // loggedMap is a map of the ledger whose large values are in the value log. Its values are messages, which never begin with 0.
 type loggedMap struct {
@@ -43,10 +43,13 @@ func PrefixOf(field string) []byte {
 
 // headOf returns the head of a value of the map, or nil.
 func (m *loggedMap) headOf(value []byte) []byte {
-	if m.field != ledger.EndedMaps[0] {
-		return nil
+	switch m.field {
+	case ledger.EndedMaps[0]:
+		return ledger.HeadOfEndedRun(value)
+	case ledger.ChunksMap:
+		return value[:min(len(value), ledger.ChunkHead)]
 	}
-	return ledger.HeadOfEndedRun(value)
+	return nil
 }
 
 // entryOf returns the entry of the ledger for a key of the value log.
@@ -61,7 +64,10 @@ var loggedMaps = []loggedMap{
 	newLoggedMap('p', ledger.PartsMap.Field, 16<<10),
 	newLoggedMap('r', ledger.EndedMaps[0], 16<<10),
 	newLoggedMap('s', ledger.EndedMaps[1], 1<<10),
+	newLoggedMap(chunksTag, ledger.ChunksMap, 1<<10),
 }
+
+const chunksTag = 'c'
 
 // loggedMapOf returns the map of a key, or nil.
 func loggedMapOf(key []byte) *loggedMap {

@@ -61,7 +61,7 @@ func keyIn(m, n int) string { return fmt.Sprintf("%s%04d", loggedMaps[m].prefix,
 
 // save commits a batch with the entries, of which nil ones are deleted. A range, unless it is nil, is deleted first.
 func (s *logged) save(void []string, entries map[string][]byte) {
-	b := NewBatch(s.DB, 0, ValueLog{At: s.at})
+	b := s.NewBatch(0, ValueLog{At: s.at})
 	defer b.Close()
 	if void != nil {
 		s.must(b.deleteRange([]byte(void[0]), []byte(void[1])))
