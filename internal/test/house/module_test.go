@@ -14,7 +14,7 @@ import (
 // Every application downloads and links them, with their own dependencies.
 var sdkModules = []string{
 	"github.com/RaduBerinde/btreemap", "github.com/cockroachdb/pebble", "github.com/fxamacker/cbor",
-	"github.com/klauspost/compress", "go.etcd.io/raft", "go.yaml.in/yaml", "golang.org/x/sys", "golang.org/x/text", "google.golang.org/protobuf",
+	"github.com/klauspost/compress", "go.etcd.io/raft", "go.yaml.in/yaml", "golang.org/x/sync", "golang.org/x/sys", "golang.org/x/text", "google.golang.org/protobuf",
 	"github.com/netresearch/go-cron", "github.com/KimMachineGun/automemlimit",
 }
 
