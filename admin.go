@@ -135,7 +135,7 @@ func (a *Admin) Answer(ctx context.Context, id string, out any, err error) error
 		if o.Value, err = valuecodec.EncodeFor(exactjson.AnyCaller, a.app.cfg.Codec, out); err != nil {
 			return valuecodec.BadPayload("encode", "result", out, err)
 		}
-		if err := engine.CheckSize("the result", len(o.Value), a.app.cfg.Limits.Payload); err != nil {
+		if err := engine.CheckValue("the result", len(o.Value), a.app.cfg.Limits.Payload); err != nil {
 			return err
 		}
 	}

@@ -380,7 +380,7 @@ func sendAnswer(ctx context.Context, answer any, send func(engine.Operator, []by
 	if err != nil {
 		return valuecodec.BadPayload("encode", "answer", answer, err)
 	}
-	if err := engine.CheckSize("the answer", len(b), o.app.cfg.Limits.Payload); err != nil {
+	if err := engine.CheckValue("the answer", len(b), o.app.cfg.Limits.Payload); err != nil {
 		return err
 	}
 	return o.app.values.SendInEitherEncoding(b, answer, func(b []byte) error { return send(engine.Answering(o.comp.Session()), b) })

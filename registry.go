@@ -356,7 +356,7 @@ func returned[Out any](app *App, out Out) dispatch.Result {
 	if err != nil {
 		return failedResult(valuecodec.BadPayload("encode", "result", out, err))
 	}
-	if err := engine.CheckSize("the result", len(b), app.cfg.Limits.Payload); err != nil {
+	if err := engine.CheckValue("the result", len(b), app.cfg.Limits.Payload); err != nil {
 		return failedResult(err)
 	}
 	return dispatch.Result{Value: b}

@@ -5,6 +5,8 @@ import (
 	"encoding/json"
 	"fmt"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // ActionFinding is the outcome of a Settlement on its way to the code. It counts when an attempt has examined it, and has recorded it as the
@@ -23,19 +25,33 @@ type ActionFinding struct {
 // RefusalWithoutClass is the code that settles an action with a refusal for which the program has no code of its own.
 const RefusalWithoutClass = "Failure"
 
+// findingJSON is an ActionFinding in its note.
+type findingJSON struct {
+	ActionFinding
+	Apart string `json:",omitempty"` // the value if it is a reference, which the engine must be able to find
+}
+
 // Note returns the value of the note.
 func (f *ActionFinding) Note(line string) []byte {
-	encoded, _ := json.Marshal(f) // texts, bytes and times of this era always encode
+	x := findingJSON{ActionFinding: *f}
+	if large.Is(f.Outcome.Value) {
+		x.Apart, x.Outcome.Value = string(f.Outcome.Value), nil
+	}
+	encoded, _ := json.Marshal(x) // texts, bytes and times of this era always encode
 	return fmt.Appendf(nil, "%s\n%s", line, encoded)
 }
 
 // ReadSettlement is the inverse of ActionFinding.Note. The finding is nil if the settlement has counted at once.
 func ReadSettlement(note []byte) (line string, f *ActionFinding) {
 	i := bytes.LastIndexByte(note, '\n')
-	if i < 0 || json.Unmarshal(note[i:], &f) != nil {
+	var x findingJSON
+	if i < 0 || json.Unmarshal(note[i:], &x) != nil {
 		return string(note), nil
 	}
-	return string(note[:i]), f
+	if x.Apart != "" {
+		x.Outcome.Value = []byte(x.Apart)
+	}
+	return string(note[:i]), &x.ActionFinding
 }
 
 // AwaitsCode reports whether f, which may be nil, is still to be examined. The result is that of the action, or nil.
@@ -46,7 +62,7 @@ func (f *ActionFinding) AwaitsCode(key ID, result *Outcome) bool {
 	case result == nil:
 		return true
 	}
-	return f.Corrects && result.Failure == nil && !bytes.Equal(result.Value, f.Outcome.Value)
+	return f.Corrects && result.Failure == nil && !large.Equal(result.Value, f.Outcome.Value)
 }
 
 // codeRejectedFinding is the code of a cause whose detail identifies the finding.

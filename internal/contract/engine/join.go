@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"slices"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // Join is the wait of a step for several answers, or for a delegate: see [After]. The engine keeps it as one
@@ -106,13 +108,14 @@ type Answered struct {
 const leastFailure = 400
 
 // FitAnswers makes answers fit into about AnswersLimit. It shortens the errors first. A value for which there
-// is still no room becomes [DroppedValue].
+// is still no room becomes [DroppedValue]. A value that is stored apart needs no room.
 func FitAnswers(all []Answered) {
 	room, errs := AnswersLimit, 0
 	for i := range all {
 		switch a := &all[i]; {
 		case a.Failure != nil:
 			errs++
+		case large.Is(a.Value):
 		case len(a.Value) > room:
 			a.Outcome = Outcome{Failure: DroppedValue}
 		default:
@@ -140,6 +143,7 @@ type answerJSON struct {
 	Name    string          `json:"name"`
 	Value   json.RawMessage `json:"value,omitempty"`
 	Bytes   []byte          `json:"base64,omitempty"`
+	Apart   string          `json:"apart,omitempty"` // a reference, which the engine must be able to find
 	Failure *Failure        `json:"error,omitempty"`
 }
 
@@ -154,7 +158,9 @@ func EncodeAnswers(all []Answered) []byte {
 		x := answerJSON{Name: a.Name, Failure: a.Failure}
 		// The brackets are the depth at which the value is read again.
 		plain := json.Valid(a.Value) && len(bytes.TrimSpace(a.Value)) == len(a.Value) && json.Valid(slices.Concat([]byte("[["), a.Value, []byte("]]")))
-		if !plain {
+		if large.Is(a.Value) {
+			x.Apart = string(a.Value)
+		} else if !plain {
 			x.Bytes = a.Value
 		}
 		head, _ := json.Marshal(x) // texts and bytes always encode
@@ -173,7 +179,9 @@ func DecodeAnswers(payload []byte) ([]Answered, error) {
 	}
 	all := make([]Answered, len(list))
 	for i, x := range list {
-		if x.Value == nil {
+		if x.Apart != "" {
+			x.Value = []byte(x.Apart)
+		} else if x.Value == nil {
 			x.Value = x.Bytes
 		}
 		all[i] = Answered{x.Name, Outcome{Value: x.Value, Failure: x.Failure}}

@@ -4,6 +4,8 @@ import (
 	"hash/fnv"
 	"slices"
 	"strconv"
+
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // A release is a version of the application's code (Worker.Version). The release that has first joined later is the newer one. A
@@ -65,13 +67,31 @@ type UndoDigest struct {
 	Argument uint32 // of the actor's id and the payload
 }
 
-// DigestOfUndo returns the digest of a request with Undo set.
-func DigestOfUndo(u *Request) UndoDigest {
-	code, argument := fnv.New32a(), fnv.New32a()
+// DigestOfUndo returns the digest of a request with Undo set. A payload that is stored apart gives another digest: see IsOf.
+func DigestOfUndo(u *Request) UndoDigest { return digestOfUndo(u, large.Is(u.Payload)) }
+
+// IsOf reports whether d is the digest of an undo, whether or not the recorded one has its payload apart.
+func (d UndoDigest) IsOf(u *Request) bool {
+	isApart := large.Size(u.Payload) >= large.From // the likelier form
+	return d == digestOfUndo(u, isApart) || d == digestOfUndo(u, !isApart)
+}
+
+// CodeOfUndo returns UndoDigest.Code.
+func CodeOfUndo(u *Request) uint32 {
+	code := fnv.New32a()
 	code.Write([]byte(u.Actor.Type + "\x00" + u.Method + "\x00" + strconv.FormatBool(u.Undo.Finally)))
+	return code.Sum32()
+}
+
+func digestOfUndo(u *Request, isApart bool) UndoDigest {
+	argument := fnv.New32a()
 	argument.Write([]byte(u.Actor.ID + "\x00"))
-	argument.Write(u.Payload)
-	return UndoDigest{Of: u.Undo.Of, Code: code.Sum32(), Argument: argument.Sum32()}
+	if isApart {
+		argument.Write(large.Identity(u.Payload))
+	} else {
+		argument.Write(u.Payload)
+	}
+	return UndoDigest{Of: u.Undo.Of, Code: CodeOfUndo(u), Argument: argument.Sum32()}
 }
 
 // Adoption gives a recorded step of a run the undo of the present code. The engine ignores it if the step's undo was sent or dropped.

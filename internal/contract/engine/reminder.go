@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // Misfire determines what happens to the firings of a reminder that were due while the
@@ -165,7 +167,11 @@ func (r *Reminder) Declare(from time.Time) {
 	if r.Within != 0 { // a reminder without the option has the digest that older formats have stored
 		options += " " + r.Within.String()
 	}
-	r.Declared = Derive("declared", r.Method, string(r.Payload), r.Cron, r.Zone, options).Lo | 1
+	payload := r.Payload
+	if large.Size(payload) > large.Inspected { // it may be a reference
+		payload = large.Identity(payload)
+	}
+	r.Declared = Derive("declared", r.Method, string(payload), r.Cron, r.Zone, options).Lo | 1
 	if r.Overlap == OverlapAllow {
 		r.Declared ^= allowsOverlap
 	}

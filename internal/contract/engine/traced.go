@@ -1,6 +1,9 @@
 package engine
 
-import "github.com/pawl-go/pawl/internal/contract/trace"
+import (
+	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/contract/trace"
+)
 
 // Traced returns the attempt in the form of package trace.
 func (a Attempt) Traced() trace.Attempt {
@@ -18,6 +21,17 @@ func (id ID) traced() string {
 // Traced returns the actor's name in the form of package trace.
 func (a Actor) Traced() string { return trace.ActorName(a.Type, a.ID) }
 
+// TraceValue returns the hash of a value, which is also that of its reference.
+func TraceValue(value []byte) string {
+	if large.Size(value) > large.HeadBytes {
+		return trace.Hash(large.Identity(value))
+	}
+	if r, isReference := large.Parse(value); isReference {
+		value = r.Head
+	}
+	return trace.Hash(value)
+}
+
 // TraceSend returns the event of a request that by sends. The caller adds the fields of
 // the record (position, session).
 func TraceSend(r *Request, by Attempt, scheduled bool) trace.Event {
@@ -26,7 +40,7 @@ func TraceSend(r *Request, by Attempt, scheduled bool) trace.Event {
 		Actor: r.Actor.Traced(), Method: trace.Text(r.Method), By: by.Traced(),
 		Form: trace.FormTell, Waiter: r.Waiter.traced(),
 		Once: r.Once, Keyed: r.Keyed, Scheduled: scheduled,
-		Hash: trace.Hash(r.Payload),
+		Hash: TraceValue(r.Payload),
 	}
 	switch r.Kind {
 	case KindNested:
@@ -56,7 +70,7 @@ func TraceSend(r *Request, by Attempt, scheduled bool) trace.Event {
 func (o *Outcome) Trace(e *trace.Event) {
 	switch {
 	case o.Tail != nil:
-		e.End, e.Hash = trace.EndTail, trace.Hash(o.Tail.Payload)
+		e.End, e.Hash = trace.EndTail, TraceValue(o.Tail.Payload)
 		e.To, e.ToMethod, e.InPlace = o.Tail.Actor.Traced(), trace.Text(o.Tail.Method), o.Tail.InPlace
 		if o.Tail.After != nil {
 			e.Callee = o.Tail.After.Question.traced()
@@ -66,7 +80,7 @@ func (o *Outcome) Trace(e *trace.Event) {
 		e.End, e.Code = trace.EndError, trace.Text(f.Code)
 		e.Hash = trace.Hash([]byte{byte(f.Kind)}, []byte(f.Code), []byte(f.tracedMessage()), f.Detail)
 	default:
-		e.End, e.Hash = trace.EndValue, trace.Hash(o.Value)
+		e.End, e.Hash = trace.EndValue, TraceValue(o.Value)
 	}
 }
 
@@ -84,7 +98,7 @@ func TraceFields(fields []Field) []trace.Field {
 	list := make([]trace.Field, 0, len(fields))
 	for i := range fields {
 		c := fields[i].traced()
-		c.Hash = trace.Hash(fields[i].Value)
+		c.Hash = TraceValue(fields[i].Value)
 		list = append(list, c)
 	}
 	return list
@@ -97,7 +111,7 @@ func TraceWrites(ws []Write) []trace.Field {
 		c := ws[i].traced()
 		switch ws[i].Op {
 		case Put:
-			c.Hash = trace.Hash(ws[i].Value)
+			c.Hash = TraceValue(ws[i].Value)
 		case Clear:
 			c.InMap, c.Clear = true, true
 		}

@@ -60,7 +60,7 @@ func noise(size int) []byte {
 func TestAValueComesBackEqual(t *testing.T) {
 	t.Parallel()
 	ctx := t.Context()
-	for _, size := range []int{1, headBytes, From, ChunkBytes - 1, ChunkBytes, ChunkBytes + 1, 9*ChunkBytes + 7} {
+	for _, size := range []int{1, HeadBytes, From, ChunkBytes - 1, ChunkBytes, ChunkBytes + 1, 9*ChunkBytes + 7} {
 		p, value := newPlace(), noise(size)
 		stored, err := Store(ctx, p, value)
 		if err != nil {
@@ -128,7 +128,7 @@ func TestSlowTransfersKeepTheirChunks(t *testing.T) {
 
 func TestReferencesAreFoundInOtherData(t *testing.T) {
 	t.Parallel()
-	one, two := Describe([]byte("one")), Reference{Size: Limit, Digest: 1<<64 - 1, Chunks: make([]ID, Limit/ChunkBytes), Head: noise(headBytes)}
+	one, two := Describe([]byte("one")), Reference{Size: Limit, Digest: 1<<64 - 1, Chunks: make([]ID, Limit/ChunkBytes), Head: noise(HeadBytes)}
 	data, _ := json.Marshal([]string{mark, string(one.Encode()), mark + "1.0.", string(two.Encode())})
 	if got := ChunksIn(data); !slices.Equal(got, slices.Concat(one.Chunks, two.Chunks)) {
 		t.Errorf("found %d chunks", len(got))

@@ -27,8 +27,8 @@ const (
 	Limit = 256 << 20
 	// ChunkBytes is the size of each chunk of a value but the last.
 	ChunkBytes = 512 << 10
-
-	headBytes = 120
+	// HeadBytes is the size up to which a reference has the beginning of its value.
+	HeadBytes = 120
 )
 
 // ID names a chunk. It is the beginning of the SHA-256 of the chunk's content.
@@ -60,7 +60,7 @@ var encoding = base64.RawURLEncoding
 
 // Describe returns the reference of a value, and stores nothing.
 func Describe(value []byte) Reference {
-	r := Reference{Size: len(value), Head: value[:min(len(value), headBytes)]}
+	r := Reference{Size: len(value), Head: value[:min(len(value), HeadBytes)]}
 	for chunk := range slices.Chunk(value, ChunkBytes) {
 		r.Chunks = append(r.Chunks, IDOf(chunk))
 	}
@@ -80,7 +80,7 @@ func (r Reference) Encode() []byte {
 // encodedSize bounds the size of the reference of a value with some bytes.
 func encodedSize(size int) int {
 	const numbers = 9 + 16 + 3*len(separator) + len(end)
-	return len(mark) + numbers + encoding.EncodedLen(chunksIn(size)*len(ID{})+min(size, headBytes))
+	return len(mark) + numbers + encoding.EncodedLen(chunksIn(size)*len(ID{})+min(size, HeadBytes))
 }
 
 func chunksIn(size int) int { return (size + ChunkBytes - 1) / ChunkBytes }

@@ -89,7 +89,7 @@ func store(ctx context.Context, p Place, next func() ([]byte, error)) (r Referen
 			renewed = time.Now()
 		}
 		if r.Size == 0 {
-			r.Head = bytes.Clone(chunk[:min(len(chunk), headBytes)])
+			r.Head = bytes.Clone(chunk[:min(len(chunk), HeadBytes)])
 		}
 		id, ctx := IDOf(chunk), putting
 		r.Size, r.Chunks = r.Size+len(chunk), append(r.Chunks, id)

@@ -1,6 +1,7 @@
 // Package fingerprint tells the repetition of a request from another request with the same idempotency key, or with the id of the same run.
 //
 // A fingerprint is a digest of the actor, the method and the input without its empty fields, so a release may add a field to an input.
+// An input above large.Inspected counts byte for byte.
 // Fingerprints are stored, and 0 stands for none. Up to format 47 they were digests of the input's bytes. Those are even, and all others are odd.
 package fingerprint
 
@@ -10,6 +11,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -20,7 +22,18 @@ func Of(r *engine.Request) uint64 { return of(r.Actor, r.Method, r.Payload) }
 func OfStart(run engine.Actor, input []byte) uint64 { return of(run, engine.WorkflowMethod, input) }
 
 func of(to engine.Actor, method string, input []byte) uint64 {
-	return replay.DigestOfTexts(replay.DigestOfValue(input, to.ID), to.Type, method) | 1
+	return replay.DigestOfTexts(replay.DigestOfTexts(OfContent(input), to.ID), to.Type, method) | 1
+}
+
+// OfContent returns the part of a fingerprint that depends on the input, which may be a reference with large.Reference.Digest.
+func OfContent(input []byte) uint64 {
+	if large.Size(input) > large.Inspected {
+		return replay.DigestOfTexts(0, string(large.Identity(input)))
+	}
+	if r, isReference := large.Parse(input); isReference {
+		return r.Digest
+	}
+	return replay.DigestOfContent(input)
 }
 
 // Repeats reports whether r, which has the fingerprint own, repeats the request with the fingerprint first.

@@ -125,6 +125,14 @@ func (r *Run) LateResults(question *Step, stored func(*Step) *engine.Outcome) (l
 	return late
 }
 
+// Fetch replaces the references among the values. No mutex may be held.
+func (x *LateResult) Fetch(fetch engine.Fetch) (err error) {
+	if x.value, err = fetch.Answers(x.value); err == nil {
+		x.earlier, err = fetch.Answers(x.earlier)
+	}
+	return err
+}
+
 // NewResult returns the last of some late results that tells the code something new, or nil. It calls the codec, which may be nil, so no
 // mutex may be held.
 func NewResult(late []LateResult, c *Codec) *LateResult {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/rewind"
 )
 
@@ -35,6 +36,7 @@ type ReviewedUndo struct {
 	Actor   []byte       `json:"actor"`
 	Method  string       `json:"method"`
 	Payload []byte       `json:"payload,omitempty"`
+	Marks   []byte       `json:"marks,omitempty"` // those at the end of the payload, if that is a reference
 	Labels  []byte       `json:"labels,omitempty"`
 	Release string       `json:"release,omitempty"`
 	// Input is the digest of the input that the code now gives the step, and Target the id of the step's actor, if it has one.
@@ -82,10 +84,20 @@ func (u *ReviewedUndo) For(s *Step) *engine.Request {
 	if !isFunction || digestWithoutUndo(s.Kind, recorded, string(u.Target)) != s.Input.Digest { // the trail has only a part of a large input
 		return nil
 	}
-	present, _ := args.CutMarks(u.Payload)
-	r.Payload = append(slices.Clip(recorded), u.Payload[len(present):]...)
+	r.Payload = slices.Concat(recorded, u.marks())
 	return r
 }
+
+func (u *ReviewedUndo) marks() []byte {
+	if large.Is(u.Payload) {
+		return u.Marks
+	}
+	present, _ := args.CutMarks(u.Payload)
+	return u.Payload[len(present):]
+}
+
+// SetReference replaces the payload by its reference.
+func (u *ReviewedUndo) SetReference(reference []byte) { u.Marks, u.Payload = u.marks(), reference }
 
 // Review returns the steps that a dry pass has come to. Undos has their undos, by their numbers.
 func (r *Run) Review(undos map[int]*ReviewedUndo) map[int]ReviewedStep {

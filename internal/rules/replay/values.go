@@ -149,16 +149,19 @@ func isEmpty(value []byte) bool {
 }
 
 // DigestOfValue returns the digest of an encoded value without its empty fields, for the actor with an id. It is never 0, and it is stored.
-func DigestOfValue(value []byte, to string) uint64 {
+func DigestOfValue(value []byte, to string) uint64 { return DigestOfTexts(DigestOfContent(value), to) }
+
+// DigestOfContent is the part of DigestOfValue that depends on the value.
+func DigestOfContent(value []byte) uint64 {
 	value, _ = args.CutMarks(value)
 	if !json.Valid(value) {
-		return DigestOfTexts(hash(value), to)
+		return hash(value)
 	}
 	digest, isEmpty, _ := hashPlain(value)
 	if isEmpty {
 		digest = hash("")
 	}
-	return DigestOfTexts(digest, to)
+	return digest
 }
 
 // DigestOfTexts adds some texts to a digest.

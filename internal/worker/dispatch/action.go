@@ -153,6 +153,20 @@ func (attempt *Attempt) NewAction(name string, input []byte, undo *Call) (*Actio
 // which have passed CheckLimits, and all that the attempt has seen is committed, as is the undo, if there is one. It returns
 // ErrCanceled after a cancel. The caller must call Close if the code may run. See also Finding.
 func (a *Action) Begin(ctx context.Context, limits ...Use) error {
+	if err := a.admit(ctx, limits); err != nil {
+		return err
+	}
+	return cmp.Or(a.fetchKept(), a.fetchFinding())
+}
+
+// fetchKept gives Kept its value. Action.outcome keeps the reference.
+func (a *Action) fetchKept() (err error) {
+	a.Kept, err = a.attempt.forCode(a.Kept, nil)
+	return err
+}
+
+// admit is Begin without the large values.
+func (a *Action) admit(ctx context.Context, limits []Use) error {
 	attempt, mayRun := a.attempt, false
 	if a.shielded = shielded(ctx); a.shielded && a.Declared != CallbackStep {
 		attempt.noteCleanUp(a.asCleanUp())

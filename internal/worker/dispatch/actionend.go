@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/compressed"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 )
@@ -172,17 +173,22 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	}
 	a.failed, a.doubt = f.Counts, a.doubt || f.Doubt
 	c.mu.Lock()
-	g.size += len(o.Value)
+	g.size += weight(o.Value)
 	size := g.size
 	c.mu.Unlock()
 	if err := a.mayRecord(); err != nil {
 		return err
 	}
 	err := cmp.Or(
-		engine.CheckSize("the result of the action "+a.name, len(o.Value), c.cfg.PayloadLimit),
+		engine.CheckValue("the result of the action "+a.name, large.Size(o.Value), c.cfg.PayloadLimit),
 		engine.CheckSize("the list of the step's results", size, c.cfg.OutcomeLimit))
 	if err != nil {
 		return a.LoseResult(err)
+	}
+	if o, err = attempt.storeResult(a.id, o); isUnstored(err) || errors.Is(err, engine.ErrTooLarge) { // the caller keeps the value
+		return a.LoseResult(err)
+	} else if err != nil {
+		return err
 	}
 	var results []engine.Result
 	if o.Failure != nil {
@@ -196,7 +202,7 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	if o.Failure != nil {
 		o.Failure = o.Failure.From(a.id) // see ofStep
 	}
-	if from := c.cfg.LargeValuesFrom; c.poster != nil && compressed.IsLarge(o.Value, from) { // a server would compress for all attempts in one goroutine
+	if from := c.cfg.LargeValuesFrom; c.poster != nil && compressed.IsLarge(o.Value, from) && !large.Is(o.Value) { // a server would compress for all attempts in one goroutine
 		r.Compressed = compressed.Of(o.Value, from != 0)
 	}
 	results = append(results, r)

@@ -147,6 +147,9 @@ func (attempt *Attempt) firstFields() (fields []engine.Field, foreign []byte, er
 	if err == nil && attempt.c.trace != nil {
 		attempt.traceFields(trace.Load, since, engine.TraceFields(fields))
 	}
+	if err == nil {
+		fields, err = engine.Fetch(attempt.fetch).Fields(fields)
+	}
 	return fields, foreign, err
 }
 

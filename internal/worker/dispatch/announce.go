@@ -71,8 +71,11 @@ func (attempt *Attempt) record(e *engine.Effects) (engine.Position, error) {
 	if len(e.Writes) > 0 {
 		e.Writes = attempt.stored.With(e.Writes)
 	}
-	at, err := attempt.Session().Send(attempt.ref(), e)
+	at, err := attempt.sendApart(e)
 	if err == nil {
+		if e.Progress != nil {
+			attempt.noteOwned(e.Progress.Results)
+		}
 		attempt.stored.Recorded(e.Writes)
 		attempt.announcing.Store(announced)
 	}

@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -60,6 +61,8 @@ type Attempt struct {
 	host       atomic.Pointer[any]      // of SetLocal
 	progress   atomic.Pointer[progress] // nil before its first action or question
 	open       openActions
+
+	fetched atomic.Pointer[engine.Request] // is req with its large values; nil if it has none
 
 	// undosNeedResults is true once the attempt has made a Finally or named an undo function. Its success then has to record its results.
 	undosNeedResults atomic.Bool
@@ -240,8 +243,8 @@ func (attempt *Attempt) Self() engine.Actor { return attempt.req.Actor }
 // Method is the method's name, as it was called.
 func (attempt *Attempt) Method() string { return attempt.req.Method }
 
-// Request returns the request that the attempt runs. It must not be changed.
-func (attempt *Attempt) Request() *engine.Request { return attempt.req }
+// Request returns the request that the attempt runs, which has its large values from Instance.Invoke on. It must not be changed.
+func (attempt *Attempt) Request() *engine.Request { return cmp.Or(attempt.fetched.Load(), attempt.req) }
 
 // Token is the actor's fence token: it rises with every placement and epoch.
 func (attempt *Attempt) Token() uint64 { return attempt.e.d.Token }

@@ -3,11 +3,13 @@ package dispatch
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"math/rand/v2"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/fate"
 	"github.com/pawl-go/pawl/internal/rules/stateversion"
 )
@@ -19,9 +21,9 @@ type Config struct {
 	Types   []*Type
 	Logger  *slog.Logger // default slog.Default()
 	Depth   int          // nested calls, default 1,000
-	// PayloadLimit bounds an argument, a result and one state value, OutcomeLimit
-	// the writes, tells and result of one outcome together, in bytes.
-	PayloadLimit, OutcomeLimit int // default 4 MiB, 16 MiB
+	// PayloadLimit bounds an argument, a result, an event and one state value, in bytes. OutcomeLimit bounds the writes, tells and
+	// result of one outcome together, without the large values among them.
+	PayloadLimit, OutcomeLimit int // default and at most 256 MiB; default 16 MiB
 	// DecodeInput is nil unless the application has its own codec. It returns an input as JSON, or nil if the codec hides the value.
 	DecodeInput func([]byte) []byte
 	// Answers holds the handlers for questions of other workers (engine.Session.Ask), by
@@ -41,6 +43,9 @@ type Config struct {
 	// LargeValuesFrom is the size in bytes from which each result is compressed for a server. The simulation sets it, since its results are
 	// short. With 0, results from 1 KiB on are compressed if that saves space.
 	LargeValuesFrom int
+	// ApartFrom is the size in bytes from which each value is stored apart, also a durable field. It is for tests too. With 0 the sizes are
+	// those of package large.
+	ApartFrom int
 	// Jitter draws a duration in [0, n) for a backoff; default rand.N.
 	Jitter func(n time.Duration) time.Duration
 	// OnTestReplay, if set, has runs replayed after each step (workflow_eachstep.go), and is called before each such replay. It must not
@@ -51,6 +56,11 @@ type Config struct {
 
 	callees func(typ string) []*engine.Type // of a Rehearser, which has no members; see otherNames
 }
+
+const defaultOutcomeLimit = 16 << 20
+
+// inlineLimit bounds the values that are never stored apart: an error, and the subject of a question.
+func (c *Config) inlineLimit() int { return min(c.PayloadLimit, large.Inspected) }
 
 // LingerInTests is the Config.Linger of a test on a virtual clock, in which a run is suspended at every wait.
 const LingerInTests = time.Microsecond
@@ -76,8 +86,11 @@ func (c *Config) validate() error {
 	setDefault(&c.Depth, 1000)
 	setDefault(&c.Sleepers, 1000)
 	setDefault(&c.Linger, 2*time.Minute)
-	setDefault(&c.PayloadLimit, 4<<20)
-	setDefault(&c.OutcomeLimit, 16<<20)
+	setDefault(&c.PayloadLimit, large.Limit)
+	setDefault(&c.OutcomeLimit, defaultOutcomeLimit)
+	if c.PayloadLimit > large.Limit {
+		return fmt.Errorf("the limit of payloads is %d bytes, and can be at most %d (256 MiB)", c.PayloadLimit, large.Limit)
+	}
 	if c.Jitter == nil {
 		c.Jitter = rand.N[time.Duration]
 	}
@@ -294,9 +307,10 @@ type Call struct {
 	// FromOutside is true if no code of this release has written the payload, so the callee may ignore members.
 	FromOutside bool
 
-	labels     engine.Labels    // of the context
-	shielded   bool             // likewise
-	keyID      engine.ID        // of the Key
-	startToken uint64           // see engine.Request
-	fires      *engine.Reminder // nil unless the call is a firing by hand
+	labels      engine.Labels    // of the context
+	shielded    bool             // likewise
+	keepsResult bool             // see Wait
+	keyID       engine.ID        // of the Key
+	startToken  uint64           // see engine.Request
+	fires       *engine.Reminder // nil unless the call is a firing by hand
 }

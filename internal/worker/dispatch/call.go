@@ -25,6 +25,7 @@ func (attempt *Attempt) Call(ctx context.Context, call Call) (*engine.Outcome, e
 
 // Go makes a nested call beside the method.
 func (attempt *Attempt) Go(ctx context.Context, call Call) (*Wait, error) {
+	call.keepsResult = attempt.run == nil // the engine keeps the results of a run's calls
 	return attempt.send(ctx, call, false)
 }
 
@@ -45,7 +46,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 		return nil, err
 	}
 	c := attempt.c
-	p := &Wait{c: c, attempt: attempt, nested: !call.Detached, inline: inline, step: step, isMarked: call.isMarked()}
+	p := &Wait{c: c, attempt: attempt, nested: !call.Detached, inline: inline, step: step, isMarked: call.isMarked(), keepsResult: call.keepsResult}
 	if err := attempt.request(p, &call); err != nil {
 		return nil, err
 	}
@@ -65,7 +66,7 @@ func (attempt *Attempt) send(ctx context.Context, call Call, inline bool) (*Wait
 	}
 	attempt.run.noteUndo(p.id, step, call.Undo)
 	attempt.run.compareUndo(p.id, step, call.Undo, call.Payload, call.To.ID)
-	e := effectsOfCall(&p.req, &call)
+	e := effectsOfCall(attempt.run.asReplayed(p), &call)
 	defer e.free()
 	if call.Undo != nil {
 		if !p.req.Once {
@@ -211,6 +212,9 @@ func (attempt *Attempt) Reminders(ctx context.Context, a engine.Actor) ([]engine
 		return nil, err
 	}
 	rs, err := attempt.c.session.Reminders(ctx, a)
+	for i := 0; i < len(rs) && err == nil; i++ {
+		rs[i].Payload, err = attempt.fetchOf(a, rs[i].Payload)
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -305,7 +309,7 @@ func (attempt *Attempt) Write(ctx context.Context, writes []engine.Write) error 
 		return err
 	}
 	attempt.repeats.Store(true)
-	at, err := attempt.Session().Send(attempt.ref(), &engine.Effects{Writes: writes})
+	at, err := attempt.sendApart(&engine.Effects{Writes: writes})
 	if err != nil {
 		return err
 	}
@@ -324,7 +328,9 @@ func (attempt *Attempt) mayAsk() error {
 // Load reads the recorded flat durable fields of the actor.
 func (attempt *Attempt) Load(ctx context.Context) ([]engine.Field, error) {
 	fields, err := attempt.loadWithForeign(ctx)
-	fields, _ = engine.CutForeign(fields)
+	if fields, _ = engine.CutForeign(fields); err == nil {
+		fields, err = engine.Fetch(attempt.fetch).Fields(fields)
+	}
 	return attempt.stored.Fields(fields), err
 }
 
@@ -351,14 +357,17 @@ func (attempt *Attempt) Lookup(ctx context.Context, k engine.Key) ([]byte, bool,
 	if attempt.c.trace != nil && err == nil {
 		field := k.Traced()
 		if ok {
-			field.Hash = trace.Hash(v)
+			field.Hash = engine.TraceValue(v)
 		}
 		attempt.traceFields(trace.Read, since, []trace.Field{field})
 	}
 	if !ok && err == nil {
 		attempt.learnKeys(ctx, k)
 	}
-	return v, ok, err
+	if ok && err == nil {
+		v, err = attempt.fetch(v)
+	}
+	return v, ok && err == nil, err
 }
 
 // Scan reads recorded entries of a map durable field of the actor.
@@ -371,7 +380,10 @@ func (attempt *Attempt) Scan(ctx context.Context, field, from string, limit int)
 	if attempt.c.trace != nil && err == nil {
 		attempt.traceFields(trace.Read, since, engine.TraceFields(fields))
 	}
-	return fields, err
+	if err != nil {
+		return nil, err
+	}
+	return engine.Fetch(attempt.fetch).Fields(fields)
 }
 
 // isMarked reports whether the code has said that the call is no effect that stands.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // Call makes a request from outside of methods and waits for its outcome. An
@@ -29,9 +30,13 @@ func (c *Worker) Call(ctx context.Context, call Call) (*engine.Outcome, error) {
 // Go makes a request from outside of methods, and returns when it cannot be
 // lost any more.
 func (c *Worker) Go(ctx context.Context, call Call) (*Wait, error) {
+	call.keepsResult = !large.WantsReferences(ctx)
 	p, at, err := c.send(ctx, call, engine.KindCall, false)
 	if err != nil {
 		return nil, err
+	}
+	if call.keepsResult && !p.keepsResult { // it has attached, after the end of an incarnation
+		p.keepResultFromNowOn()
 	}
 	if call.Awaited {
 		p.linger(at)
@@ -194,7 +199,7 @@ func (c *Worker) trySend(ctx context.Context, call Call, kind engine.Kind, inlin
 	} else {
 		p = new(Wait)
 	}
-	p.c, p.inline = c, inline
+	p.c, p.inline, p.keepsResult = c, inline, call.keepsResult
 	c.request(p, &call, kind)
 	r := &p.req
 	if r.Fresh = true; kind == engine.KindTell {
@@ -292,7 +297,7 @@ func (c *Worker) admitCall(ctx context.Context, call *Call) error {
 
 // check rejects a call that no engine should see.
 func (c *Worker) check(call *Call) error {
-	if err := engine.CheckSize("the argument", len(call.Payload), c.cfg.PayloadLimit); err != nil {
+	if err := engine.CheckValue("the argument", large.Size(call.Payload), c.cfg.PayloadLimit); err != nil {
 		return about(err, &engine.Request{Frame: engine.Frame{Actor: call.To}, Method: call.Method})
 	}
 	if len(call.labels) > engine.LabelLimit {

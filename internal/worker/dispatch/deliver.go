@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
@@ -216,7 +217,9 @@ func (c *Worker) settle(p *Wait, r engine.Response) {
 		}
 		return
 	}
-	p.resp = r
+	if p.resp = r; p.keepsResult && large.Is(r.Outcome.Value) {
+		p.keepResult()
+	}
 	p.settled.Store(true)
 	if p.ready != nil {
 		close(p.ready)

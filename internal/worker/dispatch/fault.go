@@ -159,9 +159,9 @@ func (c *Worker) park(attempt *Attempt, f *engine.Failure) *entry {
 // briefFailure is the size to which a failure is shortened, in bytes.
 const briefFailure = 16 << 10
 
-// shortened returns f, or its beginning if it exceeds the limit of a value. f may be nil.
+// shortened returns f, or its beginning if it exceeds the limit of an error. f may be nil.
 func (c *Worker) shortened(f *engine.Failure) *engine.Failure {
-	if f == nil || f.Size() <= c.cfg.PayloadLimit {
+	if f == nil || f.Size() <= c.cfg.inlineLimit() {
 		return f
 	}
 	return f.Shortened(briefFailure)

@@ -40,6 +40,17 @@ func (a *Action) takeFinding(m *engine.Made) {
 	}
 }
 
+// fetchFinding is the part of Begin that gives a finding its value.
+func (a *Action) fetchFinding() (err error) {
+	if a.finding == nil || a.Kept != nil {
+		return nil
+	}
+	if a.finding.Outcome.Value, err = a.attempt.fetch(a.finding.Outcome.Value); err != nil {
+		a.Close()
+	}
+	return err
+}
+
 // Finding returns an operator's outcome after Begin, or nil. The code of the action must not run then: the binding calls Accept or Reject.
 func (a *Action) Finding() *engine.Outcome {
 	if a.finding == nil {
@@ -52,12 +63,15 @@ func (a *Action) Finding() *engine.Outcome {
 // and names the step in the refusal in o.
 func (a *Action) Accept(o *engine.Outcome) error {
 	attempt, c, g := a.attempt, a.attempt.c, a.attempt.progress.Load()
-	if err := engine.CheckSize("the result", len(o.Value), c.cfg.PayloadLimit); err != nil {
+	if err := engine.CheckValue("the result", len(o.Value), c.cfg.PayloadLimit); err != nil {
 		return a.Reject(err.Error())
 	}
-	err := attempt.Check()
+	recorded, err := o, attempt.Check()
 	if err == nil {
-		err = attempt.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Outcome: *o, Since: a.since}}})
+		recorded, err = attempt.storeNoted(a.id, o)
+	}
+	if err == nil {
+		err = attempt.note(engine.Progress{Results: []engine.Result{{ID: a.id, Name: a.name, Outcome: *recorded, Since: a.since}}})
 	}
 	if err != nil {
 		a.Close()
@@ -68,12 +82,15 @@ func (a *Action) Accept(o *engine.Outcome) error {
 	}
 	*o = *ofStep(a.id, o)
 	c.mu.Lock()
-	g.size += len(o.Value)
-	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: o})
-	a.ended, a.outcome, a.doubt, a.failed = true, o, false, fate.Counts{}
+	g.size += len(recorded.Value)
+	attempt.e.history.note(engine.Made{ID: a.id, Failed: o.Failure != nil, Result: recorded})
+	a.ended, a.outcome, a.doubt, a.failed = true, recorded, false, fate.Counts{}
 	c.mu.Unlock()
 	a.release()
-	return a.handOverAsKept()
+	if err = a.handOverAsKept(); a.Kept == recorded {
+		a.Kept = o
+	}
+	return err
 }
 
 // Reject closes an action whose finding does not fit the code, and returns the error of the ended attempt. Under a cancel the

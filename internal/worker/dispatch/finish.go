@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/trace"
 )
 
@@ -200,12 +201,12 @@ func (attempt *Attempt) owesAnnouncements(o *engine.Outcome) bool {
 // conclude records an outcome and its effects, and waits for that.
 func (c *Worker) conclude(attempt *Attempt, v verdict) *entry {
 	o := v.Outcome
-	_, err := attempt.Session().Finish(attempt.ref(), &attempt.eff.Effects, o)
+	err := attempt.finishApart(o)
 	if errors.Is(err, engine.ErrUnavailable) {
-		err = c.insist(func() error {
-			_, err := attempt.Session().Finish(attempt.ref(), &attempt.eff.Effects, o)
-			return err
-		})
+		err = c.insist(func() error { return attempt.finishApart(o) })
+	}
+	if isUnstored(err) {
+		return c.park(attempt, failureOf(err))
 	}
 	switch { // about the engine's own limit: nothing was recorded
 	case !errors.Is(err, engine.ErrTooLarge):
@@ -295,28 +296,19 @@ func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
 
 func (attempt *Attempt) checkSize(o *engine.Outcome) *engine.Failure {
 	cfg := &attempt.c.cfg
-	value, what := len(o.Value), "the result"
+	value, what := large.Size(o.Value), "the result"
 	if o.Tail != nil {
-		value, what = len(o.Tail.Payload), "the argument of the tail call"
+		value, what = large.Size(o.Tail.Payload), "the argument of the tail call"
 	}
-	if err := engine.CheckSize(what, value, cfg.PayloadLimit); err != nil {
+	if err := engine.CheckValue(what, value, cfg.PayloadLimit); err != nil {
 		return attempt.tooLarge(err)
 	}
-	total := value
+	total := weightBesideWrites(&attempt.eff.Effects, o)
 	for _, w := range attempt.eff.Writes {
 		if len(w.Value) > cfg.PayloadLimit {
-			return attempt.tooLarge(engine.CheckSize(fmt.Sprintf("state %q", w.Field), len(w.Value), cfg.PayloadLimit))
+			return attempt.tooLarge(engine.CheckValue(fmt.Sprintf("state %q", w.Field), len(w.Value), cfg.PayloadLimit))
 		}
-		total += len(w.Field) + len(w.Entry) + len(w.Value)
-	}
-	for _, r := range attempt.eff.Requests {
-		total += len(r.Payload)
-	}
-	for i := range attempt.eff.Offers {
-		total += len(attempt.eff.Offers[i].Value)
-	}
-	for i := range attempt.eff.Reminders {
-		total += len(attempt.eff.Reminders[i].Payload)
+		total += len(w.Field) + len(w.Entry) + weight(w.Value)
 	}
 	if err := engine.CheckSize("the outcome, with its writes and tells,", total, cfg.OutcomeLimit); err != nil {
 		return attempt.tooLarge(err)

@@ -19,8 +19,8 @@ type Resuming interface {
 	AttachWithin(ctx context.Context, id engine.ID) error
 }
 
-// sendOutside records the effects of a caller outside of methods.
-func (c *Worker) sendOutside(ctx context.Context, e *engine.Effects) (engine.Position, error) {
+// sendWithin is sendOutside for effects without large values.
+func (c *Worker) sendWithin(ctx context.Context, e *engine.Effects) (engine.Position, error) {
 	if c.resuming != nil {
 		return c.resuming.SendWithin(ctx, e)
 	}

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
@@ -26,7 +27,7 @@ type Offer struct {
 // effectsOfOffer checks an offer, and returns its effects. The labels are those of a start.
 func (c *Worker) effectsOfOffer(ctx context.Context, o *Offer, labels engine.Labels) (engine.Effects, error) {
 	e := engine.Effects{Offers: []engine.Offer{o.Offer}}
-	err := cmp.Or(o.Check(), engine.CheckSize(wording.TheOffer, len(o.Value), c.cfg.PayloadLimit))
+	err := cmp.Or(o.Check(), engine.CheckValue(wording.TheOffer, large.Size(o.Value), c.cfg.PayloadLimit))
 	if err = cmp.Or(err, c.checkEvent(o)); o.StartsNext {
 		e.Offers[0].NextRun = &engine.NextRun{Input: o.Input, Labels: labels, Release: c.cfg.Version}
 	}

@@ -22,7 +22,7 @@ func (e *entry) goesAhead() bool {
 func (c *Worker) post(attempt *Attempt, v verdict) (next *entry, over bool) {
 	e, o := attempt.e, v.Outcome
 	var draft engine.Draft
-	if c.mayPost(e) && !v.spoils && (o.Tail == nil || !o.Tail.InPlace) {
+	if c.mayPost(e) && !v.spoils && (o.Tail == nil || !o.Tail.InPlace) && !attempt.hasLargeValues(o) {
 		draft = c.poster.Draft(attempt.ref(), attempt.req.Actor, &attempt.eff.Effects, o)
 	}
 	c.mu.Lock()

@@ -22,6 +22,7 @@ type progress struct {
 	parkedCalls []*Wait // see parkedcalls.go
 	// unsure holds the results that were sent lazily, and may not be recorded.
 	unsure        []engine.Result
+	unowned       map[engine.ID][]byte   // the large results that are stored, and not yet on record: see storedrecord.go
 	canceled      chan struct{}          // closed by a cancel, and when an operator has ended the invocation
 	panicked      atomic.Pointer[string] // see NotePanic
 	refusalLogged atomic.Bool            // see logRefused
@@ -90,6 +91,8 @@ func (attempt *Attempt) name(what, name string, m engine.Made) (engine.Made, err
 		return m, attempt.errorf(engine.ErrKeyReused, "the step has the %s %q twice: give each its own name. In a loop, add the item's id to the name", what, name)
 	case len(g.named) >= engine.ProgressLimit && attempt.run == nil: // package replay counts the steps of a run
 		return m, attempt.errorf(engine.ErrTooLarge, "the step has %d actions and waits, which is the limit: continue with a tail call", len(g.named))
+	case m.Result != nil && attempt.c.rehearsal != nil: // a file has the values in place of their references
+		g.size += weight(m.Result.Value)
 	case m.Result != nil:
 		g.size += len(m.Result.Value)
 	}

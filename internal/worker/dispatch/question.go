@@ -60,7 +60,7 @@ func (attempt *Attempt) ask(ctx context.Context, name string, subject, example [
 	}
 	attempt.run.declare(ctx, step, Undeclared)
 	m, err := attempt.name("wait", name, engine.Made{ID: c.session.Origin().AskID(r.Scope(), r.Step, unique)})
-	if err = cmp.Or(err, engine.CheckSize(wording.QuestionSubject, len(subject)+len(example), c.cfg.PayloadLimit)); err != nil {
+	if err = cmp.Or(err, engine.CheckSize(wording.QuestionSubject, len(subject)+len(example), c.cfg.inlineLimit())); err != nil {
 		return nil, err
 	}
 	q := &Question{attempt: attempt, inRun: inRun{step: step}, ask: engine.Ask{
@@ -164,7 +164,7 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 		g := attempt.progress.Load()
 		g.sawErrors = append(g.sawErrors, p.id)
 	}
-	return ofStep(p.id, p.resp.Outcome), nil
+	return attempt.forCode(ofStep(p.id, p.resp.Outcome), nil)
 }
 
 // unrenewed returns engine.Setback.Unseen.

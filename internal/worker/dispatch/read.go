@@ -43,6 +43,10 @@ func (c *Worker) tryRead(ctx context.Context, call Call) (*engine.Outcome, error
 			return nil, err
 		}
 	}
+	var err error
+	if p.req.Payload, err = c.storeForRead(ctx, call.To, call.Payload); err != nil {
+		return nil, about(err, &p.req)
+	}
 	o, at, err := c.session.Read(ctx, &p.req)
 	if err != nil {
 		return nil, about(err, &p.req)
@@ -55,7 +59,8 @@ func (c *Worker) tryRead(ctx context.Context, call Call) (*engine.Outcome, error
 			c.traceRelease("read", p.id, at, o)
 		}
 	}
-	return o, nil
+	o, err = c.forClient(ctx, call.To, o)
+	return o, about(err, &p.req)
 }
 
 // copied makes an invocation on a fresh copy of the recorded state.
@@ -70,7 +75,11 @@ func (c *Worker) copied(ctx context.Context, r *engine.Request) (*Attempt, *engi
 		return nil, failureOf(err)
 	}
 	fields, foreign := engine.CutForeign(fields)
-	present, stored, f := c.converted(ctx, k, r, fields)
+	whole, err := c.Fetch(ctx, r.Actor).Fields(fields)
+	if err != nil {
+		return nil, failureOf(err)
+	}
+	present, stored, f := c.converted(ctx, k, r, whole)
 	if f != nil {
 		return nil, f
 	}
@@ -103,7 +112,7 @@ func (h handler) Ask(ctx context.Context, q *engine.Question) ([]byte, error) {
 	case questionBlocked:
 		return h.answerBlocked()
 	case replay.ReviewQuestion:
-		return answerByDryPass(ctx, q.Body, h.Rehearser(h.cfg.Types).Review)
+		return answerByDryPass(ctx, q.Body, h.review)
 	case replay.OutlookQuestion:
 		return answerByDryPass(ctx, q.Body, h.Rehearser(h.cfg.Types).Outlook)
 	}
@@ -146,5 +155,9 @@ func (h handler) Read(ctx context.Context, r *engine.Request) (*engine.Outcome, 
 	case res.Retry != nil:
 		return &engine.Outcome{Failure: h.shortened(failureOf(res.Retry.Cause))}, nil
 	}
-	return &engine.Outcome{Value: res.Value}, nil
+	value, err := h.storeForRead(ctx, r.Actor, res.Value)
+	if err != nil && h.open() == nil {
+		return &engine.Outcome{Failure: failureOf(err)}, nil
+	}
+	return &engine.Outcome{Value: value}, err
 }

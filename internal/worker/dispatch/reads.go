@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
@@ -53,7 +54,7 @@ func (attempt *Attempt) Read(ctx context.Context, call Call) (*engine.Outcome, e
 	attempt.advanceClock(p.resp.When)
 	c.mu.Unlock()
 	if isRecorded {
-		return p.resp.Outcome, nil
+		return attempt.forCode(p.resp.Outcome, nil)
 	}
 	o, err := c.Read(ctx, call)
 	if err == nil {
@@ -83,7 +84,7 @@ func (attempt *Attempt) passRead(name uint64, o *engine.Outcome) bool {
 	if attempt.recall.reads == nil {
 		attempt.recall.reads = &reads{}
 	}
-	r, size := attempt.recall.reads, len(o.Value)
+	r, size := attempt.recall.reads, large.Size(o.Value)
 	if o.Failure != nil {
 		size = o.Failure.Size()
 	}

@@ -1,7 +1,6 @@
 package dispatch
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -10,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/cron"
 )
 
@@ -130,7 +130,7 @@ func comesFrom(r, set *engine.Reminder) bool {
 	}
 	late := r.Due.Sub(set.Due)
 	return r.Method == set.Method && r.Every == set.Every && r.Cron == set.Cron && r.Zone == set.Zone &&
-		r.Misfire == set.Misfire && r.Overlap == set.Overlap && r.Within == set.Within && bytes.Equal(r.Payload, set.Payload) &&
+		r.Misfire == set.Misfire && r.Overlap == set.Overlap && r.Within == set.Within && large.Equal(r.Payload, set.Payload) &&
 		(late == 0 || set.Cron != "" || late > 0 && set.Every > 0 && late%set.Every == 0)
 }
 

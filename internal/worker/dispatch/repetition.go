@@ -8,6 +8,7 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/rules/rewind"
 )
@@ -24,6 +25,8 @@ type standingCall struct {
 	// Value is the result, unless TooLarge is true.
 	Value    []byte `json:"value,omitempty"`
 	TooLarge bool   `json:"too_large,omitempty"`
+	// Apart takes the place of Value for a reference, which the engine must be able to find.
+	Apart string `json:"apart,omitempty"`
 	// Stays is true if the repetition begins behind the call.
 	Stays bool `json:"stays,omitempty"`
 }
@@ -103,7 +106,9 @@ func (attempt *Attempt) listStandingCalls(failed bool) (changed bool) {
 		if o := p.resp.Outcome; o.Failure == nil && p.resp.Residue != engine.LeftNothing && !point.hasUndo && !p.req.Shielded {
 			calls, changed = slices.DeleteFunc(calls, func(c standingCall) bool { return c.Name == p.id.Hi }), true
 			c := standingCall{Name: p.id.Hi, Input: digestOf(&p.req), Stays: failed && i < plan.Begin, TooLarge: len(o.Value) > room}
-			if !c.TooLarge {
+			if large.Is(o.Value) && !c.TooLarge {
+				c.Apart, room = string(o.Value), room-len(o.Value)
+			} else if !c.TooLarge {
 				c.Value, room = o.Value, room-len(o.Value)
 			}
 			if in := p.req.Payload; attempt.e.actor.typ.SameValue != nil && len(in) <= roomForInputs {
@@ -143,6 +148,9 @@ func (attempt *Attempt) meetEarlierCall(p *Wait, call *Call) error {
 	case earlier.TooLarge:
 		why, s.Unknown = "its result was too large to keep", declared != rewind.Read && declared != rewind.Repeat
 	default: // if this record or the report is refused, so is the call
+		if earlier.Apart != "" {
+			earlier.Value = []byte(earlier.Apart)
+		}
 		_ = attempt.note(engine.Progress{Results: []engine.Result{{ID: p.id, Name: call.Method, Note: engine.NoteRead, Outcome: engine.Outcome{Value: earlier.Value}}}})
 		return nil
 	}

@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -48,8 +49,11 @@ func (c *Worker) checkEvent(o *Offer) error {
 
 // Request makes an offer from outside of methods, and waits for its reply: see engine.OfferRequest.
 func (c *Worker) Request(ctx context.Context, o Offer) (*engine.Outcome, error) {
-	o.Kind = engine.OfferRequest
-	return outcomeIn(c.responseTo(ctx, o))
+	reply, err := c.SendRequest(ctx, o)
+	if err != nil {
+		return nil, err
+	}
+	return reply(ctx)
 }
 
 // SendRequest is Request up to the record. The function that it returns waits for the reply, whose commit includes that of the offer.
@@ -60,7 +64,23 @@ func (c *Worker) SendRequest(ctx context.Context, o Offer) (reply func(context.C
 	if err != nil {
 		return nil, err
 	}
-	return func(ctx context.Context) (*engine.Outcome, error) { return outcomeIn(response(ctx)) }, nil
+	return func(ctx context.Context) (*engine.Outcome, error) {
+		r, err := response(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return c.replyFor(ctx, &o, r.Outcome)
+	}, nil
+}
+
+// replyFor is forClient for the reply to a request.
+func (c *Worker) replyFor(ctx context.Context, o *Offer, reply *engine.Outcome) (*engine.Outcome, error) {
+	whole, err := c.forClient(ctx, o.Actor, reply)
+	if err != nil {
+		return nil, &engine.Error{Code: engine.ErrOutcomeUnknown, Actor: o.Actor.String(), Err: fmt.Errorf(
+			"the request %q has a reply of %d bytes, which cannot be read: %w", o.Name, large.Size(reply.Value), err)}
+	}
+	return whole, nil
 }
 
 // responseTo is Request, and sendAwaited is SendRequest, for an offer of any kind that awaits a reply.

@@ -49,6 +49,9 @@ func (a *Action) SendRequest(ctx context.Context, o Offer) (reply func(context.C
 		if err != nil {
 			return nil, unknownReply(&o, err)
 		}
+		if outcome, err = a.attempt.c.replyFor(ctx, &o, outcome); err != nil {
+			return nil, err
+		}
 		a.sending.Lock()
 		defer a.sending.Unlock()
 		if isOfParkedRun(outcome) {

@@ -36,6 +36,8 @@ type exchange struct {
 	labels  engine.Labels
 	expires time.Time // zero for never
 
+	isRepeated bool // the request may have been sent before
+
 	// waiter is the action that waits, and whose run may leave memory meanwhile. It is nil while other code of the action runs.
 	waiter *Action
 	// The waiter sets these before it waits.
@@ -69,7 +71,7 @@ func (a *Action) noteRequest(ctx context.Context, o Offer) (*exchange, error) {
 	c.mu.Unlock()
 	for _, old := range noted {
 		if old.To == x.To && old.Name == x.Name && old.Key == x.Key {
-			x.note, x.Made = old.note, old.Made
+			x.note, x.Made, x.isRepeated = old.note, old.Made, true
 			return x, nil
 		}
 	}
@@ -102,7 +104,12 @@ func (x *exchange) send() (*Wait, error) {
 	if err := x.attempt.Check(); err != nil {
 		return nil, err
 	}
-	return x.attempt.c.trySendRequest(WithLabels(x.attempt, x.labels), &x.offer)
+	ctx := WithLabels(x.attempt, x.labels)
+	if x.isRepeated {
+		ctx = context.WithValue(ctx, repeatedKey{}, true)
+	}
+	x.isRepeated = true
+	return x.attempt.c.trySendRequest(ctx, &x.offer)
 }
 
 // isOfParkedRun reports whether the response to a request says that the request stays open.

@@ -131,7 +131,9 @@ func (c *Worker) prepare(e *entry) (*Attempt, *engine.Failure) {
 		return nil, nil
 	default:
 	}
-	if err := c.begin(attempt); err != nil {
+	if err := c.begin(attempt); isUnstored(err) {
+		return nil, failureOf(err)
+	} else if err != nil {
 		return nil, nil // there is nobody to tell
 	}
 	return attempt, nil
@@ -165,7 +167,9 @@ func (c *Worker) begin(attempt *Attempt) error {
 			writes = attempt.stored.With(writes)
 		}
 		err := c.insist(func() error {
-			_, err := attempt.Session().Begin(attempt.ref(), under, writes)
+			_, err := attempt.withReferences(&engine.Effects{Writes: writes}, nil, func(e *engine.Effects, _ *engine.Outcome) (engine.Position, error) {
+				return attempt.Session().Begin(attempt.ref(), under, e.Writes)
+			})
 			return err
 		})
 		if err != nil {
@@ -239,10 +243,10 @@ func (attempt *Attempt) invoke() (end ending) {
 	if attempt.m.Name == engine.WorkflowMethod && attempt.run == nil {
 		return ending{Result: attempt.startRun()}
 	}
-	if err := cmp.Or(attempt.run.readDelegates(), attempt.run.awaitUndos()); err != nil {
+	if err := cmp.Or(attempt.run.readDelegates(), attempt.run.awaitUndos(), attempt.fetchInput()); err != nil {
 		return ending{Result: Result{Retry: unasked(err)}}
 	}
-	return ending{Result: attempt.inst.Invoke(attempt, attempt.m, attempt.req.Payload)}
+	return ending{Result: attempt.inst.Invoke(attempt, attempt.m, attempt.Request().Payload)}
 }
 
 // unasked returns the request for another attempt after an error of Pawl.

@@ -37,7 +37,7 @@ func (c *Worker) PageOfReminders(ctx context.Context, typ, cursor string, limit 
 	return page, next, s.Wait(ctx, s.Last())
 }
 
-// Reminder returns one reminder of an actor, or ErrNotFound.
+// Reminder returns one reminder of an actor, or ErrNotFound. Its payload may be a reference.
 func (c *Worker) Reminder(ctx context.Context, a engine.Actor, name string) (*engine.Reminder, error) {
 	list, err := c.Session().Reminders(ctx, a)
 	if i := slices.IndexFunc(list, func(r engine.Reminder) bool { return r.Name == name }); i >= 0 {

@@ -22,12 +22,13 @@ type Wait struct {
 	attempt *Attempt // the waiting attempt; nil outside of methods
 	nested  bool     // counted in Attempt.out
 	// unattached is true if there was no server to say whether the id is known.
-	unattached bool
-	started    engine.StartAnswer // of a client's start
-	spare      bool               // it comes from tellWaits, and the engine has a copy of its request
-	retry      *entry             // not a wait of code: a retry held back until the outcome
-	also       *Wait              // the next one that waits for the same id
-	err        error              // the request did not leave
+	unattached  bool
+	started     engine.StartAnswer // of a client's start
+	spare       bool               // it comes from tellWaits, and the engine has a copy of its request
+	keepsResult bool               // the caller may ask for the outcome much later
+	retry       *entry             // not a wait of code: a retry held back until the outcome
+	also        *Wait              // the next one that waits for the same id
+	err         error              // the request did not leave
 
 	// These belong to the call of a method: see recall.go.
 	readName     uint64 // under which its result is kept if it has no effect; 0 for none
@@ -48,6 +49,7 @@ type Wait struct {
 	inline bool          // the caller would run it itself
 	ready  chan struct{} // closed when it is settled; the first waiter creates it
 	resp   engine.Response
+	kept   *keptResult // nil unless keepsResult is true, and resp has a reference
 
 	req engine.Request // here to save an allocation
 }
@@ -65,7 +67,7 @@ func (p *Wait) Outcome(ctx context.Context) (*engine.Outcome, error) {
 	case p.step != nil:
 		return p.attempt.run.AwaitCall(p).Outcome(ctx)
 	case p.attempt != nil:
-		return p.attempt.await(ctx, p)
+		return p.forMethod(p.attempt.await(ctx, p))
 	}
 	return p.await(ctx)
 }
@@ -87,14 +89,8 @@ func (p *Wait) Settled() <-chan struct{} {
 
 // await waits outside of methods.
 func (p *Wait) await(ctx context.Context) (*engine.Outcome, error) {
-	return outcomeIn(p.response(ctx))
-}
-
-func outcomeIn(r *engine.Response, err error) (*engine.Outcome, error) {
-	if err != nil {
-		return nil, err
-	}
-	return r.Outcome, nil
+	r, err := p.response(ctx)
+	return p.awaited(ctx, r, err)
 }
 
 // response is await with all that the engine has answered.

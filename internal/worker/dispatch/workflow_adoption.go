@@ -35,6 +35,21 @@ func (r *Run) compareUndo(id engine.ID, s *replay.Step, undo *Call, input []byte
 	if err != nil || r.attempt.leavesGroup(u.Actor) { // a new step with that undo gets the error
 		return
 	}
+	recorded, has := r.recordedUndo(id)
+	isSame := has && recorded.IsOf(u) // which takes long for a large argument
+	r.c.mu.Lock()
+	defer r.c.mu.Unlock()
+	hasSameCode := recorded.Code == engine.CodeOfUndo(u)
+	if isSame || !has && !s.HasNewUndo() && !r.replay.MayCorrectUndo(s) {
+		return
+	}
+	if has && hasSameCode && r.attempt.e.history.find(engine.SettlementOf(id)) != nil { // it has happened with the recorded input
+		return
+	}
+	r.adopted = append(r.adopted, adoption{engine.Adoption{Undo: u, IsNew: s.HasNewUndo()}, s, has && !hasSameCode})
+}
+
+func (r *Run) recordedUndo(of engine.ID) (engine.UndoDigest, bool) {
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	if r.recordedUndos == nil {
@@ -43,15 +58,8 @@ func (r *Run) compareUndo(id engine.ID, s *replay.Step, undo *Call, input []byte
 			r.recordedUndos[d.Of] = d
 		}
 	}
-	recorded, has := r.recordedUndos[id]
-	present := engine.DigestOfUndo(u)
-	if has && recorded == present || !has && !s.HasNewUndo() && !r.replay.MayCorrectUndo(s) {
-		return
-	}
-	if has && recorded.Code == present.Code && r.attempt.e.history.find(engine.SettlementOf(id)) != nil { // it has happened with the recorded input
-		return
-	}
-	r.adopted = append(r.adopted, adoption{engine.Adoption{Undo: u, IsNew: s.HasNewUndo()}, s, has && recorded.Code != present.Code})
+	d, has := r.recordedUndos[of]
+	return d, has
 }
 
 // forgetAdoptions is called for a recorded DropUndos, which also holds for the undos that the run did not have then.

@@ -24,6 +24,11 @@ func (r *Run) checkAnswer(question *replay.Step) error {
 	if asksAgain {
 		return r.replaceQuestion(question)
 	}
+	for i := range late {
+		if err := late[i].Fetch(r.attempt.fetch); err != nil {
+			return err
+		}
+	}
 	x := replay.NewResult(late, r.attempt.e.actor.typ.Codec)
 	if x == nil || !r.c.rehearsal.ChecksAnswers() {
 		return nil

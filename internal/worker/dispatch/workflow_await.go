@@ -221,7 +221,14 @@ func (w *Awaiting) Answers(ctx context.Context) (answers []engine.Answered, firs
 			return nil, 0, w.run.attempt.errorf(engine.ErrCanceled, "%s", f.Message) // an error of the wait, as for several
 		}
 	}
-	return w.answers, w.first, nil
+	parts := w.join.Parts
+	if !w.join.All {
+		parts = parts[w.first:]
+	}
+	if answers, err = w.run.attempt.fetchAnswers(w.answers, parts); err != nil {
+		return nil, 0, err
+	}
+	return answers, w.first, nil
 }
 
 func (w *Awaiting) work(ctx context.Context) (_ replay.End, err error) {

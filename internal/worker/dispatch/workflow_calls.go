@@ -90,7 +90,7 @@ func (r *Run) AwaitCall(p *Wait) Pending {
 		if err != nil && engine.CodeOf(err) == "" {
 			err = p.unknown(err)
 		}
-		return o, err
+		return r.attempt.forCode(o, err)
 	}}
 }
 
@@ -153,9 +153,11 @@ func (g *Reading) ForgetParked() {
 func (g *Reading) Await(read func(context.Context) (*engine.Outcome, error)) Pending {
 	h, stored := g.run.open(g.note.step, nil), g.Recorded()
 	return Pending{h, func(ctx context.Context) (*engine.Outcome, error) {
+		var learnt *engine.Outcome
 		err := h.do(ctx, stored, func(ctx context.Context) (_ replay.End, err error) {
 			if !stored {
-				g.note.Result, err = g.learn(ctx, read)
+				g.note.Result = nil
+				learnt, err = g.learn(ctx, read)
 			}
 			end := g.run.endOf(g.note.ID, nil, stored)
 			if end.Result = g.note.Result; err != nil {
@@ -163,7 +165,7 @@ func (g *Reading) Await(read func(context.Context) (*engine.Outcome, error)) Pen
 			}
 			return end, err
 		})
-		return ofStep(g.note.ID, g.note.Result), err
+		return g.run.attempt.forCode(ofStep(g.note.ID, cmp.Or(learnt, g.note.Result)), err)
 	}}
 }
 
@@ -195,5 +197,6 @@ func (g *Reading) learn(ctx context.Context, read func(context.Context) (*engine
 	case o.Failure != nil && o.Failure.Temporary():
 		return nil, attempt.errorf(engine.Code(o.Failure.Code), "%s", o.Failure.Message)
 	}
-	return o, g.run.keep(engine.Result{ID: g.note.ID, Name: g.note.step.Unique, Note: engine.NoteRead, Outcome: *o})
+	g.note.Result, err = g.run.keepRead(g.note, o)
+	return o, err
 }

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // Canceler is a Worker outside of methods, and an Attempt in one.
@@ -58,7 +59,7 @@ func Timeline[T any](ctx context.Context, c *Worker, a engine.Actor) (T, error) 
 func (c *Worker) WaitUndos(ctx context.Context, run engine.Actor) error {
 	id := c.Session().Origin().RunID(run)
 	for awaited := id; ; {
-		if _, err := c.Await(ctx, awaited); err != nil && !errors.Is(err, engine.ErrNotFound) {
+		if _, err := c.Await(large.WithReferences(ctx), awaited); err != nil && !errors.Is(err, engine.ErrNotFound) {
 			return err
 		}
 		in, err := c.Session().Operator().Invocation(ctx, id)

@@ -156,7 +156,7 @@ func (r *Run) openJoin(parts []*Question, all bool) (none engine.ID, _ error) {
 		g := q.delegate.Delegation
 		g.Join, g.Index, g.Any = opened.Question, i, (!all || len(parts) == 1) && !q.quiet // the code may race a single delegate
 		names, effects.Requests = append(names, q.step.Unique), append(effects.Requests, q.delegate)
-		opened.Delegates, size = append(opened.Delegates, q.ID()), size+len(q.delegate.Payload)
+		opened.Delegates, size = append(opened.Delegates, q.ID()), size+weight(q.delegate.Payload)
 	}
 	if err := cmp.Or(engine.CheckSize("the list of the children", size, r.c.cfg.OutcomeLimit), r.attempt.checkRuns(effects.Requests)); err != nil {
 		return none, err

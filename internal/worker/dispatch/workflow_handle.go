@@ -121,7 +121,7 @@ func (c *Worker) AwaitRun(ctx context.Context, id engine.ID, h Handle) (*engine.
 	if err == nil && !isChecked { // the start was still on its way to another shard
 		_, err = c.checkInput(ctx, id, h)
 	}
-	return outcomeIn(resp, err)
+	return (&Wait{c: c, id: id}).awaited(ctx, resp, err)
 }
 
 // responseUnlessReplaced waits for the response to an Attach, and leaves nothing behind after an error.

@@ -48,6 +48,15 @@ func (r *Run) keep(result engine.Result) error {
 	return r.sendNoted(engine.Effects{}, engine.Progress{Results: []engine.Result{result}})
 }
 
+// keepRead is keep for what a step has read, which the dispatcher does not look into. It returns the outcome of the record.
+func (r *Run) keepRead(n note, o *engine.Outcome) (*engine.Outcome, error) {
+	recorded, err := r.attempt.storeNoted(n.ID, o)
+	if err != nil {
+		return nil, err
+	}
+	return recorded, r.keep(engine.Result{ID: n.ID, Name: n.step.Unique, Note: engine.NoteRead, Outcome: *recorded})
+}
+
 // keepLater lets the attempt's next record have a result. Worker.mu is held.
 func (r *Run) keepLater(result *engine.Result) {
 	g := r.attempt.progress.Load()
@@ -135,13 +144,14 @@ func (r *Run) Remember(name string, get func() ([]byte, error)) ([]byte, error) 
 		return nil, err
 	}
 	if n.Result != nil {
-		return n.Result.Value, nil
+		return r.attempt.fetch(n.Result.Value)
 	}
 	value, err := get()
 	if err != nil {
 		return nil, err
 	}
-	return value, r.keep(engine.Result{ID: n.ID, Name: n.step.Unique, Note: engine.NoteRead, Outcome: engine.Outcome{Value: value}})
+	_, err = r.keepRead(n, &engine.Outcome{Value: value})
+	return value, err
 }
 
 // RememberForSDK is Remember for a value that the application's code does not show. An exact replay need not reach its record.

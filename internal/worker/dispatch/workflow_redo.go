@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // undoPatience is the time for which an attempt waits for the undos of steps that it will repeat. Then the run waits on disk, and
@@ -51,7 +52,7 @@ func (r *Run) awaitUndo(ctx context.Context, id engine.ID) error {
 	if id == r.attempt.req.ID {
 		return nil
 	}
-	_, _ = r.c.Await(ctx, id) // a parked undo has an outcome too, so the status decides
+	_, _ = r.c.Await(large.WithReferences(ctx), id) // a parked undo has an outcome too, so the status decides
 	in, err := r.c.session.Operator().Invocation(r.attempt, id)
 	if errors.Is(err, engine.ErrNotFound) || err == nil && (in.Status.Over() || in.Request.Undo == nil) { // another run may have the id of the undo's run
 		return nil

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/worker/rehearsal"
 )
@@ -43,7 +44,9 @@ func NewRehearser(of Config) *rehearsal.Rehearser {
 func (c *Worker) Rehearser(types []*Type) *rehearsal.Rehearser {
 	cfg := c.cfg
 	cfg.Types, cfg.callees = types, c.callees()
-	return NewRehearser(cfg)
+	x := NewRehearser(cfg)
+	x.Values = func() large.Place { return c.Session() }
+	return x
 }
 
 // rehearsalHost implements rehearsal.Host.
@@ -163,6 +166,23 @@ func answerByDryPass[T any](ctx context.Context, body []byte, pass func(context.
 		return nil, err
 	}
 	return json.Marshal(answer)
+}
+
+// review is Rehearser.Review. The engine may record the undos of the answer, so their large arguments are stored.
+func (c *Worker) review(ctx context.Context, saved *engine.SavedRun, stallAfter time.Duration) (*replay.Review, error) {
+	review, err := c.Rehearser(c.cfg.Types).Review(ctx, saved, stallAfter)
+	if err != nil {
+		return nil, err
+	}
+	s := storing{c: c, ctx: ctx, mayExist: true}
+	for _, number := range slices.Sorted(maps.Keys(review.Steps)) {
+		if u := review.Steps[number].Undo; u != nil && c.goesApart(u.Payload) {
+			c.Session() // waits for the end of Join
+			reference, _ := s.value(u.Payload, saved.Actor(), u.Method == engine.WorkflowMethod)
+			u.SetReference(reference)
+		}
+	}
+	return review, s.err
 }
 
 // reviewUndo notes the undo of a recorded step, if the dry pass is a review.

@@ -26,7 +26,7 @@ func (r *Run) NewRequest(ctx context.Context, o Offer, undo *Call, within time.D
 		return nil, attempt.errorf(engine.ErrBadMethod, "the request of a workflow happens once by itself, and cannot have a key: leave that out")
 	}
 	o.Kind, o.Sender = engine.OfferRequest, attempt.req.ID
-	err := cmp.Or(o.Check(), checkOptions(&o), engine.CheckSize("the request", len(o.Value), r.c.cfg.PayloadLimit), attempt.BeforeEffect(o.Declared, shielded(ctx)))
+	err := cmp.Or(o.Check(), checkOptions(&o), engine.CheckValue("the request", len(o.Value), r.c.cfg.PayloadLimit), attempt.BeforeEffect(o.Declared, shielded(ctx)))
 	if err != nil {
 		return nil, err
 	}
@@ -127,6 +127,10 @@ func wasWithdrawn(o *engine.Outcome) bool {
 func (s *RequestStep) record(o *engine.Outcome) (*engine.Outcome, error) {
 	if o.Failure != nil && o.Failure.Is(engine.ErrNoReply) {
 		return s.GiveUp(o.Failure)
+	}
+	o, err := s.attempt.c.forClient(s.attempt, s.offer.Actor, o) // a large reply may be in another shard
+	if err != nil {
+		return nil, err
 	}
 	o, s.doubt = new(*o), false
 	return o, s.End(o)

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"errors"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -42,15 +43,21 @@ func (s startInput) differsFrom(run *engine.Info) bool {
 }
 
 // hasOtherInput reports whether another start has begun a run with another input.
-func (c *Worker) hasOtherInput(run *engine.Info, s startInput) bool {
+func (c *Worker) hasOtherInput(ctx context.Context, run *engine.Info, s startInput) (bool, error) {
 	if !s.hasOwnCodec {
-		return s.differsFrom(run)
+		return s.differsFrom(run), nil
 	}
 	r := run.Request
 	if r.Step > 1 || fingerprint.IsOfBytes(run.Fingerprint) { // a tail call has replaced the input, or the run is an older one
-		return false
+		return false, nil
 	}
-	return s.differsFrom(&engine.Info{Request: r, Fingerprint: c.fingerprintOfDecoded(r.Actor, r.Payload)})
+	input, err := c.fetchOutside(ctx, r.Actor, r.Payload)
+	if errors.Is(err, engine.ErrNotFound) { // the history has only its beginning
+		return false, nil
+	} else if err != nil {
+		return false, err
+	}
+	return s.differsFrom(&engine.Info{Request: r, Fingerprint: c.fingerprintOfDecoded(r.Actor, input)}), nil
 }
 
 // lookAgainAfter is the pause after a look at a run for which the engine was unavailable.
@@ -74,8 +81,14 @@ func (c *Worker) checkInput(ctx context.Context, id engine.ID, h Handle) (isChec
 		return false, (&Wait{id: id}).unknown(context.Cause(ctx))
 	case in == nil:
 		return false, err
-	case h.CheckRun(in) == nil && c.hasOtherInput(in, h.input):
+	case h.CheckRun(in) != nil:
+		return true, h.CheckRun(in)
+	}
+	switch differs, err := c.hasOtherInput(ctx, in, h.input); {
+	case err != nil:
+		return false, (&Wait{id: id}).unknown(err)
+	case differs:
 		return true, engine.OtherInput(id, in.Request.Actor)
 	}
-	return true, h.CheckRun(in)
+	return true, nil
 }

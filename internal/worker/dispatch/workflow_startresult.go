@@ -79,17 +79,25 @@ func (r *Run) OutcomeOf(ctx context.Context, id engine.ID, start *Start) (*engin
 			p.leave()
 			return nil, err
 		}
-		if run != nil && r.c.hasOtherInput(run, start.compared) {
-			p.leave()
-			return &engine.Outcome{Failure: failureOf(engine.OtherInput(id, start.of))}, nil
+		if run != nil {
+			if differs, err := r.c.hasOtherInput(ctx, run, start.compared); err != nil {
+				p.leave()
+				return nil, r.parkFor(ctx, fmt.Errorf("read the input of %v: %w", start.of, err))
+			} else if differs {
+				p.leave()
+				return &engine.Outcome{Failure: failureOf(engine.OtherInput(id, start.of))}, nil
+			}
 		}
-		o, err := outcomeIn(p.responseUnlessReplaced(ctx, 0))
+		resp, err := p.responseUnlessReplaced(ctx, 0)
 		if err == nil && run == nil && start.isChecked() && !isRepeated { // the start was still on its way to another shard
 			isRepeated = true
 			continue
 		}
-		if err != nil || isOver || !saysParked(o) {
-			return o, err
+		if err != nil {
+			return nil, err
+		}
+		if isOver || !saysParked(resp.Outcome) {
+			return r.attempt.forCode(resp.Outcome, nil)
 		}
 		if isOver, err = r.awaitResume(ctx, id); err != nil {
 			return nil, err

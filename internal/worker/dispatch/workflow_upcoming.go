@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -48,6 +49,9 @@ func sizeOfResult(o *engine.Outcome) int {
 		return 0
 	case o.Failure != nil:
 		return len(o.Failure.Message) + len(o.Failure.Detail)
+	}
+	if large.Is(o.Value) { // the code waits for its fetch
+		return largestAhead + 1
 	}
 	return len(o.Value)
 }

@@ -30,7 +30,7 @@ func (c *Log[T]) Append(ctx context.Context, v T) int64 {
 		c.inst.refuse(&pawltype.Error{Code: pawltype.ErrBadPayload, Err: fmt.Errorf("encode an entry of %v: %w", c.spec, err)})
 		return 0
 	}
-	if err := engine.CheckSize(c.spec, len(b), c.inst.t.PayloadLimit); err != nil {
+	if err := engine.CheckValue(c.spec, len(b), c.inst.t.PayloadLimit); err != nil {
 		c.inst.refuse(err)
 		return 0
 	}

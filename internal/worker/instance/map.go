@@ -206,7 +206,7 @@ func (i *Instance) checkEntry(field fmt.Stringer, key string, value []byte) erro
 	if err := engine.CheckName("state key", key, engine.KeyLimit); err != nil {
 		return err
 	}
-	return engine.CheckSize(entryName{field, key}, len(value), i.t.PayloadLimit)
+	return engine.CheckValue(entryName{field, key}, len(value), i.t.PayloadLimit)
 }
 
 // entryName names an entry in error messages.

@@ -56,7 +56,7 @@ func (s *Raw) Set(key string, value []byte) error {
 	if err := engine.CheckName("state key", key, engine.KeyLimit); err != nil {
 		return err
 	}
-	if err := engine.CheckSize(stateName(key), len(value), s.inst.t.PayloadLimit); err != nil {
+	if err := engine.CheckValue(stateName(key), len(value), s.inst.t.PayloadLimit); err != nil {
 		return err
 	}
 	if c := s.field(key); c != nil {

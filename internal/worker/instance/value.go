@@ -165,7 +165,7 @@ func (c *Value[T]) bytes() ([]byte, error) {
 	if err != nil {
 		return nil, &pawltype.Error{Code: pawltype.ErrBadPayload, Err: fmt.Errorf("encode %v: %w", c.spec, err)}
 	}
-	return b, engine.CheckSize(c.spec, len(b), c.inst.t.PayloadLimit)
+	return b, engine.CheckValue(c.spec, len(b), c.inst.t.PayloadLimit)
 }
 
 func (c *Value[T]) encoded(dst []write) ([]write, []byte, error) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -78,7 +79,7 @@ func (x *Rehearser) pass(ctx context.Context, p *Pass) (*Pass, error) {
 	owners := cmp.Or(p.owners, &ownerSearch{})
 	for {
 		p.host, p.isBug, p.owners, p.decides = x.NewHost(p), x.IsBug, owners, x.Decides
-		next, err := p.play(ctx)
+		next, err := p.play(ctx, x.Values)
 		if next == nil || err != nil || p.kind == lentResults && p.restarts == mostRestarts {
 			return p, err
 		}
@@ -92,9 +93,9 @@ func (x *Rehearser) pass(ctx context.Context, p *Pass) (*Pass, error) {
 }
 
 // play makes one attempt. It returns the next pass if the replay has to begin again.
-func (p *Pass) play(ctx context.Context) (*Pass, error) {
+func (p *Pass) play(ctx context.Context, values func() large.Place) (*Pass, error) {
 	p.stalled, p.over = time.NewTimer(p.stallAfter), make(chan *Pass, 1)
-	if err := p.host.Join(ctx, &session{pass: p, ids: engine.NewSeries(engine.Random)}); err != nil {
+	if err := p.host.Join(ctx, &session{pass: p, values: values, ids: engine.NewSeries(engine.Random)}); err != nil {
 		return nil, err
 	}
 	closing, abandon := context.WithCancel(ctx)

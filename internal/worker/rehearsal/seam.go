@@ -13,6 +13,7 @@ import (
 	"sync"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -25,6 +26,8 @@ type Rehearser struct {
 	IsBug     func(*engine.Failure) bool
 	// Decides is true if a run waits for the passes, and may be parked by their result.
 	Decides bool
+	// Values returns the place of the large values to which the saved runs refer. It is nil if they come from files, which have those values.
+	Values func() large.Place
 }
 
 // Host is the worker of one pass.

@@ -8,10 +8,11 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
-// session is the engine and the session of a pass. It has no way to a real engine: it discards each record, and
+// session is the engine and the session of a pass. It reads only large values from a real engine: it discards each record, and
 // answers only the calls whose outcomes are saved.
 type session struct {
 	pass    *Pass
+	values  func() large.Place // see Rehearser.Values
 	ids     *engine.Series
 	members engine.Members
 }
@@ -97,7 +98,13 @@ func (s *session) Load(context.Context, engine.Actor) ([]engine.Field, error) {
 
 func (s *session) PutChunk(context.Context, large.ID, []byte) error { return nil }
 func (s *session) KeepChunks(context.Context, []large.ID) error     { return nil }
-func (s *session) Chunk(context.Context, large.ID) ([]byte, error)  { return nil, s.refuse() }
+
+func (s *session) Chunk(ctx context.Context, id large.ID) ([]byte, error) {
+	if s.values == nil {
+		return nil, s.refuse()
+	}
+	return s.values().Chunk(ctx, id)
+}
 
 func (s *session) Lookup(context.Context, engine.Actor, engine.Key) ([]byte, bool, error) {
 	return nil, false, s.refuse()
