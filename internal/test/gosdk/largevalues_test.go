@@ -148,9 +148,12 @@ type harbor struct {
 	ctx  context.Context
 	sail func(context.Context, cargo) (cargo, error) // the code of the voyage
 
+	options []pawl.TypeOption // of the quays in the next process
+
 	mu     sync.Mutex
 	counts map[string]int
 	undone cargo
+	chunks chunkTroubles
 }
 
 // theHarbor is that of the running test. Actors have no other way to it.
@@ -163,10 +166,12 @@ func (h *harbor) count(name string) int {
 	return h.counts[name]
 }
 
-func inHarbor(t *testing.T, test func(*harbor)) {
+func inHarbor(t *testing.T, test func(*harbor)) { inHarborOf(t, "socketless", test) }
+
+func inHarborOf(t *testing.T, scheme string, test func(*harbor)) {
 	platform.NeedQuickFiles(t)
 	synctest.Test(t, func(t *testing.T) {
-		theHarbor = &harbor{T: t, url: "socketless:" + t.TempDir() + "?durability=process", counts: map[string]int{}}
+		theHarbor = &harbor{T: t, url: scheme + ":" + t.TempDir() + "?durability=process", counts: map[string]int{}}
 		theHarbor.cfg.Logger = slog.New(slog.NewTextHandler(t.Output(), nil))
 		theHarbor.start()
 		test(theHarbor)
@@ -175,7 +180,7 @@ func inHarbor(t *testing.T, test func(*harbor)) {
 
 func (h *harbor) start() {
 	h.app, h.ctx = openAt(h.T, h.url, h.cfg, func(app *pawl.App) {
-		pawl.Register[quay](app, pawl.ReadOnly((*quay).Look), pawl.ReadOnly((*quay).Last))
+		pawl.Register[quay](app, append(h.options, pawl.ReadOnly((*quay).Look), pawl.ReadOnly((*quay).Last))...)
 		pawl.RegisterWorkflow(app, voyage, func(ctx context.Context, c cargo) (cargo, error) { return h.sail(ctx, c) })
 		pawl.RegisterWorkflow(app, ferry, func(ctx context.Context, c cargo) (cargo, error) {
 			if c != "" {
@@ -351,9 +356,13 @@ var cargoWays = map[string]cargoWay{
 	}),
 	"event": inReplay(receiveCargo, offerCargo),
 	"batch": inReplay(func(ctx context.Context, _ cargo) (cargo, error) {
-		both, err := pawl.ReceiveBatch[cargo](ctx, "cargo", pawl.Batch{Most: 2, Longest: time.Hour})
-		if len(both) != 2 {
-			return "", cmp.Or(err, pawl.Final(fmt.Errorf("the batch has %d events", len(both))))
+		var both []cargo
+		for len(both) < 2 { // a batch ends with the event that reaches 1 MiB
+			batch, err := pawl.ReceiveBatch[cargo](ctx, "cargo", pawl.Batch{Most: 2, Longest: time.Hour})
+			if err != nil {
+				return "", err
+			}
+			both = append(both, batch...)
 		}
 		return both[0], sameCargo(both[0], both[1])
 	}, offerCargo, offerCargo),
@@ -361,8 +370,9 @@ var cargoWays = map[string]cargoWay{
 		return pawl.Request[cargo](ctx, ferry.Ref("1"), "cargo", c, ferry.OrStart(""))
 	}),
 	"request of action": inReplay(func(ctx context.Context, c cargo) (cargo, error) {
+		ferry.Start(ctx, "1", "")
 		return pawl.Act(ctx, "ask", func(ctx context.Context) (cargo, error) {
-			return pawl.Request[cargo](ctx, ferry.Ref("1"), "cargo", c, ferry.OrStart(""))
+			return pawl.Request[cargo](ctx, ferry.Ref("1"), "cargo", c)
 		})
 	}),
 	"tail call of run": func(h *harbor, c cargo) (cargo, error) {
@@ -404,8 +414,10 @@ var cargoWays = map[string]cargoWay{
 	}, undoneCargo),
 }
 
-func TestLargeValuesPassEachWay(t *testing.T) {
-	for name, way := range cargoWays {
+func TestLargeValuesPassEachWay(t *testing.T) { passCargo(t, cargoWays) }
+
+func passCargo(t *testing.T, ways map[string]cargoWay) {
+	for name, way := range ways {
 		for _, size := range []int{100 << 10, 5 << 20} {
 			t.Run(fmt.Sprintf("%s with %d KiB", name, size>>10), func(t *testing.T) {
 				inHarbor(t, func(h *harbor) {
