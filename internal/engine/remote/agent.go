@@ -34,7 +34,6 @@ type agent struct {
 	preloads  preloads
 	delivered atomic.Pointer[engine.Request]  // the newest delivery
 	responded atomic.Pointer[engine.Response] // the newest response
-	lender    atomic.Pointer[stream]          // of a worker in this process, or nil: see large.go
 
 	lasting  bool            // the session may continue at the next server
 	early    map[string]bool // the types whose requests are delivered before their commit

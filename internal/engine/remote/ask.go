@@ -11,17 +11,17 @@ import (
 )
 
 // encode checks and encodes a call.
-func (s *session) encode(c *wire.Call) (encodedCall, error) {
+func (s *session) encode(c *wire.Call) ([]byte, error) {
 	if c.Effects != nil {
 		if err := s.c.fatal.refuse(c); err != nil {
-			return encodedCall{}, err
+			return nil, err
 		}
 		times.Bound(c.Effects, s.c.log)
 	}
 	if c.Op.Records() {
-		return encodeCall(c, s.out.settled.Load())
+		return s.encodeCall(c, s.out.settled.Load())
 	}
-	return encodeCall(c, c.Settled)
+	return s.encodeCall(c, c.Settled)
 }
 
 // post sends a call that has no reply. The caller may reuse c and its slices when post returns.
@@ -38,11 +38,11 @@ func (s *session) queue(c *wire.Call) {
 	case err != nil:
 		s.c.log.Error("remote engine: cannot send", "op", c.Op, "error", err)
 	case c.Op.Unanswered():
-		s.out.keep(kept{kind: wire.KindCall, op: c.Op, encodedCall: encoded})
+		s.out.keep(kept{kind: wire.KindCall, op: c.Op, body: encoded})
 	case c.Op == wire.OpRecalled && (!s.refusing || !s.out.recalling(c.Actor)): // the first ends the suspicion
-		s.out.keep(kept{kind: wire.KindCall, op: c.Op, encodedCall: encoded, recalls: &wire.Suspect{Actor: c.Actor, Refused: s.refusing}})
+		s.out.keep(kept{kind: wire.KindCall, op: c.Op, body: encoded, recalls: &wire.Suspect{Actor: c.Actor, Refused: s.refusing}})
 	default:
-		s.out.send(message{kind: wire.KindCall, body: encoded.body, large: encoded.large})
+		s.out.send(message{kind: wire.KindCall, body: encoded})
 	}
 }
 
@@ -78,7 +78,7 @@ func (s *session) call(c *wire.Call) (uint64, chan wire.Reply, error) {
 	}
 	s.sendNotes(c)
 	reply := s.replyChannel()
-	return s.out.keep(kept{kind: wire.KindCall, op: c.Op, encodedCall: encoded, reply: reply}), reply, nil
+	return s.out.keep(kept{kind: wire.KindCall, op: c.Op, body: encoded, reply: reply}), reply, nil
 }
 
 // replyChannel returns a channel for one reply.

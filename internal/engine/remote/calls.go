@@ -47,7 +47,7 @@ func (a *agent) take(f wire.Frame) error {
 		if err != nil {
 			return a.refuseUnreadable(f.Kind, c, err)
 		}
-		if err := a.completeLarge(c, f.Seq); err != nil {
+		if err := takeFrames(c); err != nil {
 			return err
 		}
 		if again {

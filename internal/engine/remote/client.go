@@ -419,7 +419,7 @@ func (r recorder) Record(events ...trace.Event) {
 		if s := r.c.sessionWith(e.Session); s != nil {
 			e.Seq = s.traced.Add(1)
 			if body, err := wire.Encode(wire.Trace{Events: []trace.Event{e}}); err == nil {
-				s.out.keep(kept{kind: wire.KindTrace, encodedCall: encodedCall{body: body}})
+				s.out.keep(kept{kind: wire.KindTrace, body: body})
 			}
 		}
 	}

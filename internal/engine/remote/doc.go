@@ -49,7 +49,7 @@
 //
 // The connection:
 //   - Frames, acknowledgements, and noticing a stuck connection: stream.go, write.go, probe.go, stuck.go.
-//   - Large or unsendable messages: parts.go, large.go, chunks.go, list.go, listserver.go, unsendable.go.
+//   - Large or unsendable messages: parts.go, compressed.go, chunks.go, list.go, listserver.go, unsendable.go.
 //
 // The client:
 //   - Finding and reaching the server: client.go, reach.go, finder.go, route.go, identity.go.

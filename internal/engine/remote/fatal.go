@@ -93,7 +93,7 @@ func (s *session) pauseFatalActor(listed []engine.ListedActor) {
 		s.c.log.Error("remote engine: an actor is paused, because its request stopped the engine: unpause it when the bug in Pawl is fixed", "actor", c.Actor.String())
 	}
 	encoded, _ := s.encode(last) // it has only names
-	s.out.endWith(&kept{n: c.N, kind: wire.KindCall, op: last.Op, encodedCall: encoded})
+	s.out.endWith(&kept{n: c.N, kind: wire.KindCall, op: last.Op, body: encoded})
 }
 
 // awaitPause is session.take after the fatal call of an attempt. The dispatcher hears nothing more, as if the network were cut.

@@ -34,7 +34,7 @@ type kept struct {
 	n    uint64
 	kind wire.Kind
 	op   wire.Op // 0 for a trace
-	encodedCall
+	body []byte
 
 	isPaced bool // it is a start whose reply the pacer waits for
 	probes  bool // see message
@@ -79,7 +79,7 @@ func (o *outbox) keep(k kept) uint64 {
 	}
 	o.last++
 	k.n = o.last
-	o.stream.add(message{kind: k.kind, body: k.body, large: k.large, probes: k.probes})
+	o.stream.add(message{kind: k.kind, body: k.body, probes: k.probes})
 	if k.reply == nil || k.op.Records() && !k.op.OfOperator() {
 		o.ordered = append(o.ordered, k)
 		return k.n
@@ -230,7 +230,7 @@ func (o *outbox) restart(s *stream, actors []engine.ListedActor, waits []engine.
 	}
 	s.post(wire.KindListing, l, nil, 0)
 	for _, k := range again {
-		s.add(message{kind: k.kind, body: k.body, large: k.large})
+		s.add(message{kind: k.kind, body: k.body})
 	}
 }
 

@@ -81,7 +81,7 @@ func (s *session) callInTurn(ctx context.Context, c *wire.Call) (chan wire.Reply
 	if err != nil {
 		return nil, err
 	}
-	r, call := c.Effects.Requests[0], kept{kind: wire.KindCall, op: c.Op, encodedCall: encoded, reply: s.replyChannel()}
+	r, call := c.Effects.Requests[0], kept{kind: wire.KindCall, op: c.Op, body: encoded, reply: s.replyChannel()}
 	w := s.pacer.enter(laneKey{r.Actor.Type, new(engine.Limit).Permit(r.ID, r.Labels).Priority}, call)
 	if w == nil {
 		return call.reply, nil

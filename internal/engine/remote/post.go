@@ -16,7 +16,7 @@ type draft struct {
 	s       *session
 	by      engine.Attempt
 	effects *engine.Effects
-	encoded encodedCall
+	encoded []byte
 }
 
 // Posts implements engine.Poster.
@@ -27,7 +27,7 @@ func (s *session) Draft(by engine.Attempt, of engine.Actor, e *engine.Effects, o
 	c := finishing(by, e, o)
 	c.Actor = of
 	encoded, err := s.encode(&c)
-	if err != nil || encoded.size() > maxPosted {
+	if err != nil || len(encoded) > maxPosted {
 		return nil
 	}
 	return &draft{s, by, e, encoded}
@@ -41,7 +41,7 @@ func (d *draft) Post(upon bool, answered func(engine.Answer)) {
 	}
 	d.s.sendNotes(&wire.Call{Op: wire.OpFinish, By: d.by, Effects: d.effects})
 	d.s.starts.ended(d.by)
-	d.s.out.keep(kept{kind: kind, op: wire.OpFinish, encodedCall: d.encoded, answered: answered})
+	d.s.out.keep(kept{kind: kind, op: wire.OpFinish, body: d.encoded, answered: answered})
 }
 
 // answers hands the server's answers to posted outcomes to the dispatcher.

@@ -37,7 +37,7 @@ func (s *session) run(conn net.Conn, r *bufio.Reader) {
 	defer s.end()
 	for peer := uint64(0); ; s.setLink(true) {
 		served := conn
-		s.out.stream.largeForm = s.chooseLargeForm()
+		s.noteHome()
 		stop := context.AfterFunc(s.ctx, func() { _ = served.Close() })
 		err := s.out.stream.serve(conn, r, peer)
 		stop()

@@ -18,6 +18,7 @@ import (
 // session is a worker's membership. It outlives connections and servers (reconnect.go).
 type session struct {
 	previews previews
+	isAtHome atomic.Bool // see noteHome
 
 	c       *Client
 	handler engine.Handler

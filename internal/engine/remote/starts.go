@@ -82,7 +82,7 @@ func impliesStart(c *wire.Call) bool { return c.Op == wire.OpSend && c.Effects.A
 func (s *session) sendStarts(lazy bool) {
 	for by := range s.starts.attempts {
 		encoded, _ := s.encode(&wire.Call{Op: wire.OpStarting, By: by}) // it is small
-		s.out.send(message{kind: wire.KindCall, body: encoded.body, lazy: lazy})
+		s.out.send(message{kind: wire.KindCall, body: encoded, lazy: lazy})
 	}
 	if len(s.starts.attempts) > keptStarts {
 		s.starts.attempts = nil

@@ -38,12 +38,10 @@ type stream struct {
 	collect func()
 	// receipt handles the answer to a probe. It is nil in a server.
 	receipt func(lag, commit time.Duration)
-	// largeForm is that of the present connection of a worker.
-	largeForm largeForm
-	ahead     lookout
-	wake      chan struct{} // one slot: there is something to write
-	writing   chan struct{} // has a value during each write; nil in a worker, which sends no farewell
-	busy      atomic.Bool   // the last read from the connection brought a burst of frames
+	ahead   lookout
+	wake    chan struct{} // one slot: there is something to write
+	writing chan struct{} // has a value during each write; nil in a worker, which sends no farewell
+	busy    atomic.Bool   // the last read from the connection brought a burst of frames
 
 	mu    sync.Mutex
 	queue []message // not acknowledged, oldest first
@@ -71,7 +69,6 @@ type message struct {
 	kind   wire.Kind
 	value  any
 	body   []byte
-	large  []largeResult   // are missing in the body of a call: see large.go
 	size   int             // of the body, once this connection has sent it
 	after  engine.Position // the record it rests on
 	lazy   bool            // it waits for another message, at most for linger

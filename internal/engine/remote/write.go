@@ -169,12 +169,9 @@ func (s *stream) frame(c net.Conn, b []byte, m *message) (_ []byte, err error) {
 		b = appendProbe(b)
 	}
 	start := len(b)
-	switch {
-	case m.large != nil:
-		b, size, err = s.appendWithLarge(b, f, m.large)
-	case m.value != nil:
+	if m.value != nil {
 		b, size, err = s.encode(b, f, m.value)
-	default:
+	} else {
 		b = wire.Append(b, f)
 	}
 	if err != nil {

@@ -12,8 +12,8 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// A worker lends its large results to the leader in its own process. When that hands over, the unanswered calls go to another process.
-func TestLentResultsOutliveAHandover(t *testing.T) {
+// A worker sends its results in another form to the leader in its own process. When that hands over, the unanswered calls go to another process.
+func TestResultsOutliveAHandover(t *testing.T) {
 	const reader pawl.Workflow[int, int] = "reader"
 	const clients, steps = 4, 5
 	pageOf := func(n int) string { return strings.Repeat(fmt.Sprintf("%07d ", n), 256) }

@@ -51,13 +51,12 @@ func (m *Call) fields(c *coder) {
 	rareList(c, 110, &m.More)
 	c.bytes(111, &m.Chunks)
 	c.bytes(112, &m.Frame)
-	repeated(c, 1000, &m.Large, largeResult) // stays the last field
+	repeated(c, 113, &m.Frames, resultFrame)
 }
 
-func largeResult(c *coder, m *LargeResult) {
+func resultFrame(c *coder, m *ResultFrame) {
 	number(c, 1, &m.Index)
 	c.bytes(2, &m.Frame)
-	c.bytes(3, &m.Plain)
 }
 
 func (m *Reply) fields(c *coder) {

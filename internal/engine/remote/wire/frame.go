@@ -29,7 +29,7 @@ import (
 
 // Protocol names this protocol and its versions in the handshake. An unknown event ends a session, and an unknown field is skipped.
 // So the version rises with each op, event or field that the other side must not meet unprepared.
-var Protocol = handshake.Protocol{Name: "engine", Version: 6, Oldest: 6}
+var Protocol = handshake.Protocol{Name: "engine", Version: 7, Oldest: 7}
 
 // The limits of a body, in bytes: before and after the handshake.
 const (

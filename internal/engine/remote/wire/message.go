@@ -249,15 +249,13 @@ type Call struct {
 	Chunks []byte // the ids for an op of large.Place: see large.Pack
 	Frame  []byte // of OpPutChunk
 
-	// Large has the values that the results of Effects lack. It is the last field, so a sender may append it to an encoded call.
-	Large []LargeResult
+	Frames []ResultFrame
 }
 
-// LargeResult is the value of the result with an index in a call's progress. It has neither form if the server's own process lends it.
-type LargeResult struct {
+// ResultFrame is the compressed form of the result with an index in a call's progress. The result may then lack its value.
+type ResultFrame struct {
 	Index int
-	Frame []byte // of Zstandard
-	Plain []byte // replaces a frame that would save too little
+	Frame []byte // of Zstandard; nil if it would save too little
 }
 
 // Reply answers the Call of number N. It is sent when the records on which it depends are

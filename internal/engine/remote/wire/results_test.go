@@ -49,7 +49,7 @@ func TestOtherProgressIsNotPlain(t *testing.T) {
 	direct := []string{
 		"Results", "Lazy", "ID", "Name", "Outcome", "Value", "Ran", "Next", "Doubt", "Note", "KeyLife", "Lasts", "Input", "Ended",
 		"Ask", "Waits", "Invocation", "Actor", "Method", "Subject", "Example", "Asked", "Expires",
-		"Compressed", // is in neither form: see Call.Large
+		"Compressed", // is in neither form: see Call.Frames
 	}
 	for _, part := range []any{g, g.Ask, &g.Results[1], &g.Results[1].Outcome} {
 		for field, value := range reflect.ValueOf(part).Elem().Fields() {
