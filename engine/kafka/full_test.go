@@ -5,6 +5,7 @@ package kafka_test
 import (
 	"context"
 	"crypto/rand"
+	"errors"
 	"flag"
 	"fmt"
 	"log/slog"
@@ -138,5 +139,21 @@ func TestTheLeaderChecksTheSettingsAgain(t *testing.T) {
 	}
 	if unsafe != "eviction" {
 		t.Errorf("the unsafe settings are %q", unsafe)
+	}
+}
+
+func TestALargeValueThatRedisCannotHoldIsRefused(t *testing.T) {
+	t.Parallel()
+	const most = 12 << 20
+	r := rig.Redis(t, "--maxmemory", fmt.Sprint(most))
+	a := openArchive(t, fake(t)+"?single=yes&redis="+r.URL(), time.Hour)
+	ctx, photo := a.Context(t.Context()), make([]byte, 2*most)
+	rand.Read(photo)
+	err := pawl.Workflow[[]byte, int]("photo").Start(ctx, "1", photo).Err()
+	if !errors.Is(err, pawl.ErrUnavailable) || !strings.Contains(err.Error(), "no room") {
+		t.Fatalf("the start gives %v", err)
+	}
+	if _, err := document.Start(ctx, "small", 100).Wait(ctx); err != nil || strings.Contains(command(t, r, "INFO", "errorstats"), "errorstat_OOM") {
+		t.Errorf("the value has filled Redis, and other work gives %v", err)
 	}
 }

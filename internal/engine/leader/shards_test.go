@@ -90,6 +90,7 @@ func (s *estate) tryStart(name string, role leader.Role, count int) (w worker, e
 	pawl.Register[Wallet](w.App)
 	pawl.RegisterWorkflow(w.App, shipment, ship)
 	pawl.RegisterWorkflow(w.App, purchase, buy)
+	pawl.RegisterWorkflow(w.App, delivery, func(_ context.Context, goods []byte) ([]byte, error) { return goods, nil })
 	if err = w.Start(ctx); err != nil {
 		return w, errors.Join(err, w.Close())
 	}

@@ -77,6 +77,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Stops", stops},
 		{"Defers", defers},
 		{"Restores", restores},
+		{"LargeValues", largeValues},
 	}
 	for _, s := range suites {
 		t.Run(s.name, func(t *testing.T) {
