@@ -15,6 +15,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 	"github.com/jackc/pgx/v5/pgxpool"
 
+	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/engine/tape"
 )
 
@@ -139,7 +140,7 @@ func passing(err error) bool {
 		return slices.Contains([]string{"08", "25", "40", "53", "55", "57", "58"}, c[:2])
 	}
 	_, untrusted := errors.AsType[*tls.CertificateVerificationError](err)
-	return err != nil && !untrusted && !errors.Is(err, tape.ErrLost)
+	return err != nil && !untrusted && !errors.Is(err, tape.ErrLost) && !errors.Is(err, shelf.ErrFellBack)
 }
 
 const connectionsAdvice = "raise max_connections or the limit of the role: a leader uses up to 8 connections, each of two standbys 4, and each process in the relay 1 more"

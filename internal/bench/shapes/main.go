@@ -35,9 +35,14 @@ var loads = map[string][]shape.Load{
 	"large":     {{Shape: shape.Large, Clients: 4}},
 	"call":      {{Shape: call, Clients: 64}},
 	"lone-call": {{Shape: call, Clients: 1}},
+	// The percentiles are those of the first load.
+	"paced-call":       {pacedCalls},
+	"call-beside-film": {pacedCalls, {Shape: shape.Film, Clients: 1, PerS: 0.2}},
 	// Each client has a run in a second, so a shorter stall does not delay the arrivals.
 	"mixed": {{Shape: shape.Order, Clients: 100, PerS: 100}, {Shape: shape.Document, Clients: 10, PerS: 10}},
 }
+
+var pacedCalls = shape.Load{Shape: call, Clients: 200, PerS: 200}
 
 type options struct {
 	shapes, sides, language string

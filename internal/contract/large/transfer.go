@@ -56,10 +56,9 @@ func Store(ctx context.Context, p Place, value []byte) (Reference, error) {
 
 // Write is Store for a value of up to limit bytes that is never in memory as a whole. The source must not be empty.
 func Write(ctx context.Context, p Place, source io.Reader, limit int) (Reference, error) {
-	left := min(limit, Limit)
+	left, chunk := min(limit, Limit), bytes.NewBuffer(make([]byte, 0, ChunkBytes+bytes.MinRead))
 	return store(ctx, p, func() ([]byte, error) {
-		var chunk bytes.Buffer
-		chunk.Grow(ChunkBytes + bytes.MinRead)
+		chunk.Reset()
 		_, err := chunk.ReadFrom(io.LimitReader(source, ChunkBytes))
 		if left -= chunk.Len(); left < 0 {
 			return nil, ErrTooLarge
@@ -68,7 +67,7 @@ func Write(ctx context.Context, p Place, source io.Reader, limit int) (Reference
 	})
 }
 
-// store stores the chunks that next returns, up to an empty one.
+// store stores the chunks that next returns, up to an empty one. It needs a chunk only until the next call.
 func store(ctx context.Context, p Place, next func() ([]byte, error)) (r Reference, _ error) {
 	puts, putting := errgroup.WithContext(ctx)
 	puts.SetLimit(atOnce)
@@ -91,9 +90,9 @@ func store(ctx context.Context, p Place, next func() ([]byte, error)) (r Referen
 		if r.Size == 0 {
 			r.Head = bytes.Clone(chunk[:min(len(chunk), HeadBytes)])
 		}
-		id, ctx := IDOf(chunk), putting
+		id, frame, ctx := IDOf(chunk), compressed.Frame(chunk), putting // here, so that one value takes only one processor
 		r.Size, r.Chunks = r.Size+len(chunk), append(r.Chunks, id)
-		puts.Go(func() error { return p.PutChunk(ctx, id, compressed.Frame(chunk)) })
+		puts.Go(func() error { return p.PutChunk(ctx, id, frame) })
 	}
 	if err := puts.Wait(); err != nil {
 		return r, err

@@ -11,11 +11,12 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/store"
+	"github.com/pawl-go/pawl/internal/engine/shelf"
 	"github.com/pawl-go/pawl/internal/sys/backoff"
 )
 
 // A chunk without an owner stays for the time retain, since the journal answers for ended invocations for so long. As the journal does,
-// it goes earlier once such chunks exceed retain_bytes, but never before large.Lease.
+// it goes earlier once such chunks exceed retain_bytes or the shelf lacks room, but never before large.Lease.
 
 // deletedAtOnce bounds the chunks that one record deletes.
 const deletedAtOnce = 128
@@ -75,7 +76,7 @@ func (e *Engine) sweepChunks(ctx context.Context, saved engine.Position) (next t
 // deleteUnowned deletes the chunks that are due, and returns the time until the next one is, or 0.
 func (e *Engine) deleteUnowned(ctx context.Context) (next time.Duration, _ error) {
 	excess := -e.set.retainBytes
-	if e.saver.errShelf() != nil || e.lacksRoom.Swap(false) {
+	if e.lacksRoom.Swap(false) || errors.Is(e.saver.errShelf(), shelf.ErrFull) {
 		excess = 0
 	}
 	for c, err := range e.st.Unowned() {

@@ -20,6 +20,7 @@ var (
 	Agent    = Shape{100, 4 << 10}
 	Document = Shape{4, 256 << 10}
 	Large    = Shape{3, 2 << 20}
+	Film     = Shape{1, 100 << 20}
 )
 
 // Payload returns the bytes that the actions of one run return.
@@ -31,8 +32,15 @@ type Page struct{ Text string }
 // Text is the source of the pages.
 type Text string
 
-// Page returns a random part of the text.
+// Page returns a random part of the text, or several if the text is too short.
 func (t Text) Page(bytes int) Page {
+	if piece := len(t) / 2; bytes >= len(t) {
+		var b strings.Builder
+		for b.Grow(bytes); b.Len() < bytes; {
+			b.WriteString(t.Page(min(piece, bytes-b.Len())).Text)
+		}
+		return Page{b.String()}
+	}
 	at := rand.IntN(len(t) - bytes)
 	return Page{string(t[at : at+bytes])}
 }
