@@ -103,7 +103,7 @@ func keep(args []string) error {
 }
 
 func TestMain(m *testing.M) {
-	spawn.Main(spawn.Roles{"keep": keep})
+	spawn.Main(spawn.Roles{"keep": keep, "crowd": keepCrowd})
 	m.Run()
 	rig.Clean()
 }
