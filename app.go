@@ -24,6 +24,7 @@ import (
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/member"
 	"github.com/pawl-go/pawl/internal/server/webhook"
+	"github.com/pawl-go/pawl/internal/sys/memory"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/live"
 	"github.com/pawl-go/pawl/internal/worker/probe"
@@ -73,6 +74,8 @@ type App struct {
 	probe probe.Probe
 	// tails guards the tail calls of attempts, which other goroutines than that of the method may make too.
 	tails sync.Mutex
+	// liftGuard ends the app's use of memory.Guard.
+	liftGuard func()
 
 	joined  atomic.Bool        // whether Start has succeeded
 	running atomic.Bool        // whether Run was called
@@ -226,6 +229,7 @@ func (a *App) Close() error {
 		errs = append(errs, a.mu.member.Close(ctx))
 	}
 	errs = append(errs, a.eng.Close())
+	a.liftGuard()
 	if err := errors.Join(errs...); err != nil {
 		return fmt.Errorf("close app %s: %w", a.cfg.App, err)
 	}
@@ -316,7 +320,7 @@ var revision = sync.OnceValue(func() (commit string) {
 func newApp(eng engine.Engine, cfg Config) *App {
 	return &App{
 		cfg: cfg, values: recorded.NewReader(cfg.Codec, cfg.Logger), eng: eng, probe: probeOf(eng),
-		drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()},
+		drain: make(chan time.Duration, 1), live: live.Hub{Memory: live.NewMemory()}, liftGuard: memory.Guard(),
 	}
 }
 

@@ -2,7 +2,10 @@ package memory
 
 import (
 	"math"
+	"os"
 	"runtime/debug"
+	"strconv"
+	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -16,11 +19,24 @@ const smallMachine = 2 << 30
 var detected = sync.OnceValue(func() int64 {
 	cgroup, err := memlimit.FromCgroup()
 	if err != nil { // the process has no limit, or cannot read it
-		cgroup = 0
+		cgroup = limitIn(bareLimitFile)
 	}
 	machine, _ := memlimit.FromSystem() // 0 if it is not known
 	return lowerLimit(cgroup, machine)
 })
+
+// bareLimitFile has the limit of a dyno on Heroku, which mounts no cgroup.
+const bareLimitFile = "/sys/fs/cgroup/memory/memory.limit_in_bytes"
+
+// limitIn returns the limit in such a file, or 0 for none.
+func limitIn(file string) uint64 {
+	text, _ := os.ReadFile(file) // most systems lack it
+	limit, err := strconv.ParseUint(strings.TrimSpace(string(text)), 10, 64)
+	if err != nil || limit >= 1<<62 { // the kernel's word for no limit depends on the size of a page
+		return 0
+	}
+	return limit
+}
 
 // lowerLimit chooses between the limit of a cgroup and the memory of the machine. Either may be 0.
 func lowerLimit(cgroup, machine uint64) int64 {
@@ -62,7 +78,7 @@ const (
 )
 
 // LimitGo sets Go's memory limit from that of the container until restore is called, unless hasOwnLimit says that the user has set GOMEMLIMIT.
-// Only Pawl's own processes call it: the runtime of a Go application belongs to that application.
+// Only Pawl's own processes call it. A Go application gets the higher limit of [Guard].
 func LimitGo(n Neighbour, hasOwnLimit bool) (restore func()) {
 	wasAlone, container := isAlone.Swap(n == Nobody), containerLimit()
 	if hasOwnLimit || container == 0 {

@@ -44,7 +44,7 @@ var (
 // Current returns the budget of this process. It is safe for concurrent use, and cheap enough for each request.
 func Current() Budget {
 	b := Budget{Container: containerLimit(), Engines: int(engines.Load()), IsAlone: isAlone.Load()}
-	if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 {
+	if limit := debug.SetMemoryLimit(-1); limit < math.MaxInt64 && limit != guard.limit.Load() {
 		b.GoLimit = max(1, limit)
 	}
 	return b
@@ -94,6 +94,30 @@ func (b Budget) Runs() int64 {
 		return b.Heap() / 4
 	}
 	return b.Heap() / 12
+}
+
+// Requests returns the number of requests that an engine may have in memory, whatever their arguments. A waiting request takes about
+// 1.5 KiB in the engine and its worker, and they may have half of the heap.
+func (b Budget) Requests() int { return int(min(b.Heap()/(3<<10), math.MaxInt32)) }
+
+// wholeHeap is Heap for the worker of a process, which serves all its shards.
+func (b Budget) wholeHeap() int64 {
+	b.Engines = 1
+	return b.Heap()
+}
+
+// IdleActors returns the bytes that the idle instances of a worker may have. They are bounded in any process.
+func (b Budget) IdleActors() int64 { return min(b.wholeHeap()/8, 1<<30) }
+
+// Running returns the number of methods and runs whose code a worker may execute at once. A run has two goroutines, and takes about 40 KiB.
+func (b Budget) Running() int { return int(min(max(b.wholeHeap()/(40<<10), 256), math.MaxInt32)) }
+
+// WideRuns returns the bytes that the branches and children of a worker's runs may have, beside those of its widest run; 0 for no bound.
+func (b Budget) WideRuns() int64 {
+	if !b.IsLimited() {
+		return 0
+	}
+	return b.wholeHeap() / 8
 }
 
 // String describes the budget and its origin, for an operator.

@@ -2,6 +2,8 @@ package memory
 
 import (
 	"math"
+	"os"
+	"path/filepath"
 	"runtime/debug"
 	"testing"
 )
@@ -53,6 +55,54 @@ func TestLowerLimit(t *testing.T) {
 			t.Errorf("%+v: got %d", c, got)
 		}
 	}
+}
+
+func TestLimitInABareFile(t *testing.T) {
+	file := filepath.Join(t.TempDir(), "memory.limit_in_bytes")
+	if got := limitIn(file); got != 0 {
+		t.Errorf("no file gives %d", got)
+	}
+	for text, want := range map[string]uint64{"536870912\n": 512 * mib, "9223372036854771712\n": 0, "": 0, "max\n": 0} {
+		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if got := limitIn(file); got != want {
+			t.Errorf("%q gives %d", text, got)
+		}
+	}
+}
+
+func TestGuard(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(math.MaxInt64))
+	defer Assume(256 * mib)()
+	t.Setenv("GOGC", "")
+	t.Setenv("GOMEMLIMIT", "")
+	wantLimit := func(when string, want int64) {
+		t.Helper()
+		if got := debug.SetMemoryLimit(-1); got != want {
+			t.Errorf("%s, Go's limit is %d", when, got)
+		}
+	}
+	first, second := Guard(), Guard()
+	first()
+	first()
+	if wantLimit("with one guard left", 200*mib-1); Current().Heap() != 128*mib {
+		t.Errorf("the guard has changed the budget: %v", Current())
+	}
+	second()
+	wantLimit("without a guard", math.MaxInt64)
+
+	t.Setenv("GOMEMLIMIT", "off")
+	lift := Guard()
+	wantLimit("with GOMEMLIMIT=off", math.MaxInt64)
+	lift()
+
+	t.Setenv("GOMEMLIMIT", "")
+	lift = Guard()
+	debug.SetMemoryLimit(100 * mib)
+	lift()
+	defer Guard()()
+	wantLimit("after the application has set its own", 100*mib)
 }
 
 func TestLimitGo(t *testing.T) {
