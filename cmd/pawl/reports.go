@@ -68,7 +68,7 @@ func listProblems(l *cli.List, all *report.Problems) {
 		}
 		l.Add(p, p.Cause, statusColour(status), p.Cause, string(status), strconv.Itoa(p.Count), methodsOf(p), cli.Ago(p.Since), attempts, next, wording.Plain(text))
 	}
-	if all.Dying || all.OnDisk+all.Overdue+all.HeldStarts > 0 {
+	if all.Dying || all.IsMemoryFull || all.OnDisk+all.Overdue+all.HeldStarts > 0 {
 		l.Empty = ""
 	}
 	for _, p := range all.Items {
@@ -136,9 +136,7 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 	if all.Overdue > 0 {
 		l.Say("%d run(s) have not continued although their wait ended over a minute ago: pawl waits shows what holds them up", all.Overdue)
 	}
-	if all.HeldStarts > 0 {
-		l.Say("%d run(s) wait to start, the oldest for %s: their workers or the engine do not keep up. If that lasts, see pawl waits, and add workers", all.HeldStarts, cli.Short(all.HeldFor))
-	}
+	sayOverload(l, all)
 	if i := slices.IndexFunc(all.Failing, func(p *report.Problem) bool { return p.InTrouble > 0 }); i >= 0 {
 		l.Say("retrying actions continue by themselves when their cause is gone. If a healthy action always times out, deploy a larger timeout for it.\n"+
 			"if a provider keeps returning a stored error for an idempotency key, settle the actions: %s", settleAll(all.Failing[i], "--status retrying --cause "+all.Failing[i].Cause))
@@ -162,6 +160,22 @@ func adviseOnProblems(l *cli.List, all *report.Problems) {
 }
 
 // isReport reports whether a cause is that of reports.
+// sayOverload tells of the work that waits for its workers, or for the leader's memory.
+func sayOverload(l *cli.List, all *report.Problems) {
+	const cure = "Further workers do not help. If that lasts, raise the memory limit of the processes that may become the leader"
+	switch {
+	case all.HeldForMemory > 0:
+		l.Say("%d run(s) wait to start, the oldest for %s: %d of them wait for memory, since the executing runs fill the leader's share for runs. %s",
+			all.HeldStarts, cli.Short(all.HeldFor), all.HeldForMemory, cure)
+	case all.HeldStarts > 0:
+		l.Say("%d run(s) wait to start, the oldest for %s: their workers or the engine do not keep up. If that lasts, see pawl waits, and add workers", all.HeldStarts, cli.Short(all.HeldFor))
+	}
+	if all.IsMemoryFull {
+		l.Say("unfinished requests fill the leader's memory, so due reminders and delayed tells wait, and new requests may be refused. " +
+			"See pawl waits for what holds them up, or raise the memory limit of the processes that may become the leader")
+	}
+}
+
 func isReport(p *report.Problem) bool { return p.Report != nil }
 
 func isReportOf(p *report.Problem, code string) bool {

@@ -78,6 +78,9 @@ type Census struct {
 	Queues                []Queue
 	Overruns              []Overrun
 	LongQueues            []LongQueue
+
+	HeldForMemory int  // see Problems
+	IsMemoryFull  bool // likewise
 }
 
 // Queue sums up the runs that wait on disk for one cause.

@@ -133,6 +133,7 @@ func mergeProblems(_ *engine.Inquiry, parts []Problems) *Problems {
 		sum.Parked, sum.Reports, sum.Runs, sum.OnDisk = sum.Parked+p.Parked, sum.Reports+p.Reports, sum.Runs+p.Runs, sum.OnDisk+p.OnDisk
 		sum.Retrying, sum.Stalled, sum.Overdue = sum.Retrying+p.Retrying, sum.Stalled+p.Stalled, sum.Overdue+p.Overdue
 		sum.HeldStarts, sum.HeldFor = sum.HeldStarts+p.HeldStarts, max(sum.HeldFor, p.HeldFor)
+		sum.HeldForMemory, sum.IsMemoryFull = sum.HeldForMemory+p.HeldForMemory, sum.IsMemoryFull || p.IsMemoryFull
 		sum.Dying, sum.Deaths = sum.Dying || p.Dying, max(sum.Deaths, p.Deaths) // each shard sees the same deaths
 		sum.Causes, sum.Holding = max(sum.Causes, p.Causes), sum.Holding+p.Holding
 		parked.add(p.Items)

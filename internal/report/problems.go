@@ -41,6 +41,9 @@ type Problems struct {
 
 	HeldStarts int           `json:"held_starts,omitempty"` // runs that have not begun, and wait on disk until workers and engine keep up
 	HeldFor    time.Duration `json:"held_for_ns,omitempty"` // the wait of the oldest of those
+
+	HeldForMemory int  `json:"held_for_memory,omitempty"` // those of HeldStarts that wait for the leader's memory instead
+	IsMemoryFull  bool `json:"memory_full,omitempty"`     // requests fill the leader's memory, so timers wait, and clients may be refused
 }
 
 // Problem is the invocations that have one cause. Name and Error are those of the oldest.
@@ -124,6 +127,7 @@ func (x *Call) failing() bool {
 func (c *Census) Problems() *Problems {
 	out, parked, failing := &Problems{OnDisk: c.ParkedOnDisk, Retrying: c.Runs.Retrying, Overdue: c.Runs.Overdue}, map[string]*Problem{}, map[string]*Problem{}
 	out.HeldStarts, out.HeldFor = c.Runs.Held, c.Runs.HeldFor
+	out.HeldForMemory, out.IsMemoryFull = c.HeldForMemory, c.IsMemoryFull
 	stalls := map[string]*Problem{}
 	of := make([]*Problem, len(c.Calls))
 	for i := len(c.Calls) - 1; i >= 0; i-- {

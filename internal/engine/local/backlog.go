@@ -10,7 +10,7 @@ import (
 
 // roomFor rejects requests from outside whose arguments would take the backlog past its limit in bytes.
 // Delayed tells have the same limit for themselves, so they never block the work that is due. An empty
-// backlog takes any send. mu is held.
+// backlog takes any send. It also rejects due requests while the flow fills the leader's memory. mu is held.
 func (e *Engine) roomFor(requests []*engine.Request) error {
 	f, limit := e.mu.flow, e.set.PendingBytes
 	pending := [...]int{flow.InFlow: f.Bytes[flow.InFlow] - f.Woken.Bytes + f.Ledger.Backlog.Queued.Bytes, flow.Scheduled: f.Bytes[flow.Scheduled] + f.Ledger.Backlog.Delayed.Bytes}
@@ -19,6 +19,12 @@ func (e *Engine) roomFor(requests []*engine.Request) error {
 		s, kind := flow.InFlow, "pending"
 		if !r.NotBefore.IsZero() && r.NotBefore.After(e.set.Now()) {
 			s, kind = flow.Scheduled, "delayed"
+		}
+		if s == flow.InFlow && f.IsFull() {
+			return &engine.Error{
+				Code: engine.ErrOverloaded, Actor: r.Actor.String(), Method: r.Method,
+				Err: fmt.Errorf("%d unfinished requests fill the leader's memory: send again later, or raise its memory limit", f.Count[flow.InFlow]),
+			}
 		}
 		bytes[s] += len(r.Payload)
 		if bytes[s] > limit && pending[s] > 0 {

@@ -21,6 +21,8 @@ const (
 	// while the engine was down.
 	firesPerTick = 200
 	firePause    = 5 * time.Millisecond
+	// fullPause is the time after which firings look for memory again.
+	fullPause = 50 * time.Millisecond
 )
 
 // signal wakes the goroutine that receives from c, a channel of size 1.
@@ -134,6 +136,9 @@ func (e *Engine) fireDue(now time.Time) (time.Duration, error) {
 		}
 		if wait := it.When.Sub(now); wait > 0 {
 			return wait, nil
+		}
+		if e.mu.flow.IsNearlyFull() {
+			return fullPause, nil
 		}
 		if stored := e.mu.flow.Ledger.Backlog.NextTimer; stored != 0 && stored < record.Nanos(it.When) { // earlier ones are being loaded
 			e.mu.flow.Pages.Rouse()

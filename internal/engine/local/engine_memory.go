@@ -2,6 +2,7 @@ package local
 
 import (
 	"cmp"
+	"math"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -53,6 +54,14 @@ func (e *Engine) roomForRuns() func() int64 {
 		return room
 	}
 	return func() int64 { return room() - max(0, b.unsaved.Load()-b.threshold/2) }
+}
+
+// mostRequests returns flow.Residents.MostRequests. It is above the number from which long lines go to disk, so one actor never fills the flow.
+func (s *settings) mostRequests() int {
+	if !s.budget.IsLimited() || s.disk.Steady {
+		return 0
+	}
+	return max(s.budget.Requests(), 2*min(s.inMemory, math.MaxInt32/2))
 }
 
 // lastOwnWrite is brake.written on a directory. Waiting does not help while checkpoints fail.

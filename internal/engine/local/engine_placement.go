@@ -24,7 +24,7 @@ func (e *Engine) placeWaiting(m *flow.Member) {
 		e.shareMutex()
 	}
 	e.inTurn(waiting, func(a *flow.ActorEntry) {
-		if f.TryPlace(a) {
+		if !f.HoldsStranded(a) && f.TryPlace(a) {
 			f.DeliverLine(a)
 		}
 	})

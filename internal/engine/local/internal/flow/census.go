@@ -42,8 +42,11 @@ func (f *Flow) addQueues(c *report.Census) {
 	for typ, held := range f.StoredRuns.Held {
 		since := time.Unix(0, cmp.Or(f.Intake.OldestHeld[typ], c.At.UnixNano()))
 		c.Runs.HeldFor = max(c.Runs.HeldFor, c.At.Sub(since))
-		c.AddUnwoken(typ, held, since)
+		if c.AddUnwoken(typ, held, since); f.lacksMemory(typ, c.At) {
+			c.HeldForMemory += held
+		}
 	}
+	c.IsMemoryFull = f.IsNearlyFull()
 }
 
 // addOverruns adds the runs that hold up their schedules. A run whose code is at work is only slow.

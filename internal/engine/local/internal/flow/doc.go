@@ -100,7 +100,7 @@
 //   - Events, and the requests that get a reply from a run: offers.go, offersinmemory.go, events.go, requests.go, sentrequests.go.
 //   - The work that is left to the sweep: chores.go.
 //   - Limits, and the concurrency slots (tickets) of runs: limits.go, runlimits.go, tickets.go, applicants.go, resting.go, recount.go.
-//   - How fast runs start and wake, and how many stay in memory: intake.go, intakesize.go, heldorder.go, woken.go, residents.go.
+//   - How fast runs start and wake, and how many stay in memory: intake.go, intakesize.go, heldorder.go, woken.go, residents.go, memorywaits.go.
 //
 // Repairs:
 //   - Describing an invocation, and carrying out a plan: facts.go, resume.go, redo.go, forecast.go, rewind.go.

@@ -13,7 +13,8 @@ import (
 )
 
 // HeldOrder decides which held start of a workflow begins next. The starts with one priority and the same values of the labels by which
-// limits are shared form a *class*, and the classes take turns as under a limit.
+// limits are shared form a *class*, and the classes take turns as under a limit. Children have classes of their own, which get every
+// second turn, so that they do not wait behind a backlog of new work.
 //
 // The order is not recorded, and ledger.Due alone says which starts are held. After an opening, and when a further label becomes a share,
 // the sweep lists the starts again. So the order may have a start twice, or a start that has ended.
@@ -25,14 +26,19 @@ type HeldOrder struct {
 	Made time.Time
 
 	labels  []string
-	line    *permits.Line // has a ticket for each class
+	starts  *permits.Line // has a ticket for each class, but for those of children
+	young   *permits.Line // has these
 	classes map[heldKey]*heldClass
 	waiting [engine.PriorityLow + 1]int // counts the classes of each priority
+
+	childClasses int
+	isChildNext  bool
 }
 
 type heldKey struct {
 	share    string
 	priority engine.Priority
+	isChild  bool
 }
 
 // heldClass is a heap of starts, the oldest first.
@@ -61,11 +67,33 @@ func (f *Flow) HeldOrderOf(typ string) *HeldOrder {
 		labels = append(slices.Clip(labels), own)
 	}
 	if x.held == nil || !slices.Equal(x.held.labels, labels) {
-		x.held = &HeldOrder{IsListed: f.StoredRuns.Held[typ] == 0, Made: f.Now(), labels: labels, line: permits.NewLine("", time.Time{}), classes: map[heldKey]*heldClass{}}
-		x.held.line.Override(engine.Override{Paused: true})
+		x.held = &HeldOrder{IsListed: f.StoredRuns.Held[typ] == 0, Made: f.Now(), labels: labels, starts: pausedLine(), young: pausedLine(), classes: map[heldKey]*heldClass{}}
 	}
 	return x.held
 }
+
+// pausedLine returns a line that lets each ticket wait.
+func pausedLine() *permits.Line {
+	line := permits.NewLine("", time.Time{})
+	line.Override(engine.Override{Paused: true})
+	return line
+}
+
+func (o *HeldOrder) lineOf(isChild bool) *permits.Line {
+	if isChild {
+		return o.young
+	}
+	return o.starts
+}
+
+func (o *HeldOrder) countClass(key heldKey, by int) {
+	if o.waiting[key.priority] += by; key.isChild {
+		o.childClasses += by
+	}
+}
+
+// hasChildren reports whether the order, which may be nil, has a child.
+func (o *HeldOrder) hasChildren() bool { return o != nil && o.childClasses > 0 }
 
 // Add adds a held start, which may be a copy of a stored run.
 func (o *HeldOrder) Add(p *Pending) {
@@ -73,33 +101,36 @@ func (o *HeldOrder) Add(p *Pending) {
 	for _, label := range o.labels {
 		share.WriteString(p.Request.Labels.Get(label) + "\x00")
 	}
-	key := heldKey{share.String(), priorityOf(p.Request)}
+	key := heldKey{share.String(), priorityOf(p.Request), p.Request.Delegation != nil}
 	if o.classes[key] == nil {
 		o.classes[key] = &heldClass{}
-		o.waiting[key.priority]++
-		o.line.Add(&permits.Ticket{Permit: &engine.Permit{Share: key.share, Priority: key.priority}}, time.Time{})
+		o.countClass(key, 1)
+		o.lineOf(key.isChild).Add(&permits.Ticket{Permit: &engine.Permit{Share: key.share, Priority: key.priority}}, time.Time{})
 	}
 	heap.Push(o.classes[key], heldStart{p.Request.ID, record.Nanos(p.WakesAt()), p.Place})
 }
 
 // Next removes the start whose turn it is, and returns its entry of ledger.Due; or nil.
 func (o *HeldOrder) Next(typ string) *ledger.DueEntry {
-	o.line.Override(engine.Override{})
-	turn := o.line.Next(time.Time{})
-	if o.line.Override(engine.Override{Paused: true}); turn == nil { // a paused line lets each ticket wait
+	isChild := o.hasChildren() && (o.isChildNext || o.childClasses == len(o.classes))
+	line := o.lineOf(isChild)
+	line.Override(engine.Override{})
+	turn := line.Next(time.Time{})
+	if line.Override(engine.Override{Paused: true}); turn == nil {
 		return nil
 	}
-	o.line.Remove(turn)
-	key := heldKey{turn.Share, turn.Priority}
+	line.Remove(turn)
+	o.isChildNext = !isChild
+	key := heldKey{turn.Share, turn.Priority, isChild}
 	class := o.classes[key]
 	next := heap.Pop(class).(heldStart)
 	for class.Len() > 0 && (*class)[0] == next {
 		heap.Pop(class)
 	}
 	if class.Len() > 0 {
-		o.line.Add(turn, time.Time{})
+		line.Add(turn, time.Time{})
 	} else {
-		o.waiting[key.priority]--
+		o.countClass(key, -1)
 		delete(o.classes, key)
 	}
 	return ledger.HeldEntry(typ, next.id, time.Unix(0, next.due))

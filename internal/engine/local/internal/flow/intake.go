@@ -10,7 +10,7 @@ import (
 // Work that has begun goes first. A new run is in the *intake* of its workflow from its start until its first attempt records something.
 // That record queues behind all other work of the worker and the engine, so the size of the intake measures their lag. While the intake is
 // full, or the sweep lags, the engine *holds* further starts: it suspends each on disk before its first attempt, and the sweep wakes
-// them when there is room. See decision 200.
+// them when there is room. A child belongs to work that has begun, so only a lack of memory holds it (residents.go). See decision 200.
 
 const (
 	// intakePerHost is the size of the intake for each worker of a workflow.
@@ -69,17 +69,18 @@ func (f *Flow) intakeOf(typ string) *intake {
 	return x
 }
 
-// isNewStart reports whether p, which is in the flow, is a run that has not begun and is no part of other work. Children and undos are such parts.
-func (p *Pending) isNewStart() bool {
+// mayBeHeld reports whether p, which is in the flow, is a run to which nothing in memory refers, and which waits for no answer.
+func (p *Pending) mayBeHeld() bool {
 	r := p.Request
-	return r.IsRun() && r.Kind == engine.KindTell && r.Step == 1 && r.Delegation == nil && r.Undo == nil && r.Reminder == "" && p.Parent == nil &&
-		p.Attempts == 0 && len(p.Keeps) == 0 && p.Ending == nil && p.CancelMark == nil && p.Actor.Line.Len() == 1
+	return r.IsRun() && r.Kind == engine.KindTell && r.Undo == nil && r.Reminder == "" && p.Parent == nil && p.Child == nil && !p.Retrying &&
+		p.Ending == nil && p.CancelMark == nil && p.Actor.Line.Len() == 1 && len(p.Asks()) == 0 && len(p.runJoins()) == 0
 }
 
-// IsHeld reports whether p is a held start.
-func (p *Pending) IsHeld() bool {
-	return p.IsPutBack() && !p.WakesAt().IsZero() && p.rests == 0 && p.Attempts == 0
-}
+// isNewStart reports whether p may be held, and has not begun.
+func (p *Pending) isNewStart() bool { return p.isUnbegunRun() && p.mayBeHeld() }
+
+// IsHeld reports whether p is a held start, or a run that a new leader has held before its first suspension.
+func (p *Pending) IsHeld() bool { return p.IsPutBack() && !p.WakesAt().IsZero() && p.rests == 0 }
 
 // deliverStart delivers p, which has entered the flow or has received a place, unless p has to be held. A run gets its places first, so
 // that the runs wait for places in the order of their starts.
@@ -94,14 +95,16 @@ func (f *Flow) holdsStart(p *Pending) bool {
 	if !f.Live || !p.isNewStart() || p.admission != 0 {
 		return false
 	}
+	if p.Request.Delegation != nil {
+		return f.holdsChild(p)
+	}
 	typ := p.Request.Actor.Type
 	x, size, othersWait := f.intakeOf(typ), f.intakeSize(typ), f.StoredRuns.Held[typ] > 0
 	first, end := f.Ledger.Chores.Range()
 	lags := x.count+1 >= size || int(end-first) > size // the last place is for a held start, so in_memory=1 holds each start
 	yields := othersWait && (x.mayPass == 0 || x.held.outranks(p.Request))
 	if lags || yields || !f.hasMemoryFor(typ) {
-		p.admission, f.Woken.Surplus = toBeHeld, append(f.Woken.Surplus, p)
-		f.Alarm()
+		f.holdOnDisk(p)
 		return true
 	}
 	if othersWait {
@@ -109,6 +112,12 @@ func (f *Flow) holdsStart(p *Pending) bool {
 	}
 	f.enterIntake(x, p)
 	return false
+}
+
+// holdOnDisk leaves it to the engine to put p back.
+func (f *Flow) holdOnDisk(p *Pending) {
+	p.admission, f.Woken.Surplus = toBeHeld, append(f.Woken.Surplus, p)
+	f.Alarm()
 }
 
 // OutrunsSweep reports whether a start of a client would be held although the workers have room, since the sweep has not yet woken the
@@ -162,7 +171,7 @@ func (f *Flow) leaveIntake(p *Pending) {
 func (f *Flow) HasRoomToBegin(typ string) bool {
 	x := f.intakeOf(typ)
 	x.wanted = x.count >= max(1, f.intakeSize(typ)/2)
-	return !x.wanted && f.hasMemoryFor(typ)
+	return !x.wanted && f.hasMemoryForHeld(typ, x.held)
 }
 
 // ReviewIntake takes the runs out of the intake of a workflow that wait for something else than their worker and the engine.

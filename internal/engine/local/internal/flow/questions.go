@@ -67,7 +67,7 @@ func (f *Flow) reply(p *Pending, x *record.ProgressOp, at engine.Position) {
 		f.wake(p, x.When, false, at)
 		return
 	}
-	k := Kept{ID: x.ID, Outcome: &x.Out, At: at, kind: kind, when: record.Nanos(cmp.Or(x.Due, x.When)), envelope: string(x.Body)}
+	k := Kept{ID: x.ID, Outcome: new(x.Out), At: at, kind: kind, when: record.Nanos(cmp.Or(x.Due, x.When)), envelope: string(x.Body)}
 	f.keep(p, k)
 	if p.Suspended() {
 		f.wake(p, x.When, p.wakesByTime(x), at)

@@ -7,8 +7,12 @@ import "time"
 // the size at which the last runs of its workflow have left memory. See decision 243.
 
 const (
-	// A run without payloads counts for its entries in the engine, and for its goroutines in a worker. The workers share the latter.
-	engineOverhead, workerOverhead = 2 << 10, 14 << 10
+	// The room is in bytes of payload, each of which has several copies, and takes about ten bytes of the container. So a run that takes
+	// 40 KiB without any payload counts with a tenth of that: for its entries in the engine, and for its goroutines in a worker. The
+	// workers share the latter.
+	engineOverhead, workerOverhead = 1 << 10, 5 << 9
+	// entryOverhead and joinOverhead are the same for a recorded entry, and for a wait for children, which may have a goroutine of its own.
+	entryOverhead, joinOverhead = 256, 3 << 9
 	// inputWeight multiplies the size of an input, which is not compressed, and is copied by the start, the hold, the wake and the delivery.
 	inputWeight = 3
 	// guessedRunBytes is the expected size until a run of the workflow has left memory. The guess halves in each guessHalfLife, since
@@ -16,31 +20,40 @@ const (
 	guessedRunBytes, guessHalfLife = 1 << 20, 4 * time.Second
 	// runsRemembered is the number of runs over which the expected size is averaged.
 	runsRemembered = 8
-	// residentPatience is the time without any progress of a workflow after which another run begins. The open runs may wait for that run.
-	residentPatience = 10 * time.Second
 )
 
 // Residents tracks the size of the runs that execute. None of it is recorded.
 type Residents struct {
 	// Room returns the bytes that these runs may have. If it is nil, they have no bound and are not tracked.
 	Room func() int64
+	// MostRequests is the number of requests in the flow from which no further one is let in; 0 for no bound.
+	MostRequests int
 
 	runs      map[*Pending]*resident
 	workflows map[string]*residents
 }
 
 type resident struct {
-	of    *residents
-	bytes int64
+	of       *residents
+	bytes    int64
+	isParent bool
 }
+
+// load is a number of runs with their bytes.
+type load struct{ count, bytes int64 }
+
+// claimed returns the size that the runs are likely to reach.
+func (l load) claimed(expected int64) int64 { return max(l.bytes, l.count*expected) }
 
 // residents has the executing runs of one workflow.
 type residents struct {
-	count, bytes int64
-	usual        int64     // is the average size at which runs have left; 0 before the first
-	first        time.Time // at which the first run entered
-	progressed   time.Time // at which a run last entered, grew or left
-	wanted       bool      // the sweep waits for room
+	load
+	parents    load      // are those of the runs that have started children
+	lacked     time.Time // at which a run last had to wait for memory
+	usual      int64     // is the average size at which runs have left; 0 before the first
+	first      time.Time // at which the first run entered
+	progressed time.Time // at which a run last entered, grew or left
+	wanted     bool      // the sweep waits for room
 }
 
 // expected returns the size that a new run is likely to reach.
@@ -50,9 +63,6 @@ func (w *residents) expected(now time.Time) int64 {
 	}
 	return max(engineOverhead, int64(guessedRunBytes)>>(now.Sub(w.first).Abs()/guessHalfLife))
 }
-
-// claimed returns the size that the runs are likely to reach.
-func (w *residents) claimed(now time.Time) int64 { return max(w.bytes, w.count*w.expected(now)) }
 
 // reside counts p among the residents, if p is a run and is not counted yet.
 func (f *Flow) reside(p *Pending) {
@@ -71,22 +81,41 @@ func (f *Flow) reside(p *Pending) {
 	x.runs[p], w.count = &resident{of: w}, w.count+1
 	bytes := engineOverhead + workerOverhead/max(1, len(f.Placement.Hosts[p.Request.Actor.Type])) + inputWeight*len(p.Request.Payload)
 	for i := range p.Keeps {
-		bytes += p.Keeps[i].valueBytes()
+		bytes += p.Keeps[i].residentBytes()
 	}
 	f.growResident(p, bytes)
+	f.noteJoins(p, len(p.runJoins()))
 }
 
-func (k *Kept) valueBytes() int {
+func (k *Kept) residentBytes() int {
 	if k.Outcome == nil {
-		return 0
+		return entryOverhead
 	}
-	return len(k.Outcome.Value)
+	return entryOverhead + len(k.Outcome.Value)
+}
+
+// noteJoins notes that p has opened some waits for children, if p is a resident.
+func (f *Flow) noteJoins(p *Pending, joins int) {
+	f.growResident(p, joins*joinOverhead)
+	if r := f.Residents.runs[p]; r != nil && joins > 0 && !r.isParent {
+		r.isParent, r.of.parents = true, load{r.of.parents.count + 1, r.of.parents.bytes + r.bytes}
+		f.alarmIfWanted(r.of)
+	}
+}
+
+func (f *Flow) alarmIfWanted(w *residents) {
+	if w.wanted {
+		w.wanted = false
+		f.Alarm()
+	}
 }
 
 // growResident adds to the size of p, if p is a resident.
 func (f *Flow) growResident(p *Pending, bytes int) {
 	if r := f.Residents.runs[p]; r != nil {
-		r.bytes += int64(bytes)
+		if r.bytes += int64(bytes); r.isParent {
+			r.of.parents.bytes += int64(bytes)
+		}
 		r.of.bytes, r.of.progressed = r.of.bytes+int64(bytes), f.Now()
 	}
 }
@@ -101,26 +130,8 @@ func (f *Flow) forgetResident(p *Pending) {
 	w, now := r.of, f.Now()
 	expected := w.expected(now)
 	w.usual = expected + (r.bytes-expected)/runsRemembered
-	if w.count, w.bytes, w.progressed = w.count-1, w.bytes-r.bytes, now; w.wanted {
-		w.wanted = false
-		f.Alarm()
+	if w.count, w.bytes, w.progressed = w.count-1, w.bytes-r.bytes, now; r.isParent {
+		w.parents = load{w.parents.count - 1, w.parents.bytes - r.bytes}
 	}
-}
-
-// hasMemoryFor reports whether another run of a workflow fits. If not, the clock gets an alarm when a run of that workflow leaves. The
-// workflows with open runs have equal rights to half of the room, so large runs do not stop the small runs of another workflow.
-func (f *Flow) hasMemoryFor(typ string) bool {
-	w := f.Residents.workflows[typ]
-	if w == nil || w.count == 0 {
-		return true
-	}
-	now, room := f.Now(), f.Residents.Room()
-	var claimed, active int64
-	for _, other := range f.Residents.workflows {
-		claimed, active = claimed+other.claimed(now), active+min(other.count, 1)
-	}
-	next := w.expected(now)
-	fits := claimed+next <= room || w.claimed(now)+next <= room/2/active
-	w.wanted = !fits && now.Sub(w.progressed).Abs() < residentPatience
-	return !w.wanted
+	f.alarmIfWanted(w)
 }

@@ -192,7 +192,7 @@ func (p *Pending) wakesByTime(x *record.ProgressOp) bool {
 
 // PutBackOp returns the op that puts back a run of Woken.Surplus, or nil if the run has to stay in the flow.
 func (f *Flow) PutBackOp(p *Pending) *record.ProgressOp {
-	woken, started := f.Woken.runs[p] != nil && p.idle == engine.Suspends, p.admission == toBeHeld && p.isNewStart()
+	woken, started := f.Woken.runs[p] != nil && p.idle == engine.Suspends, p.admission == toBeHeld && p.mayBeHeld()
 	if !woken && !started || p.Worker != nil || p.Ending != nil || p.StaysInMemory() || p.Actor.Line.Len() > 1 || f.Purging[p.Request.Actor] > 0 {
 		return nil
 	}

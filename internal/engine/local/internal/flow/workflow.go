@@ -43,7 +43,8 @@ func keptOfNote(x *record.ProgressOp, at engine.Position) Kept {
 	if x.Workflow == record.SleepBegins {
 		return Kept{ID: x.ID, name: x.Name, At: at, kind: keptSleep, when: nanosOf(x.Ended), failing: &setback{next: x.Due}}
 	}
-	return Kept{ID: x.ID, name: x.Name, Outcome: &x.Out, At: at, kind: keptKinds[x.Workflow], when: nanosOf(x.Ended), recordedAt: record.Nanos(x.When)}
+	outcome := new(x.Out) // a pointer into the op would keep all of it in memory
+	return Kept{ID: x.ID, name: x.Name, Outcome: outcome, At: at, kind: keptKinds[x.Workflow], when: nanosOf(x.Ended), recordedAt: record.Nanos(x.When)}
 }
 
 // givesWayTo reports whether a note replaces its entry, which may be nil: the end of a sleep does, and so do engine.Reached and a
@@ -69,6 +70,7 @@ func (f *Flow) applyWorkflow(p *Pending, x *record.ProgressOp, at engine.Positio
 	case record.OpensAll, record.OpensAny:
 		delegates := record.UnpackIDs(x.Body)
 		f.beginJoin(p, p.Request, x.ID, &engine.Join{All: x.Workflow == record.OpensAll, Total: len(delegates), Delegates: delegates}, x.Shielded)
+		f.noteJoins(p, 1)
 	case record.EndsLink, record.EndsLinkWithChanges:
 		p.endLink(x)
 	case record.OutlastsCancel:

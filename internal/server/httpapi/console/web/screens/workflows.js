@@ -57,7 +57,9 @@ export function Workflows() {
         <span>${problems.dying ? 'Processes keep dying.' : calls > 0 ? `Also parked: ${number(calls)} of the undos and the calls of actors.` : `Stalled runs: ${number(problems.stalled)}.`}</span>
         <a class="button" href=${link('problems')}>Problems</a></p>`}
       ${problems?.held_starts > 0 && html`<p class="banner">
-        <span>${many(problems.held_starts, 'run waits', 'runs wait')} to start, the oldest for ${nanoseconds(problems.held_for_ns ?? 0)}: their workers or the engine do not keep up. If that lasts, see Waits, and add workers.</span></p>`}
+        <span>${many(problems.held_starts, 'run waits', 'runs wait')} to start, the oldest for ${nanoseconds(problems.held_for_ns ?? 0)}: ${problems.held_for_memory > 0
+          ? 'the executing runs fill the memory of the leader. If that lasts, raise its memory limit.'
+          : 'their workers or the engine do not keep up. If that lasts, see Waits, and add workers.'}</span></p>`}
       <${Outages} of=${outages} />
       <${Causes} of=${causes.slice(0, 4)} named />
       ${causes.length > 4 && html`<p class="second">The pages of the workflows have ${number(causes.length - 4)} more causes.</p>`}
