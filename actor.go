@@ -72,7 +72,8 @@ func IdleAfter(d time.Duration) TypeOption {
 	})
 }
 
-// MaxLive sets the maximum number of idle instances in memory. The default is 0, for no limit.
+// MaxLive sets the maximum number of idle instances in memory. The default is 0, for no fixed number.
+// Pawl also drops the oldest idle instances when they outgrow their share of the process's memory.
 func MaxLive(n int) TypeOption {
 	return typeFunc(func(r *registration) {
 		if n < 0 {

@@ -21,9 +21,11 @@ type actor struct {
 	behind     *actor // the table's
 
 	// stale: the instance must go before the next begin, or when it is quiet.
-	stale  atomic.Bool
-	idle   bool // it is in that list
-	paused bool // by an operator
+	stale      atomic.Bool
+	stateBytes atomic.Uint32 // estimates the durable fields of the instance: see noteState
+	idleKiB    uint16        // is the size with which it counts in the list of the idle
+	idle       bool          // it is in that list
+	paused     bool          // by an operator
 	// misplaced: this worker lacks the method that is next, or the engine wants the actor elsewhere (move.go). No
 	// further request begins, and the actor is given back.
 	misplaced bool
@@ -42,6 +44,8 @@ type hosted struct {
 	*Type
 	oldest, newest *actor
 	idle           int
+	idleRoom       *idleRoom // is shared by the types of a worker
+	idleBytes      int64
 	waiting        []*entry // requests that could not begin on arrival; see busy.go
 
 	rooms     map[*Method]*waitingRoom // see waiting.go
@@ -69,7 +73,7 @@ func (k *hosted) addIdle(a *actor) {
 		k.newest.succ = a
 	}
 	k.newest = a
-	k.idle++
+	k.countIdle(a, 1)
 }
 
 func (k *hosted) removeIdle(a *actor) {
@@ -87,5 +91,5 @@ func (k *hosted) removeIdle(a *actor) {
 		a.succ.prev = a.prev
 	}
 	a.idle, a.prev, a.succ = false, nil, nil
-	k.idle--
+	k.countIdle(a, -1)
 }

@@ -117,7 +117,7 @@ type Type struct {
 
 	IdleAfter         time.Duration // an instance idle for so long is dropped; default 5 min
 	BusyTimeout       time.Duration // how long a call waits for its turn on an actor, see busy.go; 0: for ever
-	MaxLive           int           // instances kept while idle; 0: no limit
+	MaxLive           int           // instances kept while idle; 0: as many as fit, see idleroom.go
 	MaxAttempts       int           // attempts lost by death before parking; default 16
 	Backoff           *Backoff      // of the methods without their own; nil for none
 	PassWhileRetrying bool          // a retry goes to the end of the flow

@@ -396,9 +396,9 @@ func (c *Worker) settleDown(a *actor) {
 		c.rouseSweeper()
 		a.used = c.coarse.Load()
 		a.typ.addIdle(a)
-		if k := a.typ; k.MaxLive > 0 && k.idle > k.MaxLive {
+		if k := a.typ; k.MaxLive > 0 && k.idle > k.MaxLive || k.idleRoom.isFull() {
 			c.wakeSweeper()
-			if k.idle > k.MaxLive+sweptAtOnce {
+			if k.MaxLive > 0 && k.idle > k.MaxLive+sweptAtOnce || k.idleRoom.isOverrun() {
 				c.crowded.Store(true)
 			}
 		}

@@ -41,6 +41,7 @@ type verdict struct {
 func (c *Worker) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.Returned()
 	attempt.run.unwatch()
+	attempt.run.leaveWideRoom()
 	attempt.run.awaitSaving()
 	attempt.awaitActions()
 	if res, late := attempt.stopTimeout(); late {
@@ -219,6 +220,7 @@ func (c *Worker) conclude(attempt *Attempt, v verdict) *entry {
 	}
 	attempt.close(errEnded)
 	attempt.noteWrites(attempt.eff.Writes)
+	attempt.e.actor.noteWritten(attempt.eff.Writes)
 	if err == nil {
 		attempt.stored.Recorded(attempt.eff.Writes)
 	}

@@ -10,7 +10,7 @@ import (
 )
 
 // sweeper drops instances that have been idle for their type's IdleAfter, and
-// the oldest idle ones of a type that has more than MaxLive. It sleeps while nothing is
+// the oldest idle ones of a type that has more than MaxLive, or too much memory (idleroom.go). It sleeps while nothing is
 // idle or waits for a turn.
 func (c *Worker) sweeper() {
 	tick := time.Minute
@@ -92,7 +92,11 @@ const sweptAtOnce = 256
 func (c *Worker) sweepSome() bool {
 	c.mu.Lock()
 	var halved *hosted // else each further run of a workflow would wake the sweeper, and cost a message
+	shrinks := c.typeToShrink()
 	gone, instances := c.takeIdle(sweptAtOnce, func(k *hosted, a *actor) bool {
+		if k == shrinks && k.idleRoom.used > k.idleRoom.cleared() {
+			return true
+		}
 		surplus := k.MaxLive > 0 && k.idle > k.MaxLive
 		if surplus && k.Stateless {
 			halved = k
@@ -105,7 +109,7 @@ func (c *Worker) sweepSome() bool {
 		c.deactivate(old)
 	}
 	c.release(gone)
-	return len(gone) == sweptAtOnce
+	return len(gone) == sweptAtOnce || shrinks != nil && len(gone) > 0
 }
 
 // release ends the placement of deactivated actors for which no request has come meanwhile.

@@ -19,6 +19,7 @@ type Join struct {
 func (attempt *Attempt) Delegate(ctx context.Context, name string, call Call) (*Question, error) {
 	c := attempt.c
 	call.labels = attempt.labels(ctx)
+	attempt.run.widen(delegateBytes)
 	if err := cmp.Or(attempt.writable("delegate"), c.check(&call), attempt.checkDelegate(name, &call)); err != nil {
 		return nil, err
 	}

@@ -3,7 +3,7 @@ package dispatch
 import "github.com/pawl-go/pawl/internal/contract/engine"
 
 // maxRunning bounds the invocations that run code at once without waiting in
-// the dispatcher. Beyond it a ready actor waits, without a goroutine.
+// the dispatcher. Beyond it a ready actor waits, without a goroutine. A process with little memory has a lower bound.
 const maxRunning = 10_000
 
 // runQueue holds the claimed entries that wait for a slot. Free slots go to the methods in turn, and
@@ -94,7 +94,7 @@ func (b *runQueue) tidy(n *lane) {
 func (c *Worker) start(e *entry) {
 	switch {
 	case c.handOver(e):
-	case c.mu.running < maxRunning || c.mu.runQueue.add(e):
+	case c.mu.running < c.mu.slots || c.mu.runQueue.add(e):
 		c.mu.running++
 		c.runOn(e)
 	default:
@@ -104,7 +104,7 @@ func (c *Worker) start(e *entry) {
 
 // freeSlot is called when a runner waits or ends: another may run.
 func (c *Worker) freeSlot() {
-	if c.mu.running--; c.mu.runQueue.size > 0 && c.mu.running < maxRunning {
+	if c.mu.running--; c.mu.runQueue.size > 0 && c.mu.running < c.mu.slots {
 		c.runWaiting(c.mu.runQueue.next())
 	}
 }
@@ -139,5 +139,5 @@ func (s slots) Waiting(most int) (size, waiting int, first []engine.ID) {
 			first = append(first, e.d.Request.ID)
 		}
 	}
-	return maxRunning, c.mu.runQueue.size, first
+	return c.mu.slots, c.mu.runQueue.size, first
 }

@@ -64,8 +64,11 @@ type Worker struct {
 		known       knownKeys           // see newkeys.go
 		boxes       []*mailbox          // free
 		running     int                 // runners not waiting in the dispatcher
-		runQueue    runQueue            // claimed, no runner yet
-		waitingRuns int                 // runs of workflows that wait in memory for a sleep or an answer
+		slots       int                 // bounds running: see maxRunning
+		idleRoom    idleRoom
+		wide        wideRoom
+		runQueue    runQueue // claimed, no runner yet
+		waitingRuns int      // runs of workflows that wait in memory for a sleep or an answer
 		stalls      stallWatch
 		sleepers    int                   // actions that wait in memory
 		idle        []*runner             // without work
@@ -111,12 +114,14 @@ func newIncarnation(cfg Config, l *life) *Worker {
 		sweep:    make(chan struct{}, 1),
 	}
 	c.mu.actors = actors.NewTable[*actor]()
-	c.mu.known = newKnownKeys(memory.Current().Scale(knownKeysBudget))
+	budget := memory.Current()
+	c.mu.known = newKnownKeys(budget.Scale(knownKeysBudget))
+	c.mu.idleRoom.size, c.mu.wide.size, c.mu.slots = budget.IdleActors(), budget.WideRuns(), min(maxRunning, budget.Running())
 	c.mu.releasing = map[engine.Actor]bool{}
 	c.mu.announcements = map[*entry]chan struct{}{}
 	c.mu.waits = map[engine.ID]*Wait{}
 	for _, t := range cfg.Types {
-		c.types[t.Name] = &hosted{Type: t}
+		c.types[t.Name] = &hosted{Type: t, idleRoom: &c.mu.idleRoom}
 	}
 	return c
 }

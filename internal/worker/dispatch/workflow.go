@@ -64,6 +64,7 @@ type Run struct {
 	delegations
 	idleness
 	staying
+	width
 }
 
 // recordsAtOnce bounds the records of a run that are under way. Each repeats the results and pages of the others, so

@@ -104,7 +104,7 @@ func (r *Run) BeginAwait(j *Join) (*Awaiting, error) {
 	case len(j.Parts) == 1 && !j.Parts[0].IsDelegate():
 		step = j.Parts[0].step
 	default:
-		n, err := r.beginNote(j.kind(), r.nameOfWait(j), nil)
+		n, err := r.beginDecision(j)
 		if err != nil {
 			return nil, err
 		}

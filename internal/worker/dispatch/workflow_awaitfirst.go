@@ -37,8 +37,8 @@ type wait struct {
 	ended     bool          // an answer has come, or the time is up
 	over      chan struct{} // is closed then
 
-	joins        map[engine.ID]bool // among the questions
-	endsAtCancel bool               // a sleep is not shielded
+	joins        []engine.ID // among the questions
+	endsAtCancel bool        // a sleep is not shielded
 }
 
 // rank orders the parts of a wait that are all over when the run looks at them. The lowest is first.
@@ -150,13 +150,14 @@ func (w *Awaiting) noteEnd(q *Question, r rank) {
 
 // waitFor returns the wait for some parts. It is empty if a cancel has ended them all.
 func (w *Awaiting) waitFor(parts []*Question) *wait {
-	r, x := w.run, &wait{of: w, joins: map[engine.ID]bool{}, over: make(chan struct{})}
+	r, x := w.run, &wait{of: w, over: make(chan struct{})}
+	listed := map[engine.ID]bool{}
 	for _, q := range parts {
 		switch o, _ := q.outcome(); {
 		case o != nil:
 		case q.delegate != nil:
-			if !q.join.IsZero() && !x.joins[q.join] {
-				x.questions, x.joins[q.join] = append(x.questions, q.join), true
+			if !q.join.IsZero() && !listed[q.join] {
+				x.questions, x.joins, listed[q.join] = append(x.questions, q.join), append(x.joins, q.join), true
 			}
 		case !q.sleep:
 			if x.questions = append(x.questions, q.ID()); x.poll.IsZero() && r.sleeps.Load() {
@@ -185,7 +186,7 @@ func (r *Run) block(ctx context.Context, w *wait) error {
 	}
 	r.sendRejections()
 	defer r.listen(w)()
-	if err := cmp.Or(r.beginWait(w, poll), attempt.overruled()); err != nil {
+	if err := cmp.Or(r.beginWaitApart(w, poll), attempt.overruled()); err != nil {
 		return err
 	}
 	r.c.mu.Lock()
@@ -309,7 +310,7 @@ func (w *wait) hear(answer engine.Response) {
 		w.settle()
 		return
 	}
-	w.of.run.attempt.noteAnswer(answer, w.joins[answer.ID])
+	w.of.run.attempt.noteAnswer(answer, slices.Contains(w.joins, answer.ID))
 	w.end()
 }
 

@@ -59,6 +59,7 @@ func growStack(i int) byte {
 // ends before that, f gets the error.
 func (r *Run) Branch(f func(error)) {
 	r.branched.Store(true)
+	r.widen(branchBytes)
 	h := r.newHandover()
 	h.Wake()
 	r.spawn(func() { f(h.Take()) })
@@ -82,6 +83,7 @@ func (r *Run) runBranch(f func()) {
 		r.c.mu.Lock()
 		defer r.c.mu.Unlock()
 		r.active--
+		r.narrow(branchBytes)
 		r.advance()
 	}()
 	f()

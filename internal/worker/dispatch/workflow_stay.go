@@ -158,6 +158,9 @@ func (r *Run) stall() string {
 	switch {
 	case r.c.mu.stopped, attempt.e.inv.Load() != attempt, g.held != nil, attempt.over.Load() && !g.rests:
 		return ""
+	case r.awaitsRoom:
+		what = "has waited for memory for a minute, because other runs with many branches or children fill its process"
+		remedy = "It continues when those end or leave memory. To run more of them at once, raise the memory limit of the workers"
 	case g.rests:
 		what = "is still executing a minute after Pawl ended its attempt"
 		remedy = "Its code catches the signal that suspends a run, or blocks in its clean-up: let that signal pass, and restart the process"

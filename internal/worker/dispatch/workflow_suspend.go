@@ -145,6 +145,9 @@ func (r *Run) whereabouts() (replay.Whereabouts, time.Duration) {
 		return replay.Stay, 0
 	}
 	s.SuspendAfter, s.For = r.suspendAfter(), s.Now.Sub(r.idleSince)
+	if r.keepsOthersOut() {
+		s.SuspendAfter = min(s.SuspendAfter, yieldAfter)
+	}
 	s.Paused = r.attempt.e.actor.paused
 	s.Crowded = r.c.mu.sleepers+r.c.mu.waitingRuns > r.c.cfg.Sleepers
 	for w := range r.blocked {
