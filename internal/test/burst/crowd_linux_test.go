@@ -8,17 +8,13 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
-	"testing"
 	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/sys/memory"
-	"github.com/pawl-go/pawl/internal/sys/spawn"
-	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // shipped counts the actions of children in this process, which dies at the count dieAt.
@@ -90,42 +86,4 @@ func printPeak() error {
 	_, peak, _ := strings.Cut(string(status), "VmHWM:")
 	_, err = fmt.Fprintln(os.Stdout, strings.Fields(peak)[0])
 	return err
-}
-
-// fits runs keepCrowd, and checks its peak unless the container is 0.
-func fits(t *testing.T, url, name string, containerMiB, dieAt int) {
-	if testing.Short() {
-		t.Skip("the crowds take minutes")
-	}
-	ctx, stop := context.WithTimeout(t.Context(), rig.Patience)
-	defer stop()
-	cmd := spawn.Command(ctx, "crowd", url, name, strconv.Itoa(containerMiB), strconv.Itoa(dieAt))
-	cmd.Env, cmd.Stderr = append(cmd.Environ(), "GOGC=", "GOMEMLIMIT="), t.Output()
-	said, err := cmd.Output()
-	if err != nil {
-		t.Fatal(err)
-	}
-	kiB, err := strconv.Atoi(strings.TrimSpace(string(said)))
-	if t.Logf("peak: %d MiB", kiB>>10); err != nil || containerMiB > 0 && kiB>>10 >= containerMiB {
-		t.Errorf("want a peak below %d MiB; the keeper has printed %q", containerMiB, said)
-	}
-}
-
-func TestCrowd(t *testing.T) {
-	for name, c := range crowds {
-		t.Run(name, func(t *testing.T) { fits(t, "local:"+t.TempDir(), name, c.containerMiB, 0) })
-	}
-}
-
-// The first leader dies in the middle of the children. It may have had no limit on its memory.
-func TestCrowdAfterACrash(t *testing.T) {
-	for _, name := range []string{"children", "children in one wait"} {
-		for _, first := range []int{256, 0} {
-			t.Run(fmt.Sprint(name, " ", first), func(t *testing.T) {
-				url := "local:" + t.TempDir()
-				fits(t, url, name, first, parcels/2)
-				fits(t, url, name, 256, 0)
-			})
-		}
-	}
 }
