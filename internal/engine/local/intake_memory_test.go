@@ -94,6 +94,16 @@ func TestLagIsNoLackOfMemory(t *testing.T) {
 	}
 }
 
+func TestAMissingWorkerIsNoLackOfMemory(t *testing.T) {
+	w := newTimed(t)
+	w.cramp()
+	w.startRuns("", 10)
+	w.awake()
+	if x := w.problems(); x.HeldStarts == 0 || x.HeldForMemory != 0 {
+		t.Errorf("of %d held runs, %d are said to wait for memory", x.HeldStarts, x.HeldForMemory)
+	}
+}
+
 func TestTimersAndClientsWaitWhileRequestsFillTheMemory(t *testing.T) {
 	const most, forTimers = 16, 14
 	w := newTimed(t)

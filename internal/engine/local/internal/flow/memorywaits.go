@@ -96,7 +96,7 @@ func (f *Flow) HoldsStranded(a *ActorEntry) bool {
 // lacksMemory reports whether the held runs of a workflow wait for memory, and not for their workers.
 func (f *Flow) lacksMemory(typ string, now time.Time) bool {
 	w := f.Residents.workflows[typ]
-	return w != nil && now.Sub(w.lacked).Abs() < lackRemembered
+	return w != nil && len(f.Placement.Hosts[typ]) > 0 && now.Sub(w.lacked).Abs() < lackRemembered
 }
 
 // IsFull reports whether the flow has so many requests that those of clients are refused.
