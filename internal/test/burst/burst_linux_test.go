@@ -118,7 +118,7 @@ func survives(t *testing.T, newEngine func(*testing.T) string) {
 			ctx, stop := context.WithTimeout(t.Context(), rig.Patience)
 			defer stop()
 			cmd := spawn.Command(ctx, "keep", newEngine(t), name)
-			cmd.Env, cmd.Stderr = append(cmd.Environ(), "GOGC=100", "GOMEMLIMIT=off"), t.Output()
+			cmd.Env, cmd.Stderr = append(cmd.Environ(), "GOGC=", "GOMEMLIMIT="), t.Output()
 			said, err := cmd.Output()
 			if err != nil {
 				t.Fatal(err)
