@@ -10,7 +10,7 @@ import (
 
 // roomFor rejects requests from outside whose arguments would take the backlog past its limit in bytes.
 // Delayed tells have the same limit for themselves, so they never block the work that is due. An empty
-// backlog takes any send. It also rejects due requests while the flow fills the leader's memory. mu is held.
+// backlog takes any send. It also rejects requests while others fill the leader's memory. mu is held.
 func (e *Engine) roomFor(requests []*engine.Request) error {
 	f, limit := e.mu.flow, e.set.PendingBytes
 	pending := [...]int{flow.InFlow: f.Bytes[flow.InFlow] - f.Woken.Bytes + f.Ledger.Backlog.Queued.Bytes, flow.Scheduled: f.Bytes[flow.Scheduled] + f.Ledger.Backlog.Delayed.Bytes}
@@ -20,10 +20,10 @@ func (e *Engine) roomFor(requests []*engine.Request) error {
 		if !r.NotBefore.IsZero() && r.NotBefore.After(e.set.Now()) {
 			s, kind = flow.Scheduled, "delayed"
 		}
-		if s == flow.InFlow && f.IsFull() {
+		if e.lacksMemoryFor(r, s) {
 			return &engine.Error{
 				Code: engine.ErrOverloaded, Actor: r.Actor.String(), Method: r.Method,
-				Err: fmt.Errorf("%d unfinished requests fill the leader's memory: send again later, or raise its memory limit", f.Count[flow.InFlow]),
+				Err: fmt.Errorf("%d unfinished requests fill the leader's memory: send again later, or raise its memory limit", f.Count[flow.InFlow]+f.Count[flow.Scheduled]),
 			}
 		}
 		bytes[s] += len(r.Payload)
@@ -35,6 +35,15 @@ func (e *Engine) roomFor(requests []*engine.Request) error {
 		}
 	}
 	return nil
+}
+
+// lacksMemoryFor reports whether there is no memory for a request that will have a status. A far timer goes to disk, and a near one cannot. mu is held.
+func (e *Engine) lacksMemoryFor(r *engine.Request, s flow.Status) bool {
+	f := e.mu.flow
+	if s == flow.InFlow {
+		return f.IsFull(0)
+	}
+	return r.NotBefore.Sub(e.set.Now()) <= nearTimer && f.IsFull(f.Count[flow.Scheduled])
 }
 
 // behindBacklog reports whether p is first in its line only because the requests before it are on disk, so

@@ -119,6 +119,11 @@ func TestTimersAndClientsWaitWhileRequestsFillTheMemory(t *testing.T) {
 	if n := w.awake(); n != forTimers || !w.problems().IsMemoryFull {
 		t.Fatalf("%d tells are in memory, and the problems are %+v", n, w.problems())
 	}
+	near := tell(w.s, "A", "near")
+	near.NotBefore = w.e.set.Now().Add(nearTimer)
+	if _, err := w.s.Send(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{near}}); !errors.Is(err, engine.ErrOverloaded) {
+		t.Errorf("a timer that has to stay in memory gives %v", err)
+	}
 	for i := range most - forTimers {
 		w.send(w.s, engine.Attempt{}, tell(w.s, "A", strconv.Itoa(i)))
 	}

@@ -99,9 +99,9 @@ func (f *Flow) lacksMemory(typ string, now time.Time) bool {
 	return w != nil && len(f.Placement.Hosts[typ]) > 0 && now.Sub(w.lacked).Abs() < lackRemembered
 }
 
-// IsFull reports whether the flow has so many requests that those of clients are refused.
-func (f *Flow) IsFull() bool {
-	return f.Residents.MostRequests > 0 && f.Count[InFlow] >= f.Residents.MostRequests
+// IsFull reports whether the flow and some timers are so many requests that those of clients are refused.
+func (f *Flow) IsFull(timers int) bool {
+	return f.Residents.MostRequests > 0 && f.Count[InFlow]+timers >= f.Residents.MostRequests
 }
 
 // IsNearlyFull reports whether due reminders and delayed tells have to wait. They leave the last part of the room to clients.
