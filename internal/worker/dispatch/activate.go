@@ -66,7 +66,7 @@ func (attempt *Attempt) load() (Result, bool) {
 	if err := inst.Load(fields); err != nil {
 		return Result{Failure: badState(attempt.req, err)}, false
 	}
-	a.noteLoaded(fields)
+	attempt.c.noteStateOf(a, bytesOfFields(fields))
 	attempt.inst, attempt.stored = inst, stored
 	return Result{}, true
 }

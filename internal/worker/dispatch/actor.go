@@ -21,11 +21,9 @@ type actor struct {
 	behind     *actor // the table's
 
 	// stale: the instance must go before the next begin, or when it is quiet.
-	stale      atomic.Bool
-	stateBytes atomic.Uint32 // estimates the durable fields of the instance: see noteState
-	idleKiB    uint16        // is the size with which it counts in the list of the idle
-	idle       bool          // it is in that list
-	paused     bool          // by an operator
+	stale  atomic.Bool
+	size   sizeClass // of the instance in memory: see idleroom.go
+	paused bool      // by an operator
 	// misplaced: this worker lacks the method that is next, or the engine wants the actor elsewhere (move.go). No
 	// further request begins, and the actor is given back.
 	misplaced bool
@@ -65,8 +63,11 @@ func (k *hosted) method(r *engine.Request) *Method {
 	return k.Any
 }
 
+// isIdle reports whether a is in the list of its type.
+func (a *actor) isIdle() bool { return a.prev != nil || a.typ.oldest == a }
+
 func (k *hosted) addIdle(a *actor) {
-	a.idle, a.prev, a.succ = true, k.newest, nil
+	a.prev, a.succ = k.newest, nil
 	if k.newest == nil {
 		k.oldest = a
 	} else {
@@ -77,7 +78,7 @@ func (k *hosted) addIdle(a *actor) {
 }
 
 func (k *hosted) removeIdle(a *actor) {
-	if !a.idle {
+	if !a.isIdle() {
 		return
 	}
 	if a.prev == nil {
@@ -90,6 +91,6 @@ func (k *hosted) removeIdle(a *actor) {
 	} else {
 		a.succ.prev = a.prev
 	}
-	a.idle, a.prev, a.succ = false, nil, nil
+	a.prev, a.succ = nil, nil
 	k.countIdle(a, -1)
 }

@@ -220,7 +220,7 @@ func (c *Worker) conclude(attempt *Attempt, v verdict) *entry {
 	}
 	attempt.close(errEnded)
 	attempt.noteWrites(attempt.eff.Writes)
-	attempt.e.actor.noteWritten(attempt.eff.Writes)
+	c.noteStateOf(attempt.e.actor, bytesOfWrites(attempt.eff.Writes))
 	if err == nil {
 		attempt.stored.Recorded(attempt.eff.Writes)
 	}

@@ -1,10 +1,6 @@
 package dispatch
 
-import (
-	"math"
-
-	"github.com/pawl-go/pawl/internal/contract/engine"
-)
+import "github.com/pawl-go/pawl/internal/contract/engine"
 
 // The idle actors of a worker share a part of the budget of memory (decision 243). When they outgrow it, the type whose idle actors
 // take the most loses its oldest.
@@ -26,36 +22,45 @@ func (r *idleRoom) isFull() bool { return r.used > r.size }
 
 func (r *idleRoom) isOverrun() bool { return r.used > r.size+r.size/8 }
 
+// sizeClass is a size in one byte, since there may be a million actors. It doubles with every fourth class.
+type sizeClass uint8
+
+func (s sizeClass) bytes() int64 { return int64(idleOverhead*(4+int(s%4))/4) << (s / 4) }
+
 // noteState notes the size of the fields that an instance has loaded, or of its writes. The largest counts, since writes mostly replace
-// older values. The actor is not idle.
+// older values. Worker.mu is held.
 func (a *actor) noteState(bytes int) {
-	if size := uint32(min(bytes, math.MaxInt32)); size > a.stateBytes.Load() {
-		a.stateBytes.Store(size)
+	for !a.isIdle() && (a.size+1).bytes() <= idleOverhead+stateWeight*int64(bytes) {
+		a.size++
 	}
 }
 
-func (a *actor) noteLoaded(fields []engine.Field) {
-	bytes := 0
+// noteStateOf is noteState without Worker.mu, which a small state does not need.
+func (c *Worker) noteStateOf(a *actor, bytes int) {
+	if stateWeight*bytes >= idleOverhead/4 {
+		c.mu.Lock()
+		defer c.mu.Unlock()
+		a.noteState(bytes)
+	}
+}
+
+func bytesOfFields(fields []engine.Field) (bytes int) {
 	for i := range fields {
 		bytes += len(fields[i].Value)
 	}
-	a.noteState(bytes)
+	return bytes
 }
 
-func (a *actor) noteWritten(writes []engine.Write) {
-	bytes := 0
+func bytesOfWrites(writes []engine.Write) (bytes int) {
 	for i := range writes {
 		bytes += len(writes[i].Value)
 	}
-	a.noteState(bytes)
+	return bytes
 }
 
 // countIdle adds an actor to the idle ones (by = 1), or takes it away (by = -1). Worker.mu is held, as for typeToShrink.
 func (k *hosted) countIdle(a *actor, by int) {
-	if by > 0 { // a late write must not change the size with which the actor leaves
-		a.idleKiB = uint16(min((idleOverhead+stateWeight*int64(a.stateBytes.Load())+512)>>10, math.MaxUint16))
-	}
-	bytes := int64(by) * int64(a.idleKiB) << 10
+	bytes := int64(by) * a.size.bytes()
 	k.idle, k.idleBytes, k.idleRoom.used = k.idle+by, k.idleBytes+bytes, k.idleRoom.used+bytes
 }
 

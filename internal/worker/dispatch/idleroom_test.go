@@ -24,7 +24,7 @@ func TestIdleActorsShareTheirRoom(t *testing.T) {
 		e := testEntry(uint64(i), nil)
 		e.d.Request.Actor = engine.Actor{Type: typ, ID: fmt.Sprint(i)}
 		e.actor = c.place(&e.d)
-		e.actor.noteWritten([]engine.Write{{Value: make([]byte, state)}})
+		c.noteStateOf(e.actor, state)
 		e.actor.box.line.Add(e)
 		c.leaveLine(e)
 	}

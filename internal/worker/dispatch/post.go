@@ -39,7 +39,7 @@ func (c *Worker) post(attempt *Attempt, v verdict) (next *entry, over bool) {
 		return nil, false
 	}
 	c.mu.known.noteWrites(e.actor, attempt.eff.Writes)
-	e.actor.noteWritten(attempt.eff.Writes)
+	e.actor.noteState(bytesOfWrites(attempt.eff.Writes))
 	attempt.stored.Recorded(attempt.eff.Writes) // if the engine refuses them, the instance is dropped
 	draft.Post(e.actor.box.post(e), func(a engine.Answer) { c.answered(attempt, v, a) })
 	c.mu.Unlock()
