@@ -22,8 +22,8 @@ type actor struct {
 
 	// stale: the instance must go before the next begin, or when it is quiet.
 	stale  atomic.Bool
-	idle   bool // it is in that list
-	paused bool // by an operator
+	size   sizeClass // of the instance in memory: see idleroom.go
+	paused bool      // by an operator
 	// misplaced: this worker lacks the method that is next, or the engine wants the actor elsewhere (move.go). No
 	// further request begins, and the actor is given back.
 	misplaced bool
@@ -42,6 +42,8 @@ type hosted struct {
 	*Type
 	oldest, newest *actor
 	idle           int
+	idleRoom       *idleRoom // is shared by the types of a worker
+	idleBytes      int64
 	waiting        []*entry // requests that could not begin on arrival; see busy.go
 
 	rooms     map[*Method]*waitingRoom // see waiting.go
@@ -61,19 +63,22 @@ func (k *hosted) method(r *engine.Request) *Method {
 	return k.Any
 }
 
+// isIdle reports whether a is in the list of its type.
+func (a *actor) isIdle() bool { return a.prev != nil || a.typ.oldest == a }
+
 func (k *hosted) addIdle(a *actor) {
-	a.idle, a.prev, a.succ = true, k.newest, nil
+	a.prev, a.succ = k.newest, nil
 	if k.newest == nil {
 		k.oldest = a
 	} else {
 		k.newest.succ = a
 	}
 	k.newest = a
-	k.idle++
+	k.countIdle(a, 1)
 }
 
 func (k *hosted) removeIdle(a *actor) {
-	if !a.idle {
+	if !a.isIdle() {
 		return
 	}
 	if a.prev == nil {
@@ -86,6 +91,6 @@ func (k *hosted) removeIdle(a *actor) {
 	} else {
 		a.succ.prev = a.prev
 	}
-	a.idle, a.prev, a.succ = false, nil, nil
-	k.idle--
+	a.prev, a.succ = nil, nil
+	k.countIdle(a, -1)
 }

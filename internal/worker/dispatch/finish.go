@@ -42,6 +42,7 @@ type verdict struct {
 func (c *Worker) finish(attempt *Attempt, end ending) *entry {
 	attempt.run.Returned()
 	attempt.run.unwatch()
+	attempt.run.leaveWideRoom()
 	attempt.run.awaitSaving()
 	attempt.awaitActions()
 	if res, late := attempt.stopTimeout(); late {
@@ -220,6 +221,7 @@ func (c *Worker) conclude(attempt *Attempt, v verdict) *entry {
 	}
 	attempt.close(errEnded)
 	attempt.noteWrites(attempt.eff.Writes)
+	c.noteStateOf(attempt.e.actor, bytesOfWrites(attempt.eff.Writes))
 	if err == nil {
 		attempt.stored.Recorded(attempt.eff.Writes)
 	}
