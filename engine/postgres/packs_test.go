@@ -3,6 +3,7 @@
 package postgres_test
 
 import (
+	"context"
 	"errors"
 	"testing"
 
@@ -16,9 +17,10 @@ func TestNoFrameFollowsALostWriteOfTheShelf(t *testing.T) {
 	t.Parallel()
 	server := rig.Postgres(t, "")
 	sys, ctx := leadertest.System(t, emptyURL(server.Addr())), t.Context()
+	prepared := sys.(interface{ Prepare(context.Context) error }).Prepare(ctx)
 	log, errOfLog := sys.Tape(ctx)
 	files, errOfFiles := sys.Shelf(ctx)
-	if err := errors.Join(errOfLog, errOfFiles); err != nil {
+	if err := errors.Join(prepared, errOfLog, errOfFiles); err != nil {
 		t.Fatal(err)
 	}
 	defer log.Close()
