@@ -30,8 +30,9 @@ func TestNoFrameFollowsALostWriteOfTheShelf(t *testing.T) {
 		log.Append([]byte("frame"), func(_ int64, err error) { done <- err })
 		return <-done
 	}
+	claimed := appendFrame()
 	_, err := files.Take(ctx, 1)
-	if err := errors.Join(err, appendFrame(), files.Write(ctx, []shelf.Change{{Name: "/values/1.pack", ID: "1"}, {ID: "1", Data: []byte("chunk")}})); err != nil {
+	if err := errors.Join(claimed, err, files.Write(ctx, []shelf.Change{{Name: "/values/1.pack", ID: "1"}, {ID: "1", Data: []byte("chunk")}})); err != nil {
 		t.Fatal(err)
 	}
 	sql := psql(t, server)
