@@ -62,6 +62,7 @@ type Step struct {
 	Excerpt string          // the beginning of a longer input
 	Value   json.RawMessage // a result of up to 4 KiB
 	Size    int             // the bytes of a longer result
+	Head    string          // the beginning of that result
 	Error   string          // of the step, or of its last attempt while it is retrying
 	Doubt   bool            // the action has no result, and may have happened
 	Tries   int             // of an action

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
 )
 
 // Action is an action of a step, of which at least one attempt has ended.
@@ -21,6 +22,7 @@ type Action struct {
 	Doubt    bool            `json:"doubt,omitempty"` // it has failed, but an earlier attempt may have happened
 	Value    json.RawMessage `json:"value,omitempty"` // absent if it is longer than 4 KiB
 	Size     int             `json:"size,omitempty"`  // of such a value
+	Head     string          `json:"head,omitempty"`  // its beginning, unless the history lacks that
 	Failures []Attempt       `json:"failures,omitempty"`
 	Undo     *Undo           `json:"undo,omitempty"`
 
@@ -38,7 +40,8 @@ type Attempt struct {
 // Undo is the tell that takes back an action or a call. It has an id once it is sent.
 type Undo struct {
 	Name
-	Input json.RawMessage `json:"input,omitempty"`
+	Input      json.RawMessage `json:"input,omitempty"`
+	InputLarge *view.Large     `json:"input_large,omitempty"`
 
 	owner engine.ID
 }
@@ -55,16 +58,7 @@ type Owed struct {
 const (
 	mostActions  = 200 // of a step: the first 100 and the last 100
 	mostAttempts = 20
-	mostValue    = 4 << 10
 )
-
-// Short returns a value, or nil if it is too long for a report.
-func Short(value json.RawMessage) json.RawMessage {
-	if len(value) > mostValue {
-		return nil
-	}
-	return slices.Clone(value)
-}
 
 // acted takes the end of an attempt.
 func (s *Step) acted(e *engine.Event, d *Detail) {
@@ -79,9 +73,7 @@ func (s *Step) acted(e *engine.Event, d *Detail) {
 	a.Attempts = max(a.Attempts+1, int(e.Attempt))
 	a.Status, a.Ended, a.Ran, a.Next, a.Doubt = engine.StatusDone, e.Time, e.Ran, e.Due, d.Doubt
 	if e.Failure == nil {
-		if a.Value = Short(d.Value); a.Value == nil {
-			a.Size = max(len(d.Value), d.Omitted)
-		}
+		a.Value, a.Size, a.Head = ShortResult(d.Value, d.Omitted)
 		return
 	}
 	if a.Status = engine.StatusRetrying; e.Due.IsZero() {
@@ -94,13 +86,15 @@ func (s *Step) acted(e *engine.Event, d *Detail) {
 }
 
 // UndoOf describes an undo that is not sent yet.
-func UndoOf(r *engine.Request, input json.RawMessage) Undo {
-	return Undo{Name: Name{Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method}, Input: Short(input)}
+func UndoOf(r *engine.Request) Undo {
+	u := Undo{Name: Name{Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method}}
+	u.Input, u.InputLarge = Short(r.Payload)
+	return u
 }
 
 // Owe takes an undo that an invocation has recorded.
-func (t *Tree) Owe(by engine.ID, r *engine.Request, input json.RawMessage) {
-	u := UndoOf(r, input)
+func (t *Tree) Owe(by engine.ID, r *engine.Request) {
+	u := UndoOf(r)
 	u.owner, t.undos[r.Undo.Of] = by, &u
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
 )
 
 // ActorHistory describes the work of one actor.
@@ -124,4 +125,6 @@ type Schedule struct {
 	Paused   bool            `json:"paused,omitempty"`
 	Edited   bool            `json:"edited,omitempty"` // by an operator
 	Input    json.RawMessage `json:"input,omitempty"`
+
+	InputLarge *view.Large `json:"input_large,omitempty"` // in place of an input above MostValue
 }

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/view"
 )
 
 // Step is one step of an invocation in a history.
@@ -28,6 +29,8 @@ type Step struct {
 	Caller *Name           `json:"caller,omitempty"` // in an ActorHistory; in a story, the caller or sender of an outermost step
 	Wrote  []string        `json:"wrote,omitempty"`  // names of durable fields
 	Input  json.RawMessage `json:"input,omitempty"`  // only of the invocation that was asked for
+
+	InputLarge *view.Large `json:"input_large,omitempty"`
 
 	Why       string     `json:"why,omitempty"` // it has not ended
 	Actions   []Action   `json:"actions,omitempty"`
@@ -58,6 +61,7 @@ type Answer struct {
 	Time   time.Time       `json:"time"`
 	Value  json.RawMessage `json:"value,omitempty"` // absent if it is longer than 4 KiB
 	Size   int             `json:"size,omitempty"`  // of such a value
+	Head   string          `json:"head,omitempty"`  // its beginning
 	Error  string          `json:"error,omitempty"`
 	Person string          `json:"person,omitempty"`
 }
@@ -70,10 +74,8 @@ func (s *Step) answered(e *engine.Event, d *Detail) {
 	if s.Method != engine.WorkflowMethod && slices.ContainsFunc(s.Answers, func(a Answer) bool { return a.Name == e.Name }) {
 		return
 	}
-	a := Answer{Name: e.Name, Time: e.Time, Value: Short(d.Value), Error: text(e.Failure), Person: e.Person}
-	if a.Value == nil {
-		a.Size = len(d.Value)
-	}
+	a := Answer{Name: e.Name, Time: e.Time, Error: text(e.Failure), Person: e.Person}
+	a.Value, a.Size, a.Head = ShortResult(d.Value, 0)
 	s.Answers = append(s.Answers, a)
 }
 

@@ -1,6 +1,10 @@
 package report
 
-import "encoding/json"
+import (
+	"encoding/json"
+
+	"github.com/pawl-go/pawl/internal/contract/view"
+)
 
 // Indexes are the indexes of all types, by type and name.
 type Indexes struct {
@@ -17,6 +21,7 @@ type Index struct {
 
 // Indexed is an indexed durable field of an actor. It has no value if it is not written, or longer than 4 KiB.
 type Indexed struct {
-	Key   string          `json:"key"`
-	Value json.RawMessage `json:"value,omitempty"`
+	Key        string          `json:"key"`
+	Value      json.RawMessage `json:"value,omitempty"`
+	ValueLarge *view.Large     `json:"value_large,omitempty"`
 }

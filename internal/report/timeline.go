@@ -42,6 +42,7 @@ type RunStep struct {
 	Excerpt string          `json:"excerpt,omitempty"`
 	Value   json.RawMessage `json:"value,omitempty"`
 	Size    int             `json:"size,omitempty"`
+	Head    string          `json:"head,omitempty"`
 	Error   string          `json:"error,omitempty"`
 	Doubt   bool            `json:"doubt,omitempty"`
 	Tries   int             `json:"tries,omitempty"`

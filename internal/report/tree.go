@@ -1,7 +1,6 @@
 package report
 
 import (
-	"encoding/json"
 	"slices"
 	"time"
 
@@ -27,8 +26,8 @@ type Detail struct {
 	Sender   engine.ID // of a send with a link, or of a change of a reminder; zero if it is not known
 	Key      engine.ID // of an action; of an undo, the action or call that it takes back
 	Reminder string    // of a firing
-	Value    json.RawMessage
-	Omitted  int // is the size of a value that the history lacks
+	Value    []byte    // as it is recorded
+	Omitted  int       // is the size of a value that the history lacks
 	Doubt    bool
 }
 

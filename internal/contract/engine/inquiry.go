@@ -20,6 +20,7 @@ const (
 	SubjectHistory   Subject = "history"   // History of Invocation
 	SubjectStory     Subject = "story"     // History of Invocation, or of Query.Type and Query.ID, with all that it has caused
 	SubjectSteps     Subject = "steps"     // Timeline of the run Invocation
+	SubjectValue     Subject = "value"     // the Recorded value of Invocation that Value names
 	SubjectUndos     Subject = "undos"     // [][]Owed: for each of Invocations, the undos that its failure would send
 	SubjectReach     Subject = "reach"     // Reach of all Invocations
 	SubjectErasure   Subject = "erasure"   // Erasure of Query.Type and Actors[0]: see Erase. No other subject changes anything
@@ -52,8 +53,27 @@ type Inquiry struct {
 	Reminders   bool // of schedules: leave out the delayed tells
 	All         bool // of an actor: read the whole journal, not only its newest records
 	// Part is true if the answer is that of one shard, for report.Merge. Some reports then have more details.
-	Part bool `cbor:",omitempty"`
+	Part  bool       `cbor:",omitempty"`
+	Value *ValueName `cbor:",omitempty"`
 }
+
+// ValueName selects one of the values of an invocation.
+type ValueName struct {
+	Part   PartOfStep
+	Number uint32 // of an input: the Request.Step; 0 for the last
+	Step   string // of other parts: the name or the id of the step
+	Kind   string // of that step, as a timeline names it; empty for any
+}
+
+// PartOfStep is a kind of value that a step has.
+type PartOfStep string
+
+// The parts.
+const (
+	PartInput  PartOfStep = "input"
+	PartResult PartOfStep = "result"
+	PartUndo   PartOfStep = "undo" // the input of its undo
+)
 
 // Inquire returns a report decoded.
 func Inquire[T any](ctx context.Context, op Operator, q Inquiry) (v T, err error) {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // Invocation is one invocation as an operator sees it. pawl.Invocation has the same fields
@@ -82,13 +83,22 @@ type Invocation struct {
 
 // Of describes an invocation, but for its error.
 func Of(in *engine.Info) Invocation {
+	out := WithoutValues(in)
+	if out.Input = JSON(in.Request.Payload); in.Outcome != nil {
+		out.Value = JSON(in.Outcome.Value)
+	}
+	return out
+}
+
+// WithoutValues is Of without Input and Value.
+func WithoutValues(in *engine.Info) Invocation {
 	r := in.Request
 	out := Invocation{
 		ID: r.ID.String(), Type: r.Actor.Type, Actor: r.Actor.ID, Method: r.Method, Status: in.Status, Why: in.Why,
 		Attempts: int(in.Attempts), Lost: int(in.Lost), NextAttempt: in.NextAttempt, Action: in.Action, Tries: int(in.ActionAttempts),
 		Created: r.Created, Due: r.NotBefore, Deadline: r.Deadline(), Began: in.Began, Ran: in.Ran, Ended: in.Ended,
 		Before: in.Before, WaitsFor: texts(in.WaitsFor), Callees: texts(in.Callees), Paused: in.Paused, Missing: in.Missing,
-		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Worker, Input: JSON(r.Payload),
+		Form: FormOf(r.Kind), Step: int(r.Step), Component: in.Worker,
 		Release: in.Release, At: in.At, Steps: in.Steps,
 	}
 	if labels := LabelsOf(in); len(labels) > 0 {
@@ -115,9 +125,6 @@ func Of(in *engine.Info) Invocation {
 	}
 	for _, id := range in.OpenUndos {
 		out.OpenUndos = append(out.OpenUndos, id.String())
-	}
-	if in.Outcome != nil {
-		out.Value = JSON(in.Outcome.Value)
 	}
 	return out
 }
@@ -154,9 +161,9 @@ func texts(ids []engine.ID) []string {
 	return out
 }
 
-// JSON gives a payload as JSON: itself if it is that, else {"base64": "..."}.
+// JSON gives a payload as JSON: itself if it is that, else {"base64": "..."}. It gives nil for a reference: see [Show].
 func JSON(b []byte) json.RawMessage {
-	if len(b) == 0 {
+	if len(b) == 0 || large.Is(b) {
 		return nil
 	}
 	if json.Valid(b) && !engine.TooDeep(b) { // else the document around it could not be decoded

@@ -8,7 +8,6 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/overlay"
-	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/report"
@@ -246,7 +245,7 @@ func (e *Engine) indexedFields(typ string, ids [][]byte) ([][]report.Indexed, er
 				if err != nil {
 					return nil, err
 				}
-				field.Value = report.Short(view.JSON(value))
+				field.Value, field.ValueLarge = report.Short(value)
 				if found {
 					break
 				}

@@ -1,6 +1,7 @@
 package local
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -9,7 +10,6 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/views"
 	"github.com/pawl-go/pawl/internal/report"
@@ -50,6 +50,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.views.Story(ctx, q.Invocation)
 	case engine.SubjectSteps:
 		return e.views.Timeline(ctx, q.Invocation)
+	case engine.SubjectValue:
+		return e.views.Value(ctx, q.Invocation, *cmp.Or(q.Value, &engine.ValueName{Part: engine.PartInput}))
 	case engine.SubjectIndexed:
 		return e.indexedFields(q.Query.Type, q.Actors)
 	case engine.SubjectUndos:
@@ -109,6 +111,11 @@ func (e *Engine) schedules(q *engine.Query, onlyReminders bool) (*report.Schedul
 			out.Items, end = out.Items[:limit], out.Items[limit-1].Due
 		}
 	}
+	shorten := func(s *report.Schedule) {
+		if s.InputLarge == nil {
+			s.Input, s.InputLarge = report.Short(s.Input)
+		}
+	}
 	add := func(it flow.DueItem) {
 		count := &out.Tells
 		if it.Reminder != nil {
@@ -123,6 +130,9 @@ func (e *Engine) schedules(q *engine.Query, onlyReminders bool) (*report.Schedul
 	}
 	tells, reminders, err := e.storedTimers(q, onlyReminders, func(it flow.DueItem) {
 		add(it)
+		if n := len(out.Items); n > 0 && len(out.Items[n-1].Input) > report.MostValue { // else the list would keep its row in memory
+			shorten(&out.Items[n-1])
+		}
 		if len(out.Items) == 2*limit {
 			trim()
 		}
@@ -143,8 +153,7 @@ func (e *Engine) schedules(q *engine.Query, onlyReminders bool) (*report.Schedul
 	trim()
 	for i := range out.Items {
 		s := &out.Items[i]
-		s.Input = view.JSON(s.Input)
-		if s.Paused {
+		if shorten(s); s.Paused {
 			s.Due = time.Time{}
 		}
 	}

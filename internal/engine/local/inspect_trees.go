@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/report"
 )
@@ -25,7 +24,7 @@ func (e *Engine) owedBy(ctx context.Context, ids []engine.ID) ([][]report.Owed, 
 			return nil, err
 		}
 		for _, u := range undos {
-			all[i] = append(all[i], report.Owed{Undo: report.UndoOf(u, view.JSON(u.Payload)), Of: u.Undo.Of.String(), Deferred: u.Undo.When == engine.UndoDeferred})
+			all[i] = append(all[i], report.Owed{Undo: report.UndoOf(u), Of: u.Undo.Of.String(), Deferred: u.Undo.When == engine.UndoDeferred})
 		}
 		if undos != nil && explained < mostExplained {
 			if h, err := e.views.History(ctx, id); err == nil { // else they stay without their actions

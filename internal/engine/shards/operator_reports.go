@@ -35,6 +35,7 @@ var rules = map[engine.Subject]rule{
 	engine.SubjectSchedules: operator.view,
 	engine.SubjectHistory:   operator.ofInvocation,
 	engine.SubjectSteps:     operator.ofInvocation,
+	engine.SubjectValue:     operator.ofInvocation,
 	engine.SubjectSaved:     operator.ofInvocation,
 	engine.SubjectActor:     operator.ofActor,
 	engine.SubjectFirings:   operator.ofActor, // the runs of a schedule are in the group of its actor

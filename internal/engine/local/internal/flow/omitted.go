@@ -2,6 +2,7 @@ package flow
 
 import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
@@ -9,14 +10,14 @@ import (
 // views read such entries: see Kept.omitted.
 
 // RestatingOp returns an op loaded with the whole row of p, or nil if the journal has the row since p.Asked. The row lacks the
-// results of actions that are longer than a limit.
+// results of actions that are longer than a limit. It has references, which give the size and the beginning.
 func (p *Pending) RestatingOp(limit int) *record.ProgressOp {
 	if p.savedParts() == nil {
 		return nil
 	}
 	row := p.Taken()
 	for i := range row.Keeps {
-		if k := &row.Keeps[i]; k.kind == keptAction && k.succeeded() && len(k.Outcome.Value) > limit {
+		if k := &row.Keeps[i]; k.kind == keptAction && k.succeeded() && len(k.Outcome.Value) > limit && !large.Is(k.Outcome.Value) {
 			k.Outcome, k.omitted = &engine.Outcome{}, uint32(len(k.Outcome.Value))
 		}
 	}

@@ -33,7 +33,7 @@
 //     runsnapshot.go.
 //   - The index of ended runs in the store: runbuckets.go.
 //   - The runs of each workflow by status, release, cause and step: workflows.go, workflowsteps.go.
-//   - The steps of a run: timeline.go.
+//   - The steps of a run, and the whole of a value that other views abbreviate: timeline.go, values.go.
 //   - Records as events: events.go.
 //   - One invocation or actor over time, and the cache for that: history.go, story.go, tree.go, reading.go.
 //   - The names that recorded data needs, for the check of a release: uses.go.

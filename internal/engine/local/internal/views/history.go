@@ -59,7 +59,7 @@ func addInputs(h *report.History, own []recordedStep) (found bool) {
 		if s := &h.Steps[i]; s.Invocation == own[0].ID {
 			found = true
 			if k := int(own[0].Step) - int(s.Step); k >= 0 && k < len(own) && (k < 10 || s.Step == 1) {
-				s.Input = view.JSON(own[k].Payload)
+				s.Input, s.InputLarge = view.Show(own[k].Payload, view.MostShown)
 			}
 		}
 	}

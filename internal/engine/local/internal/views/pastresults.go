@@ -5,8 +5,10 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
+	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -14,7 +16,7 @@ import (
 // that no report shows, or that the store has for at least as long (decision 227).
 
 // longestShownResult is the limit of report.Short.
-const longestShownResult = 4 << 10
+const longestShownResult = report.MostValue
 
 // LongestCopiedResult returns the size above which the last row of a run is the only place for the result of an action, given
 // the end of the run and the age of the history.
@@ -37,7 +39,7 @@ type pastResults struct {
 // shorten returns the body of an op result for the history.
 func (x *pastResults) shorten(op []byte) []byte {
 	size := record.ValueSize(op)
-	if size < record.LargeValue {
+	if size < record.LargeValue || large.MayBeIn(op) { // a reference has the size and the beginning of its value
 		return op
 	}
 	if size <= longestShownResult {

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/engine/local/chronicle"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
@@ -18,17 +19,17 @@ import (
 	"github.com/pawl-go/pawl/queue"
 )
 
-// Timeline returns the steps of a run.
-func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, error) {
-	in, run, err := v.src.DescribeRun(id)
+// recordOfRun returns a run with its steps, and the row that has its undos. Both are nil if they are no longer kept.
+func (v *Views) recordOfRun(ctx context.Context, id engine.ID) (in engine.Info, run, row *flow.Pending, err error) {
+	in, run, err = v.src.DescribeRun(id)
 	if in.Request == nil && err == nil {
 		in, err = v.endedInvocation(id)
 	}
 	if err != nil {
-		return nil, err
+		return in, nil, nil, err
 	}
 	if !in.Request.IsRun() {
-		return nil, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("it is not a run of a workflow: `pawl invocations history` shows what a method did")}
+		return in, nil, nil, &engine.Error{Code: engine.ErrNotFound, Invocation: id.String(), Err: errors.New("it is not a run of a workflow: `pawl invocations history` shows what a method did")}
 	}
 	if run == nil && in.Status != engine.StatusDone { // the history also has the failed attempts
 		run, err = v.src.EndedRow(id)
@@ -36,15 +37,24 @@ func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, e
 	if run == nil && err == nil {
 		run, err = v.recollect(ctx, in.Request)
 	}
-	row := run // has the undos
+	row = run
 	if in.Status == engine.StatusDone && err == nil {
 		row, err = v.src.EndedRow(id)
 		run.CompleteFrom(row)
 		run = cmp.Or(run, row)
 	}
+	return in, run, row, err
+}
+
+// Timeline returns the steps of a run.
+func (v *Views) Timeline(ctx context.Context, id engine.ID) (*report.Timeline, error) {
+	in, run, row, err := v.recordOfRun(ctx, id)
+	if err != nil {
+		return nil, err
+	}
 	t := &report.Timeline{Name: report.NameOf(in.Request), Status: in.Status, Steps: []report.RunStep{}, Partial: run == nil}
-	if run == nil || err != nil {
-		return t, err
+	if run == nil {
+		return t, nil
 	}
 	steps := run.Timeline(v.src.Origin())
 	if !in.Status.Over() {
@@ -138,14 +148,8 @@ func (v *Views) present(s report.RunStep, run *engine.Info) report.RunStep {
 	if json.Valid([]byte(s.Excerpt)) {
 		s.Input, s.Excerpt = json.RawMessage(s.Excerpt), ""
 	}
-	if s.Progress != nil {
-		s.Progress = report.Short(view.JSON(s.Progress))
-	}
-	if whole := view.JSON(s.Value); report.Short(whole) != nil {
-		s.Value, s.Size = whole, 0
-	} else {
-		s.Value, s.Size = nil, max(s.Size, len(s.Value))
-	}
+	s.Progress, _ = report.Short(s.Progress)
+	s.Value, s.Size, s.Head = report.ShortResult(s.Value, s.Size)
 	switch {
 	case s.Status.Over():
 	case v.hasRunOut(&s, run):
@@ -231,14 +235,17 @@ func (r *recollection) read(ops []byte) error {
 const mostReported = 1 << 20
 
 // InputAndEvents returns the JSON of all that a run has received since its last tail call. A value for which there is no room is left out.
+// A value that is stored apart stays so, in the form that jsonstream.HasParts finds.
 func InputAndEvents(run *flow.Pending) []byte {
 	type event struct {
 		Name  string          `json:"name"`
 		Key   string          `json:"key,omitempty"`
 		Value json.RawMessage `json:"value,omitempty"`
+		Apart string          `json:"apart,omitempty"`
 	}
 	var all struct {
 		Input   json.RawMessage `json:"input,omitempty"`
+		Apart   string          `json:"input_apart,omitempty"`
 		Events  []event         `json:"events,omitempty"`
 		Omitted int             `json:"omitted,omitempty"`
 	}
@@ -252,13 +259,21 @@ func InputAndEvents(run *flow.Pending) []byte {
 		return true
 	}
 	if fits(len(run.Request.Payload)) {
-		all.Input = view.JSON(run.Request.Payload)
+		all.Input, all.Apart = view.JSON(run.Request.Payload), referenceText(run.Request.Payload)
 	}
 	for _, o := range run.Events() {
 		if fits(len(o.Name) + len(o.Key) + len(o.Value)) {
-			all.Events = append(all.Events, event{o.Name, o.Key, view.JSON(o.Value)})
+			all.Events = append(all.Events, event{o.Name, o.Key, view.JSON(o.Value), referenceText(o.Value)})
 		}
 	}
 	text, _ := json.Marshal(all) // view.JSON returns valid JSON
 	return text
+}
+
+// referenceText returns a value if that is a reference, and otherwise "".
+func referenceText(value []byte) string {
+	if large.Is(value) {
+		return string(value)
+	}
+	return ""
 }

@@ -8,7 +8,6 @@ import (
 	"google.golang.org/protobuf/encoding/protowire"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/queue"
@@ -76,7 +75,7 @@ func (t *treeReader) examine(op protowire.Number, b []byte, s *senders, rest []b
 		if err == nil {
 			err = t.results.complete(x)
 		}
-		return report.Detail{Key: x.ID, Value: view.JSON(x.Out.Value), Omitted: x.Omitted, Doubt: x.Kind.InDoubt()}, true, err
+		return report.Detail{Key: x.ID, Value: x.Out.Value, Omitted: x.Omitted, Doubt: x.Kind.InDoubt()}, true, err
 	case op == record.OpUndo:
 		return d, false, t.owe(b)
 	default:
@@ -92,7 +91,7 @@ func (t *treeReader) owe(op []byte) error {
 	}
 	u, err := x.Undo(nil)
 	if err == nil {
-		t.Owe(x.Invocation, u, view.JSON(u.Payload))
+		t.Owe(x.Invocation, u)
 	}
 	return err
 }
