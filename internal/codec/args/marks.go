@@ -47,3 +47,8 @@ func CutMarks(recorded []byte) (value []byte, marks string) {
 	}
 	return value, string(text)
 }
+
+// AreMarks reports whether the spaces and tabs at the end of a value are marks, given their number and at least their first 8.
+func AreMarks(begin []byte, n int) bool {
+	return bytes.HasPrefix(begin, []byte(marksBegin)) && (n-len(marksBegin))%8 == 0
+}

@@ -7,6 +7,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"strconv"
 	"strings"
@@ -25,6 +26,11 @@ func Text(b []byte) ([]byte, error) {
 		return nil, errors.New("not UTF-8: it has NUL bytes, as UTF-16 without a byte-order mark has: save it as UTF-8")
 	}
 	return b, nil
+}
+
+// TextReader is Text for a stream. It leaves NUL bytes to its reader.
+func TextReader(r io.Reader) io.Reader {
+	return transform.NewReader(r, encodings.BOMOverride(transform.Nop))
 }
 
 var lineEnds = strings.NewReplacer("\r\n", "\n", "\r", "\n")

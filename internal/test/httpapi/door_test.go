@@ -29,7 +29,10 @@ func inSmallContainer(t *testing.T, test func(t *testing.T, f *fake, l webtest.P
 	synctest.Test(t, func(t *testing.T) {
 		f, l, quiet := newFake(), make(webtest.Pipes), slog.New(slog.DiscardHandler)
 		s := v1.Serve(l, v1.New(v1.Config{Runtime: f, Wait: time.Hour, MaxWait: time.Hour, Logger: quiet}), web.Config{Logger: quiet})
-		defer s.Close()
+		t.Cleanup(func() {
+			_ = s.Close()
+			<-time.After(time.Minute) //nolint:forbidigo // the bubble's: net/http lingers after a refusal
+		})
 		test(t, f, l)
 	})
 }
@@ -105,7 +108,7 @@ func TestACallThatWaitsHasLeftTheDoor(t *testing.T) {
 
 func TestABodyBeyondTheLimitIsNotRead(t *testing.T) {
 	inSmallContainer(t, func(t *testing.T, _ *fake, l webtest.Pipes) {
-		if text := answers(t, announce(t, l, "tell", large.Limit+1), "", 413, 0); !strings.Contains(text, "268435456") || !strings.Contains(text, "object storage") {
+		if text := answers(t, announce(t, l, "tell", large.Limit+1), "", 413, 0); !strings.Contains(text, "268435456") || !strings.Contains(text, "object store") {
 			t.Error(text)
 		}
 	})

@@ -1,12 +1,10 @@
 package v1
 
 import (
-	"bytes"
 	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"reflect"
@@ -62,7 +60,7 @@ func (h *Handler) objectOfPath(r *http.Request) audit.Object {
 	op := h.rt.Session().Operator()
 	if text := r.PathValue("question"); text != "" {
 		if q, err := openQuestion(ctx, op, text); err == nil {
-			return audit.Object{Type: q.Type, ID: q.Actor, Invocation: q.Invocation}
+			return audit.Object{Type: q.Actor.Type, ID: q.Actor.ID, Invocation: q.Invocation.String()}
 		}
 	}
 	text := r.PathValue("inv")
@@ -85,8 +83,8 @@ func objectOfID(text string) audit.Object {
 	return audit.Object{Invocation: text}
 }
 
-// peekBody returns a pointer to the body of a request, decoded exactly as its handler will decode it, and leaves the body to be
-// read again. It returns nil for a payload, and for a body that the handler will reject.
+// peekBody returns a pointer to the body of a request, decoded exactly as its handler will decode it. The passage keeps
+// the body for that. It returns nil for a payload, and for a body that the handler will reject.
 func peekBody(r *http.Request, shape any) (in any, _ error) {
 	switch shape.(type) {
 	case nil, anyJSON, StartingOffer:
@@ -100,7 +98,6 @@ func peekBody(r *http.Request, shape any) (in any, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	r.Body = io.NopCloser(bytes.NewReader(b))
 	if decodeBody(b, in) != nil {
 		in = nil
 	}

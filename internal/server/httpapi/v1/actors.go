@@ -8,7 +8,7 @@ import (
 	"strconv"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/view"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // listActors serves GET /v1/actors?type=: in byte order of their ids.
@@ -125,7 +125,7 @@ func (h *Handler) state(w http.ResponseWriter, r *http.Request) error {
 	out := Page[Field]{Items: []Field{}}
 	logs := map[string]bool{}
 	for _, c := range fields {
-		item := Field{Key: c.Field, Value: jsonOrNull(view.JSON(c.Value))}
+		item := fieldOf(c.Field, c.Value)
 		if bounds := boundsOf(c.Value); bounds != nil {
 			if item, err = h.logField(r, c.Field, bounds); err != nil {
 				return err
@@ -155,7 +155,7 @@ func (h *Handler) state(w http.ResponseWriter, r *http.Request) error {
 // as it is, or else the entries of the map of that name (?from=&limit=).
 func (h *Handler) field(w http.ResponseWriter, r *http.Request) error {
 	a, key := actorOf(r), r.PathValue("key")
-	v, ok, err := h.rt.Session().Lookup(r.Context(), a, engine.Key{Field: key})
+	v, ok, err := h.lookUp(r, engine.Key{Field: key})
 	if err != nil {
 		return err
 	}
@@ -164,8 +164,8 @@ func (h *Handler) field(w http.ResponseWriter, r *http.Request) error {
 		if err := h.settle(w, r); err != nil {
 			return err
 		}
-		w.Header().Set("ETag", etag(v))
-		return payload(w, v)
+		w.Header().Set("ETag", etagOfValue(v))
+		return h.whole(w, r, v)
 	}
 	n, err := limit(r)
 	if err != nil {
@@ -184,23 +184,31 @@ func (h *Handler) field(w http.ResponseWriter, r *http.Request) error {
 	return respond(w, http.StatusOK, c)
 }
 
+// scan returns up to n entries of a map, and fewer if they fill a page. An entry may have large.Inspected bytes in its record, so it
+// reads only as many at once as the budget allows.
 func (h *Handler) scan(r *http.Request, a engine.Actor, name, from string, n int) (Field, error) {
-	out := Field{Key: name, Map: true}
-	entries, err := h.rt.Session().Scan(r.Context(), a, name, from, n+1)
-	if err != nil {
-		return out, err
+	out, room := Field{Key: name, Map: true}, newPageRoom(r)
+	for {
+		wanted := min(n+1-len(out.Entries), max(2, int(heap()/8/large.Inspected)))
+		entries, err := h.rt.Session().Scan(r.Context(), a, name, from, wanted)
+		for i := 0; i < len(entries) && err == nil; i++ {
+			if out.More = len(out.Entries) == n || room.isFull(); out.More {
+				return out, nil
+			}
+			f := fieldOf(entries[i].Entry, entries[i].Value)
+			out.Entries, from = append(out.Entries, f), f.Key+"\x00"
+			err = room.take(len(f.Key) + len(f.Value))
+		}
+		if err != nil || len(entries) < wanted {
+			return out, err
+		}
 	}
-	for _, e := range entries[:min(n, len(entries))] {
-		out.Entries = append(out.Entries, Field{Key: e.Entry, Value: jsonOrNull(view.JSON(e.Value))})
-	}
-	out.More = len(entries) > n
-	return out, nil
 }
 
 // entry serves GET /v1/actors/{type}/{id}/state/{key}/{entry}.
 func (h *Handler) entry(w http.ResponseWriter, r *http.Request) error {
 	a, key, entry := actorOf(r), r.PathValue("key"), r.PathValue("entry")
-	v, ok, err := h.rt.Session().Lookup(r.Context(), a, engine.Key{Field: key, Entry: entry, InMap: true})
+	v, ok, err := h.lookUp(r, engine.Key{Field: key, Entry: entry, InMap: true})
 	if err != nil {
 		return err
 	}
@@ -210,6 +218,6 @@ func (h *Handler) entry(w http.ResponseWriter, r *http.Request) error {
 	if err := h.settle(w, r); err != nil {
 		return err
 	}
-	w.Header().Set("ETag", etag(v))
-	return payload(w, v)
+	w.Header().Set("ETag", etagOfValue(v))
+	return h.whole(w, r, v)
 }

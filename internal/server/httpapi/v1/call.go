@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"mime"
 	"net/http"
 	"slices"
 	"strconv"
@@ -12,6 +11,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -98,8 +98,11 @@ func (h *Handler) doCall(w http.ResponseWriter, r *http.Request, c dispatch.Call
 	ctx, cancel := context.WithTimeout(r.Context(), wait)
 	defer cancel()
 	c.Awaited = wait > 0
-	p, err := h.rt.Go(r.Context(), c)
-	if err != nil {
+	if c.Payload, err = h.storeApart(r.Context(), c.To, c.Payload); err != nil {
+		return err
+	}
+	p, err := h.rt.Go(large.WithReferences(r.Context()), c)
+	if passageOf(r).leave(); err != nil {
 		return err
 	}
 	w.Header().Set(HeaderInvocation, p.ID().String())
@@ -117,14 +120,14 @@ func (h *Handler) doRead(w http.ResponseWriter, r *http.Request, c dispatch.Call
 	}
 	ctx, cancel := context.WithTimeout(r.Context(), wait)
 	defer cancel()
-	o, err := h.rt.Read(ctx, c)
+	o, err := h.rt.Read(large.WithReferences(ctx), c)
 	if err != nil && ctx.Err() != nil && r.Context().Err() == nil {
 		return problem(engine.ErrUnavailable, "the state that %s.%s has read is not committed after %v; ask again", c.To, c.Method, wait)
 	}
 	if err != nil {
 		return err
 	}
-	return h.answered(w, o)
+	return h.answered(w, r, o)
 }
 
 // patient lifts the server's time limit for reading a request, which has been
@@ -135,10 +138,10 @@ func patient(w http.ResponseWriter) {
 
 // await answers with the outcome of p, or 202 when ctx ends before it.
 func (h *Handler) await(ctx context.Context, w http.ResponseWriter, r *http.Request, p Wait) error {
-	o, err := p.Outcome(ctx)
+	o, err := p.Outcome(large.WithReferences(ctx))
 	switch {
 	case err == nil:
-		return h.answered(w, o)
+		return h.answered(w, r, o)
 	case ctx.Err() != nil && r.Context().Err() == nil &&
 		(errors.Is(err, engine.ErrOutcomeUnknown) || errors.Is(err, ctx.Err())):
 		return h.accepted(w, r, p.ID())
@@ -146,11 +149,11 @@ func (h *Handler) await(ctx context.Context, w http.ResponseWriter, r *http.Requ
 	return err
 }
 
-func (h *Handler) answered(w http.ResponseWriter, o *engine.Outcome) error {
+func (h *Handler) answered(w http.ResponseWriter, r *http.Request, o *engine.Outcome) error {
 	if o.Failure != nil {
 		return problemOfFailure(o.Failure)
 	}
-	return payload(w, o.Value)
+	return h.whole(w, r, o.Value)
 }
 
 // accepted answers that an invocation continues after the HTTP request.
@@ -224,24 +227,15 @@ func (h *Handler) callOf(r *http.Request) (dispatch.Call, error) {
 	if err != nil {
 		return dispatch.Call{}, err
 	}
-	in, err := received(r)
-	if err != nil {
-		return dispatch.Call{}, err
-	}
-	media, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
-	if len(in) > 0 && media != "application/octet-stream" {
-		if in, err = jsonOf(in); err != nil {
-			return dispatch.Call{}, err
-		}
-	}
-	if len(in) == 0 {
-		in = nil
-	}
 	limit, err := within(r.URL.Query().Get("within"))
 	if err != nil {
 		return dispatch.Call{}, err
 	}
 	key, err := keyOf(r)
+	if err != nil {
+		return dispatch.Call{}, err
+	}
+	in, err := h.valueOf(r, asInput, actorIs(to))
 	return dispatch.Call{To: to, Method: r.PathValue("method"), Payload: in, Key: key, Within: limit, FromOutside: true}, err
 }
 

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -22,13 +23,20 @@ type writesToCheck struct {
 
 // AnswerWrites answers QuestionWrites: with the first error that check returns for a value.
 func AnswerWrites(check func(typ string, w *engine.Write) error) dispatch.Answer {
-	return func(_ context.Context, _ *dispatch.Worker, body []byte) ([]byte, error) {
+	return func(ctx context.Context, c *dispatch.Worker, body []byte) ([]byte, error) {
 		var in writesToCheck
 		err := json.Unmarshal(body, &in)
 		for i := range in.Writes {
-			if err == nil && in.Writes[i].Op == engine.Put {
-				err = check(in.Type, &in.Writes[i])
+			w := &in.Writes[i]
+			if err != nil || w.Op != engine.Put {
+				continue
 			}
+			if large.Is(w.Value) {
+				if w.Value, err = large.Fetch(ctx, c.Session(), w.Value); err != nil {
+					return nil, err
+				}
+			}
+			err = check(in.Type, w)
 		}
 		if err != nil {
 			return nil, &engine.Error{Code: engine.ErrBadPayload, Err: err}

@@ -104,8 +104,7 @@ func (m *Many) selects(info *engine.Info, b *bulk, c engine.Condition) ActedOn {
 		one.parkedAs = info.State()
 	}
 	if m.DryRun {
-		all := invocationOf(info)
-		all.Input, all.Value = nil, nil
+		all := bareInvocation(info)
 		one.Invocation, one.Shown = &all, b.shown(info)
 	}
 	return one

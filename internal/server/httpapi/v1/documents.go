@@ -80,7 +80,7 @@ func (ds *documents) share(do serve) serve {
 			w.WriteHeader(http.StatusNotModified)
 			return nil
 		}
-		_, _ = w.Write(d.Bytes()) // fails only if the client has gone
+		send(w, d.Bytes())
 		return nil
 	}
 }

@@ -10,18 +10,16 @@ import (
 	"io"
 	"log/slog"
 	"net/http"
-	"os"
 	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/server/httpapi/console"
-	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 	"github.com/pawl-go/pawl/internal/sys/human"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/live"
@@ -82,7 +80,7 @@ type Config struct {
 	Lines func(ctx context.Context, conn io.ReadWriteCloser, distant bool)
 	// Readers is the memory of follows and watches; nil: the handler shares none.
 	Readers *live.Memory
-	// PayloadLimit bounds an input in bytes; default 4 MiB.
+	// PayloadLimit bounds a value in bytes; default large.Limit.
 	PayloadLimit int64
 	// Wait is how long a call without a Prefer header is waited for; default 1 minute. MaxWait
 	// limits the wait that a client may ask for; default 10 minutes.
@@ -95,8 +93,8 @@ type Config struct {
 
 // setDefaults fills in the defaults.
 func (c *Config) setDefaults() {
-	if c.PayloadLimit <= 0 {
-		c.PayloadLimit = 4 << 20
+	if c.PayloadLimit <= 0 || c.PayloadLimit > large.Limit {
+		c.PayloadLimit = large.Limit
 	}
 	if c.Wait <= 0 {
 		c.Wait = time.Minute
@@ -117,6 +115,7 @@ type Handler struct {
 	cfg    Config
 	rt     Runtime
 	router router
+	door   *door
 	states sync.Mutex // serialises conditional writes of state
 
 	trail   audit.Writer
@@ -128,13 +127,14 @@ type Handler struct {
 // New makes a Handler.
 func New(cfg Config) *Handler {
 	cfg.setDefaults()
-	h := &Handler{cfg: cfg, rt: cfg.Runtime, readers: live.Hub{Memory: cfg.Readers}}
+	h := &Handler{cfg: cfg, rt: cfg.Runtime, door: newDoor(), readers: live.Hub{Memory: cfg.Readers}}
 	for _, r := range h.table() {
 		r.serve = apartFromTrail(&r)
 		if slices.Contains(actsInAllShards, actionOf(&r).name) {
 			r.serve = h.inAllShards(r.serve)
 		}
 		r.serve = h.recording(&r)
+		r.serve = h.lifting(&r)
 		r.serve = h.admit(&r)
 		if r.answersAtOnce() {
 			r.serve = h.unlessStalled(r.serve)
@@ -158,11 +158,11 @@ func (h *Handler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("Allow", allow)
 	}
 	if err = cmp.Or(checkCommand(r), err); err == nil {
-		limit := h.cfg.PayloadLimit + bodySlack
+		p := h.door.pass(w, r, int(h.cfg.PayloadLimit))
+		defer p.leave()
 		if r.URL.Path == settleManyPath {
-			limit = mostSettleBody
+			p.most = mostSettleBody
 		}
-		r.Body = http.MaxBytesReader(w, r.Body, limit)
 		ctx := dispatch.WithHeader(r.Context(), r.Header)
 		if r.Header[engine.HeaderPriority] != nil {
 			ctx = dispatch.WithLabels(ctx, dispatch.LabelsOf(ctx).WithPriorityHeader(r.Header))
@@ -212,25 +212,7 @@ func write(w http.ResponseWriter, status int, contentType string, v any) {
 	w.Header().Set("Content-Type", contentType)
 	w.Header().Set("Content-Length", strconv.Itoa(len(b)+1))
 	w.WriteHeader(status)
-	_, _ = w.Write(append(b, '\n')) // fails only if the client has gone
-}
-
-// payload answers with an opaque value.
-func payload(w http.ResponseWriter, b []byte) error {
-	if len(b) == 0 {
-		w.WriteHeader(http.StatusNoContent)
-		return nil
-	}
-	contentType := "application/octet-stream"
-	if json.Valid(b) {
-		contentType = "application/json"
-		b, _ = args.CutMarks(b)
-	}
-	w.Header().Set("Content-Type", contentType)
-	w.Header().Set("Content-Length", strconv.Itoa(len(b)))
-	w.WriteHeader(http.StatusOK)
-	_, _ = w.Write(b)
-	return nil
+	send(w, append(b, '\n'))
 }
 
 // settle waits until the state that was just read is committed, and sets its position in
@@ -246,21 +228,6 @@ func (h *Handler) settle(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set(HeaderPosition, strconv.FormatUint(uint64(last), 10))
 	return nil
-}
-
-// received reads the whole body. One that does not arrive, or not in time, is its
-// client's fault: a bad request, and not an error of ours.
-func received(r *http.Request) ([]byte, error) {
-	b, err := io.ReadAll(r.Body)
-	if _, ok := errors.AsType[*http.MaxBytesError](err); ok || err == nil {
-		return b, err
-	}
-	p := problem(CodeBadRequest, "the body broke off after %d bytes: %s", len(b), err)
-	if errors.Is(err, os.ErrDeadlineExceeded) {
-		p.Status = http.StatusRequestTimeout
-		p.Detail = fmt.Sprintf("the request did not arrive in time, only %d bytes of its body; a request may take %v", len(b), web.ReadTimeout)
-	}
-	return nil, p
 }
 
 // body reads a JSON body into v. An empty one leaves v as it is. A field that v

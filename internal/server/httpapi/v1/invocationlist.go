@@ -10,12 +10,9 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/view"
 )
 
-// A page of invocations is one snapshot, and an invocation that continues between two pages may be on neither. So a page may be long.
-const (
-	// MostInvocations is the largest limit of such a page.
-	MostInvocations = 10_000
-	mostPageBytes   = 64 << 20 // of JSON
-)
+// MostInvocations is the largest limit of a page of invocations. Such a page is one snapshot, and an invocation that continues between
+// two pages may be on neither. So a page may be long.
+const MostInvocations = 10_000
 
 // listInvocations serves GET /v1/invocations, newest first.
 func (h *Handler) listInvocations(w http.ResponseWriter, r *http.Request) error {
@@ -38,13 +35,13 @@ type invocationPage struct {
 	op        engine.Operator
 	q         engine.Query
 	allInputs bool // see view.AddInput
-	size      int
+	room      *pageRoom
 }
 
 // pageFor returns the empty page for the parameters of a request.
 func (h *Handler) pageFor(r *http.Request) (p *invocationPage, err error) {
 	v, s := r.URL.Query(), h.rt.Session()
-	p = &invocationPage{Page: Page[json.RawMessage]{Items: []json.RawMessage{}}, op: s.Operator()}
+	p = &invocationPage{Page: Page[json.RawMessage]{Items: []json.RawMessage{}}, op: s.Operator(), room: newPageRoom(r)}
 	if p.q, err = queryOf(v); err != nil {
 		return nil, err
 	}
@@ -62,14 +59,14 @@ func (h *Handler) pageFor(r *http.Request) (p *invocationPage, err error) {
 	return p, err
 }
 
-// read fills the page. A list with an order has no next page, so beyond mostPageBytes it continues without values.
+// read fills the page. A list with an order has no next page, so once it is full it continues without values.
 func (p *invocationPage) read(ctx context.Context) (err error) {
 	add := func(in *engine.Info) (int, error) { return p.add(ctx, in) }
 	if p.q.Order == "" {
-		p.Next, err = view.ReadPage(ctx, p.op.Invocations, p.q, mostPageBytes, add)
+		p.Next, err = view.ReadPage(ctx, p.op.Invocations, p.q, p.room.most, add)
 		return err
 	}
-	next, err := view.ReadPage(ctx, p.op.Invocations, p.q, 2*mostPageBytes, add)
+	next, err := view.ReadPage(ctx, p.op.Invocations, p.q, 2*p.room.most, add)
 	if next != "" && len(p.Items) < p.q.Limit {
 		return problem(engine.ErrTooLarge, "a list with order=%s has one page, which has room for %d of these invocations: lower the limit", p.q.Order, len(p.Items))
 	}
@@ -77,20 +74,22 @@ func (p *invocationPage) read(ctx context.Context) (err error) {
 }
 
 func (p *invocationPage) add(ctx context.Context, in *engine.Info) (size int, _ error) {
-	isFull := p.size > mostPageBytes
+	isFull := p.room.isFull()
 	if p.allInputs && !isFull {
 		if err := view.AddInput(ctx, p.op, in); err != nil {
 			return 0, err
 		}
 	}
-	item := invocationOf(in)
-	if item.ValuesOmitted = isFull; isFull || p.q.WithoutValues {
-		item.Input, item.Value = nil, nil
+	describe := invocationOf
+	if isFull || p.q.WithoutValues {
+		describe = bareInvocation
 	}
+	item := describe(in)
+	item.ValuesOmitted = isFull
 	b, err := json.Marshal(&item)
 	if err != nil {
 		return 0, fmt.Errorf("encode invocation %s: %w", item.ID, err)
 	}
-	p.Items, p.size = append(p.Items, b), p.size+len(b)
-	return len(b), nil
+	p.Items = append(p.Items, b)
+	return len(b), p.room.take(len(b))
 }

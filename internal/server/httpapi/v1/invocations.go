@@ -55,10 +55,10 @@ func (h *Handler) outcome(w http.ResponseWriter, r *http.Request) error {
 		if err := h.settle(w, r); err != nil {
 			return err
 		}
-		return h.endedAs(w, &in, id)
+		return h.endedAs(w, r, &in, id)
 	}
 	if callee := h.heldCallee(r.Context(), &in); callee != nil {
-		return h.endedAs(w, callee, id)
+		return h.endedAs(w, r, callee, id)
 	}
 	if wait == 0 {
 		return h.accepted(w, r, id)
@@ -94,7 +94,7 @@ func runTokenOf(r *http.Request) (token dispatch.Handle, _ error) {
 }
 
 // endedAs answers with the outcome that is kept with an invocation.
-func (h *Handler) endedAs(w http.ResponseWriter, in *engine.Info, id engine.ID) error {
+func (h *Handler) endedAs(w http.ResponseWriter, r *http.Request, in *engine.Info, id engine.ID) error {
 	switch {
 	case report.HoldOf(in.Status, in.LastError) != nil: // as for a client that has waited
 		p := problem(engine.ErrOutcomeUnknown, "%v.%s has stopped, and continues after a fix or a resume: %s. Details: pawl invocations show %v",
@@ -112,14 +112,14 @@ func (h *Handler) endedAs(w http.ResponseWriter, in *engine.Info, id engine.ID) 
 	case in.Outcome == nil:
 		return payload(w, nil)
 	}
-	return h.answered(w, in.Outcome)
+	return h.answered(w, r, in.Outcome)
 }
 
 // gone tells an invocation that is no longer kept from one that is not known, as far as
 // that can be told: an id that this session has drawn did exist. Name is the id as the request has it.
 func (h *Handler) gone(name string, id engine.ID, err error) error {
 	p := problemOf(err)
-	if p.Code != engine.ErrNotFound || p.Kind != KindPawl {
+	if p.Code != engine.ErrNotFound || p.Kind != KindPawl || p.Status == http.StatusGone {
 		return err
 	}
 	p.Detail, p.Invocation = "there is no invocation "+name+", or it ended too long ago", id.String()

@@ -9,7 +9,9 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/view"
+	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
@@ -20,11 +22,16 @@ type EventKey struct {
 	Removed bool            `json:"removed,omitempty"`
 	Value   json.RawMessage `json:"value,omitempty"`
 	Old     json.RawMessage `json:"old,omitempty"` // if the same request has read the write before
+
+	ValueLarge *Large `json:"value_large,omitempty"`
+	OldLarge   *Large `json:"old_large,omitempty"`
 }
 
 func keysOf(e *engine.Event) (keys []EventKey) {
 	for _, c := range e.Changes {
-		k := EventKey{Key: c.Field, Removed: c.Op != engine.Put, Value: view.JSON(c.Value), Old: view.JSON(c.Old)}
+		k := EventKey{Key: c.Field, Removed: c.Op != engine.Put}
+		k.Value, k.ValueLarge = view.Show(c.Value, view.MostShown)
+		k.Old, k.OldLarge = view.Show(c.Old, view.MostShown)
 		if c.InMap {
 			k.Entry = &c.Entry
 		}
@@ -106,9 +113,29 @@ func lastEvents(ctx context.Context, op engine.Operator, f engine.EventFilter, s
 		case err != nil:
 			return nil, err
 		}
-		last = append(last, slices.DeleteFunc(events, func(e engine.Event) bool {
+		events = slices.DeleteFunc(events, func(e engine.Event) bool {
 			return f.Type == "" && topics.IsReserved(e.Actor.Type) || isRepeated(&e, shard)
-		})...)
-		last = last[max(0, len(last)-n):]
+		})
+		for i := range events {
+			events[i].Changes = shortChanges(events[i].Changes)
+		}
+		last = append(last, events...)
+		last = slices.Delete(last, 0, max(0, len(last)-n))
 	}
+}
+
+// shortChanges replaces each value that a report would not have by a reference, which has its size and its beginning. A list may
+// have a thousand events, each with many values.
+func shortChanges(changes []engine.Change) []engine.Change {
+	changes = slices.Clone(changes)
+	for i := range changes {
+		for _, value := range []*[]byte{&changes[i].Value, &changes[i].Old} {
+			if len(*value) > report.MostValue && !large.Is(*value) {
+				*value = large.Describe(*value).Encode()
+			} else {
+				*value = slices.Clone(*value) // it may be part of a large record
+			}
+		}
+	}
+	return changes
 }

@@ -11,17 +11,21 @@ import (
 	"path"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // Links returns the handler of links that answer questions; see pawl.App.AnswerHandler. An answer
-// has at most limit bytes.
+// has at most limit bytes, and at most large.Inspected, since anybody with a link may send one.
 func Links(operator func() (engine.Operator, error), limit int) http.Handler {
+	entrance := newDoor()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		h := w.Header()
 		h.Set("Cache-Control", "no-store")
 		h.Set("Referrer-Policy", "same-origin") // the link is the permission
 		h.Set("Content-Security-Policy", "default-src 'none'; style-src 'unsafe-inline'; form-action 'self'; frame-ancestors 'none'")
-		r.Body = http.MaxBytesReader(w, r.Body, int64(limit))
+		p := entrance.pass(w, r, large.Inspected)
+		defer p.leave()
+		p.most = min(limit, large.Inspected)
 		l := link{w: w, r: r, id: path.Base(r.URL.Path)}
 		op, err := operator()
 		switch {
@@ -48,13 +52,17 @@ type link struct {
 
 func (l *link) show(op engine.Operator) {
 	l.person = true
-	q, err := openQuestion(l.r.Context(), op, l.id)
+	a, err := openQuestion(l.r.Context(), op, l.id)
 	if err != nil {
 		l.end(err)
 		return
 	}
 	var subject bytes.Buffer
+	q := describeQuestion(a)
 	_ = json.Indent(&subject, q.Subject, "", "  ") // empty without a subject
+	if x := q.SubjectLarge; x != nil {
+		fmt.Fprintf(&subject, "%s… (%d bytes)", x.Head, x.Size)
+	}
 	l.page(http.StatusOK, q.Name+" for "+q.Type+" "+q.Actor, fmt.Sprintf(
 		`<pre>%s</pre><form method="post"><label>Your answer<textarea name="answer" rows="3">%s</textarea></label><button>Send this answer</button></form>`,
 		html.EscapeString(subject.String()), html.EscapeString(cmp.Or(l.r.URL.Query().Get("answer"), string(q.Example)))))
@@ -73,7 +81,7 @@ func (l *link) answer(op engine.Operator) error {
 	if b, err = jsonOf(b); err != nil {
 		return err
 	}
-	return replyTo(l.r.Context(), op, l.id, b)
+	return replyTo(l.r.Context(), op, l.id, compact(b))
 }
 
 func (l *link) end(err error) {

@@ -8,12 +8,24 @@ import (
 	"net/http"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
 // Offer is an answer that no question has taken yet.
-type Offer = view.Offer
+type Offer struct {
+	view.Offer
+	ValueLarge *Large `json:"value_large,omitempty"`
+}
+
+func offerOf(o engine.Offer) (out Offer) {
+	value := o.Value
+	o.Value = nil
+	out.Offer = view.OfferOf(&o)
+	out.Value, out.ValueLarge = view.Show(value, view.MostShown)
+	return out
+}
 
 // Part is a question or a delegate that an invocation waits for.
 type Part = view.Part
@@ -27,11 +39,11 @@ type StartingOffer struct {
 // offer serves POST /v1/actors/{type}/{id}/offers/{name}, and requests/{name} with the kind engine.OfferRequest.
 func (h *Handler) offer(kind engine.OfferKind) func(http.ResponseWriter, *http.Request) error {
 	return func(w http.ResponseWriter, r *http.Request) error {
-		value, err := h.valueOf(r)
+		value, err := h.valueOf(r, asOffer, actorIs(actorOf(r)))
 		if err != nil {
 			return err
 		}
-		return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(value), Kind: kind}})
+		return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: value, Kind: kind}})
 	}
 }
 
@@ -48,7 +60,7 @@ func (h *Handler) startAndOffer(kind engine.OfferKind) func(http.ResponseWriter,
 		if _, err := h.methodOf(actorOf(r).Type, engine.WorkflowMethod); err != nil {
 			return err
 		}
-		return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(in.Value), Kind: kind}, Starts: true, Input: in.Input})
+		return h.doOffer(w, r, dispatch.Offer{Offer: engine.Offer{Value: compact(lifted(r, in.Value)), Kind: kind}, Starts: true, Input: lifted(r, in.Input)})
 	}
 }
 
@@ -91,15 +103,25 @@ func (h *Handler) awaitReply(w http.ResponseWriter, r *http.Request, o dispatch.
 	if patient(w); o.Key == "" {
 		o.Key = h.rt.Session().NewID().String()
 	}
-	reply, err := h.rt.SendRequest(r.Context(), o)
+	if err = o.Check(); err == nil { // while it has the value
+		o.Value, err = h.storeApart(r.Context(), o.Actor, o.Value)
+	}
+	if err == nil {
+		o.Input, err = h.storeApart(r.Context(), o.Actor, o.Input)
+	}
 	if err != nil {
 		return asBadRequest(err)
 	}
-	ctx, cancel := context.WithTimeout(r.Context(), wait)
+	ctx := large.WithReferences(r.Context())
+	reply, err := h.rt.SendRequest(ctx, o)
+	if passageOf(r).leave(); err != nil {
+		return asBadRequest(err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, wait)
 	defer cancel()
 	outcome, err := reply(ctx)
 	if err == nil {
-		return h.answered(w, outcome)
+		return h.answered(w, r, outcome)
 	}
 	if ctx.Err() == nil || r.Context().Err() != nil {
 		return err
@@ -130,7 +152,7 @@ func (h *Handler) listOffers(w http.ResponseWriter, r *http.Request) error {
 	}
 	p := Page[Offer]{Items: []Offer{}, Next: base64.RawURLEncoding.EncodeToString([]byte(next))}
 	for i := range unused {
-		p.Items = append(p.Items, view.OfferOf(&unused[i]))
+		p.Items = append(p.Items, offerOf(unused[i]))
 	}
 	return respond(w, http.StatusOK, p)
 }

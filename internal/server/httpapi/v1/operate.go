@@ -34,6 +34,7 @@ func (h *Handler) answer(w http.ResponseWriter, r *http.Request) error {
 	if err := body(r, &in); err != nil {
 		return err
 	}
+	in.Value = lifted(r, in.Value)
 	o, err := in.outcome()
 	if err != nil {
 		return err

@@ -162,9 +162,6 @@ func problemOf(err error) *Problem {
 	if p, ok := errors.AsType[*Problem](err); ok {
 		return p
 	}
-	if e, ok := errors.AsType[*http.MaxBytesError](err); ok {
-		return problem(engine.ErrTooLarge, "the body is larger than %d bytes", e.Limit)
-	}
 	if engine.CodeOf(err) == "" {
 		return problem(CodeInternal, "%s", err)
 	}

@@ -14,7 +14,18 @@ import (
 )
 
 // Question is an open question of an invocation.
-type Question = view.Question
+type Question struct {
+	view.Question
+	SubjectLarge *Large `json:"subject_large,omitempty"`
+}
+
+func describeQuestion(a *engine.Ask) Question {
+	bare := *a
+	bare.Subject = nil
+	q := Question{Question: view.QuestionOf(&bare)}
+	q.Subject, q.SubjectLarge = view.Show(a.Subject, view.MostShown)
+	return q
+}
 
 // listQuestions serves GET /v1/questions. The id of a question permits answering it by a link, so
 // only operators get it, also within a cursor.
@@ -42,7 +53,7 @@ func (h *Handler) listQuestions(w http.ResponseWriter, r *http.Request) error {
 	}
 	p := Page[Question]{Items: []Question{}, Next: base64.RawURLEncoding.EncodeToString([]byte(next))}
 	for i := range open {
-		if p.Items = append(p.Items, view.QuestionOf(&open[i])); reader {
+		if p.Items = append(p.Items, describeQuestion(&open[i])); reader {
 			p.Items[i].ID = ""
 		}
 	}
@@ -55,7 +66,7 @@ func (h *Handler) getQuestion(w http.ResponseWriter, r *http.Request) error {
 	if err = cmp.Or(err, h.settle(w, r)); err != nil {
 		return err
 	}
-	return respond(w, http.StatusOK, q)
+	return respond(w, http.StatusOK, describeQuestion(q))
 }
 
 func questionID(text string) (engine.ID, error) {
@@ -66,7 +77,7 @@ func questionID(text string) (engine.ID, error) {
 	return id, nil
 }
 
-func openQuestion(ctx context.Context, op engine.Operator, text string) (*Question, error) {
+func openQuestion(ctx context.Context, op engine.Operator, text string) (*engine.Ask, error) {
 	id, err := questionID(text)
 	if err != nil {
 		return nil, err
@@ -75,7 +86,7 @@ func openQuestion(ctx context.Context, op engine.Operator, text string) (*Questi
 	if len(open) == 0 {
 		return nil, cmp.Or(err, engine.NoQuestion(text))
 	}
-	return new(view.QuestionOf(&open[0])), nil
+	return &open[0], nil
 }
 
 func replyTo(ctx context.Context, op engine.Operator, text string, answer []byte) error {
@@ -83,7 +94,7 @@ func replyTo(ctx context.Context, op engine.Operator, text string, answer []byte
 	if err != nil {
 		return err
 	}
-	return op.Reply(ctx, id, compact(answer))
+	return op.Reply(ctx, id, answer)
 }
 
 // compact removes the white space of JSON, so that an answer is the same however it is indented.
@@ -97,13 +108,13 @@ func compact(answer []byte) []byte {
 
 // replyToQuestion serves POST /v1/questions/{question}/answer and /v1/actors/{type}/{id}/answers/{name}.
 func (h *Handler) replyToQuestion(w http.ResponseWriter, r *http.Request) error {
-	answer, err := h.valueOf(r)
+	answer, err := h.valueOf(r, asAnswer, h.targetOfPath(r))
 	switch op, id := engine.Answering(h.rt.Session()), r.PathValue("question"); {
 	case err != nil:
 	case id != "":
 		err = replyTo(r.Context(), op, id, answer)
 	default:
-		err = engine.ReplyByName(r.Context(), op, actorOf(r), r.PathValue("name"), compact(answer))
+		err = engine.ReplyByName(r.Context(), op, actorOf(r), r.PathValue("name"), answer)
 	}
 	if err == nil {
 		w.WriteHeader(http.StatusNoContent)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/rules/cron"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
@@ -28,6 +29,8 @@ type Reminder struct {
 	Within  string          `json:"within,omitempty"` // from each firing to its deadline
 	Paused  bool            `json:"paused,omitempty"`
 	Edited  bool            `json:"edited,omitempty"` // it was set over this API
+
+	InputLarge *Large `json:"input_large,omitempty"`
 }
 
 // SetReminder is the body of PUT .../reminders/{name}. Without a method, it changes only the
@@ -47,9 +50,10 @@ type SetReminder struct {
 
 func reminderOf(r *engine.Reminder) Reminder {
 	out := Reminder{
-		Name: r.Name, Method: r.Method, Input: view.JSON(r.Payload), Next: r.Next(), Last: r.Last,
+		Name: r.Name, Method: r.Method, Next: r.Next(), Last: r.Last,
 		Cron: r.Cron, Zone: r.Zone, Misfire: r.Misfire.Name(), Overlap: r.Overlap.Name(), Paused: r.Paused, Edited: r.Edited,
 	}
+	out.Input, out.InputLarge = view.Show(r.Payload, view.MostShown)
 	if r.Within > 0 {
 		out.Within = r.Within.String()
 	}
@@ -74,7 +78,7 @@ func (h *Handler) reminders(w http.ResponseWriter, r *http.Request) error {
 
 // namedReminder returns the reminder of the request's path.
 func (h *Handler) namedReminder(r *http.Request) (*engine.Reminder, error) {
-	return h.rt.Reminder(r.Context(), actorOf(r), r.PathValue("name"))
+	return h.rt.Reminder(large.WithReferences(r.Context()), actorOf(r), r.PathValue("name"))
 }
 
 // reminder serves GET .../reminders/{name}.
@@ -122,7 +126,7 @@ func (h *Handler) remind(w http.ResponseWriter, r *http.Request) error {
 	if _, err := h.methodOf(a.Type, in.Method); err != nil {
 		return err
 	}
-	ch := engine.ReminderChange{Reminder: engine.Reminder{Actor: a, Name: r.PathValue("name"), Method: in.Method, Payload: in.Input, Release: release, Edited: true}}
+	ch := engine.ReminderChange{Reminder: engine.Reminder{Actor: a, Name: r.PathValue("name"), Method: in.Method, Payload: lifted(r, in.Input), Release: release, Edited: true}}
 	if ch.Within, err = duration(cmp.Or(in.Within, "0")); err != nil {
 		return problem(CodeBadRequest, "within=%s: use a duration such as 90s or 1h, or 0 for no deadline", in.Within)
 	}

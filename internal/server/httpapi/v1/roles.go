@@ -43,11 +43,13 @@ var sights = map[string]sight{
 	"/v1/audit":                           rawPayload, // it has the names of people, and their reasons
 	"/v1/actors/{type}/{id}/follow/{log}": rawPayload,
 	"/v1/invocations/{inv}/outcome":       rawPayload,
-	"/v1/actors/{type}/{id}/state/{key}":  rawPayload, "/v1/actors/{type}/{id}/state/{key}/{entry}": rawPayload,
+	"/v1/invocations/{inv}/input":         rawPayload, "/v1/invocations/{inv}/steps/{name}": rawPayload, "/v1/actors/{type}/{id}/offers/{name}/value": rawPayload,
+	"/v1/actors/{type}/{id}/questions/{name}/subject": rawPayload, "/v1/actors/{type}/{id}/reminders/{name}/input": rawPayload,
+	"/v1/actors/{type}/{id}/state/{key}": rawPayload, "/v1/actors/{type}/{id}/state/{key}/{entry}": rawPayload,
 }
 
 // payloadFields are the fields of documents that a monitor does not see.
-var payloadFields = []string{"input", "value", "old", "entry", "entries", "data", "stack", "subject", "excerpt", "labels"}
+var payloadFields = []string{"input", "value", "old", "entry", "entries", "data", "stack", "subject", "excerpt", "head", "labels"}
 
 // admit returns the handler of a route that checks the sender's role first.
 func (h *Handler) admit(d *described) serve {

@@ -53,6 +53,7 @@ func (h *Handler) settleStep(w http.ResponseWriter, r *http.Request) error {
 	if err := body(r, &in); err != nil {
 		return err
 	}
+	in.Value = lifted(r, in.Value)
 	s, err := in.checked()
 	if err != nil {
 		return err

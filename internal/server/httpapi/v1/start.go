@@ -40,12 +40,18 @@ func (h *Handler) doStart(w http.ResponseWriter, r *http.Request, c dispatch.Cal
 			return err
 		}
 		patient(w)
+		if c.Payload, err = h.storeApart(ctx, c.To, c.Payload); err != nil {
+			return err
+		}
 		var cancel context.CancelFunc
 		ctx, cancel = context.WithTimeout(ctx, max(wait, shortestStartWait))
 		defer cancel()
 	}
 	c.Tracked = true // its sender can ask for the outcome by the id of the run
 	answer, err := h.rt.SendStart(r.Context(), c)
+	if c.NewRun { // any other start waits only for its commit
+		passageOf(r).leave()
+	}
 	if err != nil {
 		return err
 	}

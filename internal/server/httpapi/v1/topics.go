@@ -90,7 +90,7 @@ func (h *Handler) publish(w http.ResponseWriter, r *http.Request) error {
 	if r.PathValue("topic") == "" {
 		return problem(CodeBadRequest, "the topic has no name")
 	}
-	event, err := h.valueOf(r)
+	event, err := h.valueOf(r, asState, actorIs(topics.Event(r.PathValue("topic"), nil).To))
 	if err != nil {
 		return err
 	}

@@ -3,9 +3,12 @@ package v1
 import (
 	"context"
 	"errors"
+	"io"
 	"net/http"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/report"
 )
 
 // Tree is an invocation with those that it waits for.
@@ -47,7 +50,10 @@ func (h *Handler) tree(w http.ResponseWriter, r *http.Request) error {
 }
 
 func grow(ctx context.Context, op engine.Operator, in *engine.Info, asked engine.ID, left *int) (Tree, error) {
-	t := Tree{Invocation: invocationOf(in), Asked: in.Request.ID == asked}
+	t := Tree{Invocation: invocationUpTo(in, report.MostValue), Asked: in.Request.ID == asked}
+	if t.Asked {
+		t.Invocation = invocationOf(in)
+	}
 	below := in.Callees
 	if in.Tally != nil {
 		for _, l := range in.Tally.Open {
@@ -86,8 +92,9 @@ func (h *Handler) savedRun(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", "application/json")
+	if err := enterToSend(r, large.Limit); err != nil {
+		return err
+	}
 	w.Header().Set("Cache-Control", "no-store")
-	_, _ = w.Write(append(b, '\n')) // fails only if the client has gone
-	return nil
+	return h.copy(w, r, "application/json", -1, func(out io.Writer) error { return h.stored().CopyBytes(r.Context(), out, append(b, '\n')) })
 }

@@ -39,11 +39,26 @@ type Invocation struct {
 	Passed  engine.Passed      `json:"passed,omitempty"`  // why the resume of a parked request may do harm
 	Doubts  []engine.Doubt     `json:"doubts,omitempty"`  // the actions that an operator can settle; lists leave them out
 
+	InputLarge *Large `json:"input_large,omitempty"`
+	ValueLarge *Large `json:"value_large,omitempty"`
+
 	ValuesOmitted bool `json:"values_omitted,omitempty"` // a list with an order has had no room for input and value
 }
 
-func invocationOf(in *engine.Info) Invocation {
-	out := Invocation{Invocation: view.Of(in), Path: ActorPath(in.Request.Actor), Doubts: in.Doubts, Passed: in.Passed}
+func invocationOf(in *engine.Info) Invocation { return invocationUpTo(in, view.MostShown) }
+
+// invocationUpTo has the values of up to most bytes, and describes the others.
+func invocationUpTo(in *engine.Info, most int) Invocation {
+	out := bareInvocation(in)
+	if out.Input, out.InputLarge = view.Show(in.Request.Payload, most); in.Outcome != nil {
+		out.Value, out.ValueLarge = view.Show(in.Outcome.Value, most)
+	}
+	return out
+}
+
+// bareInvocation has no values.
+func bareInvocation(in *engine.Info) Invocation {
+	out := Invocation{Invocation: view.WithoutValues(in), Path: ActorPath(in.Request.Actor), Doubts: in.Doubts, Passed: in.Passed}
 	if o := in.Outcome; o != nil && o.Failure != nil {
 		out.Error = problemOfFailure(o.Failure)
 		_, out.Differs = o.Failure.DiffersAt()
@@ -81,6 +96,16 @@ type Field struct {
 	Map     bool            `json:"map,omitempty"`
 	More    bool            `json:"more,omitempty"`
 	Log     *LogBounds      `json:"log,omitempty"` // the map is a log; a listing has its last entries
+
+	ValueLarge *Large `json:"value_large,omitempty"`
+}
+
+func fieldOf(key string, value []byte) Field {
+	f := Field{Key: key}
+	if f.Value, f.ValueLarge = view.Show(value, view.MostShown); f.ValueLarge == nil {
+		f.Value = jsonOrNull(f.Value)
+	}
+	return f
 }
 
 // Worker is a member of the application.

@@ -5,15 +5,18 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"maps"
-	"mime"
 	"net/http"
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
-// etag names a value of state.
+// etagOfValue names a value of state, whether or not it is stored apart.
+func etagOfValue(v []byte) string { return etag(large.Identity(v)) }
+
+// etag names some bytes.
 func etag(v []byte) string {
 	sum := sha256.Sum256(v)
 	return `"` + hex.EncodeToString(sum[:16]) + `"`
@@ -28,12 +31,12 @@ func keyOfState(r *http.Request) engine.Key {
 
 // putField serves PUT .../state/{key} and .../state/{key}/{entry}.
 func (h *Handler) putField(w http.ResponseWriter, r *http.Request) error {
-	v, err := h.valueOf(r)
+	v, err := h.valueOf(r, asState, actorIs(actorOf(r)))
 	if err != nil {
 		return err
 	}
 	k := keyOfState(r)
-	w.Header().Set("ETag", etag(v))
+	w.Header().Set("ETag", etagOfValue(v))
 	return h.writeState(w, r, &k, engine.Write{Op: engine.Put, Key: k, Value: v})
 }
 
@@ -116,29 +119,12 @@ func (h *Handler) condition(r *http.Request, k engine.Key) error {
 	if err != nil {
 		return err
 	}
-	if (match == "" || ok && (match == "*" || match == etag(v))) && (none == "" || none == "*" && !ok) {
+	if (match == "" || ok && (match == "*" || match == etagOfValue(v))) && (none == "" || none == "*" && !ok) {
 		return nil
 	}
 	p := problem(CodeConflict, "the value changed since you read it, so the condition failed; read it again")
 	p.Status = http.StatusPreconditionFailed
 	return p
-}
-
-// valueOf reads a body that is the application's: JSON, or anything that is said
-// to be application/octet-stream.
-func (h *Handler) valueOf(r *http.Request) ([]byte, error) {
-	v, err := received(r)
-	if err != nil {
-		return nil, err
-	}
-	if int64(len(v)) > h.cfg.PayloadLimit {
-		return nil, problem(engine.ErrTooLarge, "the body has %d bytes, the limit is %d", len(v), h.cfg.PayloadLimit)
-	}
-	media, _, _ := mime.ParseMediaType(r.Header.Get("Content-Type"))
-	if media != "application/octet-stream" {
-		v, err = jsonOf(v)
-	}
-	return v, err
 }
 
 // jsonOf returns a body as JSON in UTF-8, and rejects any other: readers would see another text.

@@ -20,6 +20,9 @@ const (
 	idleTimeout       = 2 * time.Minute
 	closeTimeout      = 2 * time.Second
 	maxStreams        = 1000
+	// streamWindow bounds the bytes of a body that an HTTP/2 client sends ahead. A connection has room for the windows of all its
+	// streams, so a body that its handler does not read yet delays no other.
+	streamWindow = 128 << 10
 )
 
 // Config says how a Server treats its clients. Zero fields take the default.
@@ -59,13 +62,14 @@ func Serve(l net.Listener, h http.Handler, cfg Config) *Server {
 	var protocols http.Protocols
 	protocols.SetHTTP1(true)
 	protocols.SetUnencryptedHTTP2(true)
+	streams := cmp.Or(cfg.Streams, maxStreams)
 	s := &Server{stop: stop, http: http.Server{
 		Handler:           stay(base, newGate(&cfg, l.Addr()).handler(h)),
 		Protocols:         &protocols,
 		ReadHeaderTimeout: cmp.Or(cfg.ReadHeader, readHeaderTimeout),
 		ReadTimeout:       cmp.Or(cfg.Read, ReadTimeout),
 		IdleTimeout:       cmp.Or(cfg.Idle, idleTimeout),
-		HTTP2:             &http.HTTP2Config{MaxConcurrentStreams: cmp.Or(cfg.Streams, maxStreams)},
+		HTTP2:             &http.HTTP2Config{MaxConcurrentStreams: streams, MaxReceiveBufferPerStream: streamWindow, MaxReceiveBufferPerConnection: streams * streamWindow},
 		MaxHeaderBytes:    64 << 10,
 		BaseContext:       func(net.Listener) context.Context { return base },
 		ErrorLog:          slog.NewLogLogger(cfg.Logger.Handler(), slog.LevelDebug),

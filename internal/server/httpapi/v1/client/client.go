@@ -12,7 +12,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"mime"
 	"net"
@@ -26,6 +25,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/sys/owner"
 	"github.com/pawl-go/pawl/internal/sys/secret"
@@ -235,7 +235,10 @@ func (c *Client) do(ctx context.Context, method, path string, query url.Values, 
 		return nil, nil, err
 	}
 	defer resp.Body.Close()
-	b, err := io.ReadAll(resp.Body)
+	var answer bytes.Buffer
+	answer.Grow(int(min(max(resp.ContentLength, 0), large.Limit)) + bytes.MinRead) // a large value is not copied while it arrives
+	_, err = answer.ReadFrom(resp.Body)
+	b := answer.Bytes()
 	if err != nil {
 		return nil, nil, c.lost(ctx, err)
 	}

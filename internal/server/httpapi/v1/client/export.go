@@ -18,6 +18,7 @@ import (
 const quietPasses, mostPasses = 3, 20
 
 // Export calls give once for each invocation that a filter selects, and returns the first error of give. It keeps their ids in memory.
+// With values it fetches the large ones too, as far as they are kept.
 //
 // An invocation that changes between two pages moves to the top of the list. So each further pass reads the list down to
 // the place where the pass before has begun, until a pass has only one page, which is a snapshot.
@@ -65,8 +66,12 @@ func (x *export) pass(ctx context.Context, goal string) (pages int, _ error) {
 	for cursor := ""; pages == 0 || cursor != "" && !view.HasReached(cursor, goal); pages++ {
 		p, err := x.page(ctx, cursor, v1.MostInvocations)
 		for i := 0; i < len(p.Items) && err == nil; i++ {
-			if in := &p.Items[i]; !x.seen[in.ID] {
-				x.seen[in.ID], err = true, x.give(in)
+			in := p.Items[i]
+			if x.seen[in.ID] {
+				continue
+			}
+			if in, err = x.c.withValues(ctx, in); err == nil {
+				x.seen[in.ID], err = true, x.give(&in)
 			}
 		}
 		if err != nil {
