@@ -15,6 +15,8 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/sys/human"
 	"github.com/pawl-go/pawl/internal/sys/shell"
@@ -216,13 +218,16 @@ func (c *commands) inputArg(text string) ([]byte, error) {
 	var err error
 	switch name, isFile := strings.CutPrefix(text, "@"); {
 	case text == "-":
-		if b, err = io.ReadAll(c.In); err != nil {
+		if b, err = io.ReadAll(io.LimitReader(c.In, large.Limit+1)); err != nil {
 			return nil, fmt.Errorf("read standard input: %w", err)
 		}
 	case isFile:
-		if b, err = os.ReadFile(name); err != nil {
+		if b, err = readInputFile(name); err != nil {
 			return nil, cli.Usagef("%s", err)
 		}
+	}
+	if len(b) > large.Limit {
+		return nil, &cli.Failure{Exit: v1.ExitRefused, Text: fmt.Sprintf("the input has more than %d MiB: keep the data in a file or an object store and pass its name", large.Limit>>20)}
 	}
 	if b, err = human.JSON(b); err == nil {
 		return b, nil
@@ -233,4 +238,14 @@ func (c *commands) inputArg(text string) ([]byte, error) {
 		f.Text += fmt.Sprintf(". Did you mean %s?", shell.Word(string(q)))
 	}
 	return nil, f
+}
+
+// readInputFile reads a file up to one byte beyond the largest value.
+func readInputFile(name string) ([]byte, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	return io.ReadAll(io.LimitReader(file, large.Limit+1))
 }

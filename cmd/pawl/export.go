@@ -55,7 +55,7 @@ func cellsOfRun(in *v1.Invocation) []string {
 	return []string{
 		human.CSVText(in.Type), human.CSVText(in.Actor), string(in.Status), timeCell(in.Created), ended,
 		human.CSVText(strings.Join(in.At, ", ")), human.CSVText(in.Release), human.CSVJSON(labels), human.CSVText(in.Why),
-		human.CSVJSON(string(in.Input)), human.CSVJSON(string(in.Value)),
+		human.CSVJSON(cellOfValue(in.Input, in.InputLarge)), human.CSVJSON(cellOfValue(in.Value, in.ValueLarge)),
 	}
 }
 

@@ -24,7 +24,7 @@ import (
 
 func (c *commands) invocationsCommand() *cobra.Command {
 	cmd := cli.Noun("invocations", "List, inspect and repair calls, tells and runs",
-		c.invocationsLs(), c.invocationsShow(), c.invocationsWait(), c.invocationsCount(), c.invocationHistory(), c.stepsCommand(), c.saveCommand(),
+		c.invocationsLs(), c.invocationsShow(), c.invocationsWait(), c.invocationsCount(), c.invocationHistory(), c.stepsCommand(), c.valueCommand(), c.saveCommand(),
 		c.cancelCommand(), c.resumeCommand(), c.redoCommand(), c.retryCommand(), c.settleCommand(), c.answerCommand(), c.skipCommand(),
 	)
 	cmd.Aliases = []string{"inv"}
@@ -161,7 +161,7 @@ func addInvocation(l *cli.List, in *v1.Invocation) {
 	l.Head = []string{"ID", "STATUS", "ACTOR", "METHOD", "ATTEMPTS", "AGE", "WHY, OR ITS VALUE"}
 	why := in.Why
 	if why == "" {
-		why = cli.Brief(in.Value, 40)
+		why = brief(in.Value, in.ValueLarge, 40)
 	} else if in.Hold != nil {
 		why = "(held) " + why
 	} else if in.Passed != "" {
@@ -291,8 +291,7 @@ func (c *commands) describe(in *v1.Invocation) {
 		line("root", in.Root)
 	}
 	line("component", in.Component)
-	line("input", pretty(in.Input))
-	line("value", pretty(in.Value))
+	describeValues(line, in, "value")
 	if in.Error != nil {
 		describeError(line, in.Error)
 	}

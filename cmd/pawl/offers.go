@@ -41,12 +41,16 @@ func (c *commands) offersCommand() *cobra.Command {
 	}
 	name := cmd.Flags().String("name", "", "only events with this name")
 	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
+	values := cmd.Flags().Bool("values", false, "print the whole value of each event, and nothing else")
 	cmd.RunE = func(cmd *cobra.Command, args []string) error {
 		of, err := typeOrActorArg(args)
 		if err != nil {
 			return err
 		}
 		return c.With(cmd, func(cl *client.Client) error {
+			if *values {
+				return printValues(c, cl.Offers(cmd.Context(), of, *name, *most), func(o *v1.Offer) ([]byte, error) { return cl.OfferValue(cmd.Context(), o) })
+			}
 			return c.Watched(cmd.Context(), func() (*cli.List, error) { return offerList(cl.Offers(cmd.Context(), of, *name, *most)) })
 		})
 	}
@@ -60,7 +64,7 @@ func offerList(offers iter.Seq2[v1.Offer, error]) (*cli.List, error) {
 			return nil, err
 		}
 		actor := o.Type + "/" + o.Actor
-		l.Add(o, actor, "", actor, o.Name, o.Key, o.Made.Local().Format(time.DateTime), o.Expires.Local().Format(time.DateTime), cli.Brief(o.Value, 40))
+		l.Add(o, actor, "", actor, o.Name, o.Key, o.Made.Local().Format(time.DateTime), o.Expires.Local().Format(time.DateTime), brief(o.Value, o.ValueLarge, 40))
 	}
 	return l, nil
 }

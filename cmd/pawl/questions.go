@@ -19,12 +19,16 @@ func (c *commands) questionsCommand() *cobra.Command {
 	}
 	name := cmd.Flags().String("name", "", "only waits for the event with this name")
 	most := cmd.Flags().Int("limit", 100, "maximum number of rows; 0: all")
+	subjects := cmd.Flags().Bool("subjects", false, "print the whole subject of each wait, and nothing else")
 	cmd.RunE = func(cmd *cobra.Command, args []string) (err error) {
 		of, err := typeOrActorArg(args)
 		if err != nil {
 			return err
 		}
 		return c.With(cmd, func(cl *client.Client) error {
+			if *subjects {
+				return printValues(c, cl.Questions(cmd.Context(), of, *name, *most), func(q *v1.Question) ([]byte, error) { return cl.Subject(cmd.Context(), q) })
+			}
 			return c.Watched(cmd.Context(), func() (*cli.List, error) { return questionList(cl.Questions(cmd.Context(), of, *name, *most)) })
 		})
 	}
@@ -49,7 +53,7 @@ func questionList(questions iter.Seq2[v1.Question, error]) (*cli.List, error) {
 		if !q.Expires.IsZero() {
 			expires = q.Expires.Local().Format(time.DateTime)
 		}
-		l.Add(q, q.ID, "", q.ID, q.Type+"/"+q.Actor, q.Name, q.Asked.Local().Format(time.DateTime), expires, cli.Brief(q.Subject, 40), cli.Brief(q.Example, 40))
+		l.Add(q, q.ID, "", q.ID, q.Type+"/"+q.Actor, q.Name, q.Asked.Local().Format(time.DateTime), expires, brief(q.Subject, q.SubjectLarge, 40), cli.Brief(q.Example, 40))
 	}
 	return l, nil
 }

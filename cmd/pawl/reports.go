@@ -285,7 +285,7 @@ func sayWaits(l *cli.List, s *report.Step) {
 	answers := s.Answers
 	answeredBy := func(t time.Time) {
 		for ; len(answers) > 0 && (t.IsZero() || !answers[0].Time.After(t)); answers = answers[1:] {
-			l.Say("%s received the event %q: %s", who, answers[0].Name, cmp.Or(answers[0].Error, cli.Brief(answers[0].Value, 80)))
+			l.Say("%s received the event %q: %s", who, answers[0].Name, cmp.Or(answers[0].Error, brief(answers[0].Value, largeResult(answers[0].Size, answers[0].Head), 80)))
 		}
 	}
 	for _, x := range s.Sleeps {

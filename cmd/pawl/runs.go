@@ -19,7 +19,7 @@ import (
 // runsCommand has the commands for the runs of workflows. Those that act are the commands for invocations, with other filters.
 func (c *commands) runsCommand() *cobra.Command {
 	c = &commands{CLI: c.CLI, ofRuns: true}
-	show, settle := c.runsShow(), c.settleCommand()
+	show, value, settle := c.runsShow(), c.valueCommand(), c.settleCommand()
 	acts := []*cobra.Command{c.resumeCommand(), c.redoCommand(), c.cancelCommand(), c.skipCommand()}
 	for i, short := range []string{
 		"Continue parked runs from where they stopped",
@@ -31,8 +31,8 @@ func (c *commands) runsCommand() *cobra.Command {
 		cmd.Use, cmd.Short = cmd.Name()+" WORKFLOW/ID... | --workflow W --status S ...", short
 		cmd.ValidArgsFunction = c.completeRun
 	}
-	show.ValidArgsFunction, settle.ValidArgsFunction = c.completeRun, c.completeRun
-	return cli.Noun("runs", "List, inspect and repair the runs of workflows", append([]*cobra.Command{c.runsLs(), show, settle}, acts...)...)
+	show.ValidArgsFunction, value.ValidArgsFunction, settle.ValidArgsFunction = c.completeRun, c.completeRun, c.completeRun
+	return cli.Noun("runs", "List, inspect and repair the runs of workflows", append([]*cobra.Command{c.runsLs(), show, value, settle}, acts...)...)
 }
 
 func (c *commands) noun() string {
@@ -142,7 +142,7 @@ func listRuns(ctx context.Context, cl *client.Client, f client.Filter, most int)
 func addRun(l *cli.List, in *v1.Invocation) {
 	l.Head = []string{"RUN", "STATUS", "AT", "RELEASE", "AGE", "WHY, OR ITS RESULT"}
 	l.Add(*in, runName(in), colourOf(in), runName(in), string(in.Status), cmp.Or(strings.Join(in.At, ", "), "-"), cmp.Or(in.Release, "-"),
-		cli.Ago(in.Created), cmp.Or(in.Why, cli.Brief(in.Value, 40))) // the command show has the remedies
+		cli.Ago(in.Created), cmp.Or(in.Why, brief(in.Value, in.ValueLarge, 40))) // the command show has the remedies
 }
 
 // shownRun is a run with its timeline, for the JSON of pawl runs show.
@@ -173,7 +173,9 @@ func (c *commands) runsShow() *cobra.Command {
 			fmt.Fprintln(c.Out)
 			drawSteps(l, &run.Timeline)
 			repairs := repairsOf(&run.Invocation)
-			l.Note = repairs + remediesOf(&run.Invocation, repairs) + undoRepairs(cmd.Context(), cl, run.Advice)
+			if advice := repairs + remediesOf(&run.Invocation, repairs) + undoRepairs(cmd.Context(), cl, run.Advice); advice != "" {
+				l.Note = strings.TrimPrefix(l.Note+"\n", "\n") + advice
+			}
 			return c.Show(l)
 		})
 	}
@@ -205,8 +207,7 @@ func (c *commands) describeRun(in *v1.Invocation, t *report.Timeline) {
 	line(endWord(in.Status), cli.Moment(in.Ended))
 	line("child of", in.DelegateOf)
 	line("id", in.ID)
-	line("input", pretty(in.Input))
-	line("result", pretty(in.Value))
+	describeValues(line, in, "result")
 	if in.Error != nil {
 		describeError(line, in.Error)
 	}

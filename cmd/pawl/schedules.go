@@ -20,7 +20,7 @@ import (
 
 func (c *commands) schedulesCommand() *cobra.Command {
 	cmd := cli.Noun("schedules", "List, change, run, backfill and pause scheduled work (reminders)",
-		c.Watchable(c.schedulesLs()), c.schedulesSet(), c.schedulesBackfill(),
+		c.Watchable(c.schedulesLs()), c.schedulesInput(), c.schedulesSet(), c.schedulesBackfill(),
 		c.schedulesVerb("run", "started", "Fire reminders now, in addition to their schedules"),
 		c.schedulesVerb("pause", "paused", "Pause reminders, so that they do not fire"),
 		c.schedulesVerb("unpause", "unpaused", "Let paused reminders fire again"),
@@ -82,7 +82,7 @@ func drawSchedules(l *cli.List, all *report.Schedules) {
 		} else if s.Reminder != "" {
 			by = "code"
 		}
-		l.Add(s, s.Reminder+s.ID, "", next, s.Type+"/"+s.Actor, s.Reminder+s.ID, wording.Method(s.Method), when, last, by, cli.Brief(s.Input, 40))
+		l.Add(s, s.Reminder+s.ID, "", next, s.Type+"/"+s.Actor, s.Reminder+s.ID, wording.Method(s.Method), when, last, by, brief(s.Input, s.InputLarge, 40))
 	}
 	if n := all.Reminders + all.Tells; n > len(all.Items) {
 		l.Say("the next %d of %d", len(all.Items), n)

@@ -36,11 +36,11 @@ func (c *commands) stateCommand() *cobra.Command {
 				l := &cli.List{Head: []string{"KEY", "VALUE"}, Empty: a.String() + " has no recorded state"}
 				for _, field := range fields {
 					if !field.Map {
-						l.Add(field, field.Key, "", field.Key, cli.Brief(field.Value, 100))
+						l.Add(field, field.Key, "", field.Key, brief(field.Value, field.ValueLarge, 100))
 						continue
 					}
 					for _, e := range field.Entries {
-						l.Add(e, field.Key, "", field.Key+"["+e.Key+"]", cli.Brief(e.Value, 100))
+						l.Add(e, field.Key, "", field.Key+"["+e.Key+"]", brief(e.Value, e.ValueLarge, 100))
 					}
 					if field.More {
 						l.Add(field, field.Key, "", field.Key+"[...]", "more: "+shell.Command("pawl state get", "", args[0], field.Key))

@@ -18,6 +18,7 @@ import (
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
+	"github.com/pawl-go/pawl/internal/sys/shell"
 )
 
 func stepsPath(id string) string { return "/v1/invocations/" + v1.Segment(id) + "/steps" }
@@ -53,6 +54,9 @@ func drawSteps(l *cli.List, t *report.Timeline) {
 			input = []byte(s.Excerpt)
 		}
 		l.Add(s, s.Name, statusColour(s.Status), s.Name, s.Form, string(s.Status), attempts, s.Began.Local().Format(time.DateTime), took, cmp.Or(cli.Brief(input, 30), "-"), resultOfStep(&s)+undoneText(undos[i]))
+	}
+	if i := slices.IndexFunc(t.Steps, func(s report.RunStep) bool { return s.Size > 0 }); i >= 0 {
+		l.Say("to print a long result: %s --step %s", shell.Command("pawl runs value", "", t.Type+"/"+t.Actor), shell.Word(t.Steps[i].Name))
 	}
 }
 
@@ -90,7 +94,7 @@ func outcomeOfStep(s *report.RunStep) string {
 	case s.Doubt:
 		return strings.TrimSpace(s.Error + " (it may have happened)")
 	case s.Size > 0:
-		return fmt.Sprintf("(%d bytes)", s.Size)
+		return brief(nil, largeResult(s.Size, s.Head), 60)
 	}
 	return cmp.Or(wording.Plain(s.Error), cli.Brief(s.Value, 60), "-")
 }
