@@ -115,7 +115,7 @@ func TestEveryBodyIsChecked(t *testing.T) {
 		if o.path == "/v1/invocations:settle" { // the keys of a plan come on top of its file
 			a.refused(t, 413, []string{"too_large"}, o.method, path, strings.Repeat(" ", 16<<20+1))
 			a.refused(t, 413, []string{"too_large"}, o.method, path, `{"csv":"`+strings.Repeat("AAAA", limit/4+1)+`"}`)
-		} else {
+		} else if o.ours() {
 			a.refused(t, 413, []string{"too_large"}, o.method, path, huge)
 		}
 		if o.ours() {

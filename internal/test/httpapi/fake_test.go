@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
@@ -158,6 +159,9 @@ func (s *fakeSession) Wait(context.Context, engine.Position) error { return nil 
 func (s *fakeSession) Operator() engine.Operator                   { return s.f }
 func (s *fakeSession) Fenced() <-chan struct{}                     { return s.f.fenced }
 func (s *fakeSession) NewID() engine.ID                            { return drawn.Next() }
+
+// PutChunk keeps nothing.
+func (s *fakeSession) PutChunk(context.Context, large.ID, []byte) error { return nil }
 
 func (s *fakeSession) Ask(context.Context, *engine.Question) ([]byte, error) {
 	return nil, engine.ErrNotFound

@@ -3,16 +3,16 @@ package httpapi_test
 import (
 	"strings"
 	"testing"
+
+	"github.com/pawl-go/pawl/internal/sys/memory"
 )
 
 func TestPagesOfInvocationsAreBoundedByBytes(t *testing.T) {
-	if testing.Short() {
-		t.Skip("it reads two pages of 64 MiB")
-	}
+	defer memory.Assume(128 << 20)() // a page has 2 MiB
 	do := boxes(t)
 	const tells = 16
 	for range tells { // JSON has six bytes for each of these characters
-		do(202, "POST", "/v1/actors/Box/ann/tell/Keep?delay=1h", `"`+strings.Repeat("<", 1<<20)+`"`)
+		do(202, "POST", "/v1/actors/Box/ann/tell/Keep?delay=1h", `"`+strings.Repeat("<", 32<<10)+`"`)
 	}
 	for query, want := range map[string][4]int{
 		"type=Box":     {11, 11, 0, 1},

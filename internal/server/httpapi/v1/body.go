@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/wording"
+	"github.com/pawl-go/pawl/internal/rules/fingerprint"
 	"github.com/pawl-go/pawl/internal/sys/human"
 )
 
@@ -182,14 +183,18 @@ func (h *Handler) placeOf(ctx context.Context, to target) (large.Place, error) {
 	return engine.SessionOf(s, a), err
 }
 
-// storeApart returns the reference of a large value, for a request whose wait would else keep that value in memory.
-func (h *Handler) storeApart(ctx context.Context, to engine.Actor, value []byte) ([]byte, error) {
+// storeApart returns the reference of a large value, for a request whose wait would else keep that value in memory. IsCompared
+// is true for an input that its repetitions are compared with.
+func (h *Handler) storeApart(ctx context.Context, to engine.Actor, value []byte, isCompared bool) ([]byte, error) {
 	if len(value) < large.From || large.Is(value) {
 		return value, nil
 	}
 	reference, err := large.Store(ctx, engine.SessionOf(h.rt.Session(), to), value)
 	if err != nil {
 		return nil, err
+	}
+	if isCompared {
+		reference.Digest = fingerprint.OfContent(value)
 	}
 	return reference.Encode(), nil
 }

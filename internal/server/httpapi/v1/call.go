@@ -98,7 +98,7 @@ func (h *Handler) doCall(w http.ResponseWriter, r *http.Request, c dispatch.Call
 	ctx, cancel := context.WithTimeout(r.Context(), wait)
 	defer cancel()
 	c.Awaited = wait > 0
-	if c.Payload, err = h.storeApart(r.Context(), c.To, c.Payload); err != nil {
+	if c.Payload, err = h.storeApart(r.Context(), c.To, c.Payload, c.Key != "" || c.Method == engine.WorkflowMethod); err != nil {
 		return err
 	}
 	p, err := h.rt.Go(large.WithReferences(r.Context()), c)

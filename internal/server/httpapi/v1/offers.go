@@ -104,10 +104,10 @@ func (h *Handler) awaitReply(w http.ResponseWriter, r *http.Request, o dispatch.
 		o.Key = h.rt.Session().NewID().String()
 	}
 	if err = o.Check(); err == nil { // while it has the value
-		o.Value, err = h.storeApart(r.Context(), o.Actor, o.Value)
+		o.Value, err = h.storeApart(r.Context(), o.Actor, o.Value, false)
 	}
 	if err == nil {
-		o.Input, err = h.storeApart(r.Context(), o.Actor, o.Input)
+		o.Input, err = h.storeApart(r.Context(), o.Actor, o.Input, true)
 	}
 	if err != nil {
 		return asBadRequest(err)

@@ -40,7 +40,7 @@ func (h *Handler) doStart(w http.ResponseWriter, r *http.Request, c dispatch.Cal
 			return err
 		}
 		patient(w)
-		if c.Payload, err = h.storeApart(ctx, c.To, c.Payload); err != nil {
+		if c.Payload, err = h.storeApart(ctx, c.To, c.Payload, true); err != nil {
 			return err
 		}
 		var cancel context.CancelFunc
