@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 	"github.com/pawl-go/pawl/pawltype"
@@ -39,6 +40,9 @@ func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, 
 			return
 		}
 		for info, err := range comp.Invocations(ctx, eq) {
+			if err == nil {
+				err = comp.Fetch(ctx, info.Request.Actor).WhileKept(q.largestValue()).Info(&info)
+			}
 			if err != nil {
 				yield(Invocation{}, fmt.Errorf("list invocations: %w", err))
 				return
@@ -51,11 +55,19 @@ func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, 
 }
 
 // Invocation returns the invocation with the given id. It returns [ErrNotFound] if the id is
-// unknown or the invocation is no longer kept.
+// unknown or the invocation is no longer kept. Unlike a list, it reads an input or a result of any size.
 func (a *Admin) Invocation(ctx context.Context, id string) (Invocation, error) {
+	return a.invocation(ctx, id, large.Limit)
+}
+
+// invocation reads the values of up to some bytes.
+func (a *Admin) invocation(ctx context.Context, id string, largestValue int) (Invocation, error) {
 	var inv Invocation
 	err := a.on(id, "look up", func(op engine.Operator, id engine.ID) error {
 		info, err := op.Invocation(ctx, id)
+		if err == nil {
+			err = a.app.comp.Load().Fetch(ctx, info.Request.Actor).WhileKept(largestValue).Info(&info)
+		}
 		if err == nil {
 			inv = invocationOf(&info)
 		}

@@ -160,8 +160,9 @@ func Delegate[A, In, Out any](
 //
 // After a cancellation, m runs once the children have ended, and those that had not finished have [ErrCanceled].
 //
-// The results may have 4 MiB in total. Long errors are shortened. A value that is still too large becomes
-// [ErrTooLarge], for which [OutcomeUnknown] is true. A method can have at most 32 open waits for events.
+// Errors and the results below 64 KiB may have 4 MiB in total. Long errors are shortened. A value that is still too
+// large becomes [ErrTooLarge], for which [OutcomeUnknown] is true.
+// A method can have at most 32 open waits for events.
 func OnAll[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, []Result[T]) (Out, error)) (out Out, err error) {
 	r, wait, err := prepareJoin(ctx, "OnAll", qs, m)
 	if err == nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/scan"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
@@ -48,8 +49,9 @@ func (e *MisfitError) Error() string {
 //     replayed.
 //
 // Check reads all state of the types. For each durable field and method it decodes the first 1,000 different values,
-// and then only values with a new shape, up to 2,000 in all. Pass in ignore the names that you changed on purpose:
-// types ("Cart"), or fields, methods and steps ("Order.note").
+// and then only values with a new shape, up to 2,000 in all. It leaves out values above 8 MiB, and finds new shapes
+// only among the first 1,000 of those that are stored apart ([Limits]). Pass in ignore the names that you changed on
+// purpose: types ("Cart"), or fields, methods and steps ("Order.note").
 func (a *App) Check(ctx context.Context, ignore ...string) (err error) {
 	types, err := a.reg.types()
 	if err != nil {
@@ -273,6 +275,7 @@ func (a *App) rehearse(ctx context.Context, o RehearseOptions) (found *fit.Rehea
 		return release.RehearseFile(ctx, file)
 	}
 	err = a.readEngine(ctx, func(s engine.Session) (err error) {
+		release.Code.Values = func() large.Place { return s }
 		found, err = release.Rehearse(ctx, s.Operator())
 		return err
 	})
@@ -290,7 +293,9 @@ func (a *App) checkRuns(ctx context.Context, s engine.Session, types []*dispatch
 	if err != nil {
 		return nil, err
 	}
-	found, err := a.release(types, sample, ignore).Check(ctx, s.Operator())
+	release := a.release(types, sample, ignore)
+	release.Code.Values = func() large.Place { return s }
+	found, err := release.Check(ctx, s.Operator())
 	if err != nil {
 		return nil, err
 	}

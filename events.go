@@ -16,6 +16,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
@@ -112,8 +113,10 @@ func (a *Admin) Offers(ctx context.Context, q QuestionQuery) iter.Seq2[UnusedOff
 		for query := (engine.AskQuery{Type: q.Type, ID: q.ID, Name: q.Name}); err == nil; {
 			var page []engine.Offer
 			page, query.From, err = engine.Offers(ctx, op, query)
-			for i := range page {
-				if !yield(UnusedOffer(view.InUTC(view.OfferOf(&page[i]))), nil) {
+			for i := 0; i < len(page) && err == nil; i++ {
+				o := page[i] // so that the page does not keep the value
+				o.Value, err = a.app.comp.Load().Fetch(ctx, o.Actor).WhileKept(large.Limit)(o.Value)
+				if err == nil && !yield(UnusedOffer(view.InUTC(view.OfferOf(&o))), nil) {
 					return
 				}
 			}

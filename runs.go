@@ -12,6 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
@@ -115,7 +116,7 @@ type ListedRun[In, Out any] struct {
 	Input  In    // of the start, or of the last tail call
 	Result Out   // of a run that is done
 	Err    error // with which the run has ended or was parked
-	// Unreadable says why Input or Result is zero: the value does not decode as its type, or the history has dropped the input of an ended run.
+	// Unreadable says why Input or Result is zero: the value does not decode as its type, or the history has dropped that value of an ended run.
 	Unreadable string
 }
 
@@ -145,7 +146,9 @@ func (w Workflow[In, Out]) Page(ctx context.Context, q Query) (RunPage[In, Out],
 			At: in.At, Release: in.Release, Created: in.Request.Created.UTC(), Ended: in.Ended.UTC(),
 		}
 		if q.Values {
-			err = view.AddInput(ctx, o.comp.Session().Operator(), in)
+			if err = view.AddInput(ctx, o.comp.Session().Operator(), in); err == nil {
+				err = o.comp.Fetch(ctx, in.Request.Actor).WhileKept(large.Limit).Info(in)
+			}
 			size = run.setValues(o.app.cfg.Codec, in)
 		}
 		runs = append(runs, run)
@@ -169,7 +172,7 @@ type Query struct {
 	By               TimeOf    // the one time that Since and Until compare, so that adjacent ranges do not overlap
 	Limit            int       // maximum number of results; 0 for no limit, or for 100 in a page
 	Cursor           string    // [RunPage.Next] of the page before
-	Values           bool      // lets [Workflow.Page] read inputs, results and errors
+	Values           bool      // lets [Workflow.Page] read inputs, results and errors, and other lists values above 4 MiB
 
 	// The next three fields select only runs of workflows.
 	Label   string // "customer=ann": see [SetLabel]. Several labels have commas between them; write a comma or a % in a value as in a URL
@@ -327,11 +330,22 @@ func (r *ListedRun[In, Out]) setValues(c Codec, in *engine.Info) (size int) {
 
 // decodeOrZero is valuecodec.DecodeAs without the parts that were decoded before an error.
 func decodeOrZero[T any](c Codec, what string, b []byte) (zero T, _ error) {
+	if large.Is(b) {
+		return zero, fmt.Errorf("the history no longer keeps the %s of this run, which had %d bytes", what, large.Size(b))
+	}
 	v, err := valuecodec.DecodeAs[T](c, b)
 	if err != nil {
 		return zero, fmt.Errorf("decode %s: %w", what, err)
 	}
 	return v, nil
+}
+
+// largestValue returns the size up to which a list of invocations reads their values.
+func (q Query) largestValue() int {
+	if q.Values {
+		return large.Limit
+	}
+	return large.Inspected
 }
 
 func (q Query) forEngine(s engine.Session) (engine.Query, error) {

@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/scan"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/worker/live"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
 	"github.com/pawl-go/pawl/internal/worker/topics"
@@ -174,8 +175,8 @@ func SSE[T any](w http.ResponseWriter, values iter.Seq2[T, error]) error {
 type Topic[E any] string
 
 // Publish sends an event to all subscribers of a topic, as a tell to each. The options and the
-// time at which it is sent are those of [Tell]. The encoded event may have at most half the
-// size of [Limits].Outcome.
+// time at which it is sent are those of [Tell]. An encoded event below 64 KiB may have at most
+// half the size of [Limits].Outcome.
 func Publish[E any](ctx context.Context, t Topic[E], event E, opts ...TellOption) error {
 	o, err := originOf(ctx)
 	if err != nil {
@@ -188,7 +189,7 @@ func Publish[E any](ctx context.Context, t Topic[E], event E, opts ...TellOption
 	if err := r.encode(event); err != nil {
 		return err
 	}
-	if err := engine.CheckSize("the event", len(r.call.Payload), o.app.cfg.Limits.Outcome/2); err != nil {
+	if err := engine.CheckSize("the event", large.Weight(r.call.Payload, large.From), o.app.cfg.Limits.Outcome/2); err != nil {
 		return r.about(err)
 	}
 	if err := r.applyTell(opts); err != nil {

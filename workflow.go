@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
 	"github.com/pawl-go/pawl/internal/worker/recorded"
@@ -287,13 +288,13 @@ func (f *Future[Out]) Cancel(ctx context.Context, reason string) error {
 }
 
 // Status returns the current state of the run or call, without waiting for it to end. It returns [ErrNotFound] if Pawl
-// no longer keeps the invocation.
+// no longer keeps the invocation. It does not read an input or a result above 4 MiB.
 func (f *Future[Out]) Status(ctx context.Context) (Invocation, error) {
 	o, _, err := f.invocation(ctx)
 	if err != nil {
 		return Invocation{}, err
 	}
-	return o.app.Admin().Invocation(ctx, f.ID())
+	return o.app.Admin().invocation(ctx, f.ID(), large.Inspected)
 }
 
 // Defer makes Pawl call m on the same actor once, when the current invocation ends. That holds across tail calls, and

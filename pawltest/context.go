@@ -87,7 +87,7 @@ func Stub[A, In, Out any](
 	r.t.Helper()
 	r.stub(r.target(m), func(req *engine.Request) *engine.Outcome {
 		var in In
-		if err := decode(req.Payload, &in); err != nil {
+		if err := r.decodeInput(req, &in); err != nil {
 			return &engine.Outcome{Failure: probe.FailureOf(fmt.Errorf("decode argument: %w", err))}
 		}
 		out, err := answer(pawl.Ref[A]{Type: req.Actor.Type, ID: req.Actor.ID}, in)
@@ -148,7 +148,7 @@ func inputs[In any](r *rig, m any, requests []*engine.Request) (list []In) {
 			continue
 		}
 		var in In
-		if err := decode(req.Payload, &in); err != nil {
+		if err := r.decodeInput(req, &in); err != nil {
 			r.t.Fatalf("decode argument of %s: %v", nameOf(req), err)
 		}
 		list = append(list, in)

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/probe"
 )
@@ -25,6 +26,7 @@ type rig struct {
 	over           chan struct{} // closed when the test has ended
 	keyPrefix      string
 	ids            atomic.Uint64
+	chunks         sync.Map // the frames of large values, by large.ID
 
 	mu    sync.Mutex
 	stubs map[target]func(*engine.Request) *engine.Outcome
@@ -177,6 +179,29 @@ func (r *rig) note(g *engine.Progress) error {
 		r.asks = append(r.asks, g.Ask)
 	}
 	return nil
+}
+
+// PutChunk implements large.Place, as do the two methods that follow.
+func (r *rig) PutChunk(_ context.Context, id large.ID, frame []byte) error {
+	r.chunks.Store(id, frame)
+	return nil
+}
+
+func (r *rig) Chunk(_ context.Context, id large.ID) ([]byte, error) {
+	if frame, ok := r.chunks.Load(id); ok {
+		return frame.([]byte), nil
+	}
+	return nil, engine.ErrNotFound
+}
+
+func (r *rig) KeepChunks(context.Context, []large.ID) error { return nil }
+
+func (r *rig) decodeInput(req *engine.Request, in any) error {
+	payload, err := large.Fetch(background, r, req.Payload)
+	if err != nil {
+		return err
+	}
+	return decode(payload, in)
 }
 
 // ended drops the undo of an action or call whose outcome o is an error, and returns o.

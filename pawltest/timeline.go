@@ -7,6 +7,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/wording"
 )
 
@@ -359,6 +360,12 @@ func writes(ws []engine.Write) string {
 
 // value returns an encoded value as text, shortened if it is long.
 func value(b []byte) string {
+	if r, isLarge := large.Parse(b); isLarge {
+		if head := strings.ToValidUTF8(string(r.Head), ""); len(head) > len(r.Head)-utf8.UTFMax { // only its last character may be cut
+			return fmt.Sprintf("%s (%d bytes)", cut(head), r.Size)
+		}
+		return fmt.Sprintf("%d bytes", r.Size)
+	}
 	if !utf8.Valid(b) {
 		return fmt.Sprintf("%d bytes", len(b))
 	}

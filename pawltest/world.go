@@ -290,6 +290,9 @@ func (w *World) pendingNames() string {
 func State[A any](w *World, of pawl.Ref[A]) map[string]json.RawMessage {
 	w.Helper()
 	fields, err := w.client.now().Load(w.client.ctx, engine.Actor{Type: of.Type, ID: of.ID})
+	if err == nil {
+		fields, err = engine.FetchFrom(w.client.ctx, w.client).Fields(fields)
+	}
 	if err != nil {
 		w.Fatalf("State of %v: %v", of, err)
 	}

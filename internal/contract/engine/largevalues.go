@@ -2,6 +2,8 @@ package engine
 
 import (
 	"context"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 
@@ -28,6 +30,34 @@ type Fetch func(value []byte) ([]byte, error)
 // FetchFrom returns the Fetch for a place.
 func FetchFrom(ctx context.Context, p large.Place) Fetch {
 	return func(value []byte) ([]byte, error) { return large.Fetch(ctx, p, value) }
+}
+
+// WhileKept returns a Fetch for those who only show values. It leaves the reference of a value that has more than most bytes, or that
+// the history no longer keeps.
+func (fetch Fetch) WhileKept(most int) Fetch {
+	return func(value []byte) ([]byte, error) {
+		if large.Size(value) > most {
+			return value, nil
+		}
+		whole, err := fetch(value)
+		if errors.Is(err, ErrNotFound) {
+			return value, nil
+		}
+		return whole, err
+	}
+}
+
+// Info gives an invocation its input and its result.
+func (fetch Fetch) Info(in *Info) error {
+	r, err := fetch.Request(in.Request)
+	if err != nil {
+		return err
+	}
+	o, err := fetch.Outcome(in.Outcome)
+	if err == nil {
+		in.Request, in.Outcome = r, o
+	}
+	return err
 }
 
 // Outcome returns an outcome, which may be nil, with its value. It does not change its argument, nor do the methods that follow.
@@ -98,8 +128,23 @@ func (fetch Fetch) Request(r *Request) (_ *Request, err error) {
 	return r, err
 }
 
-// SavedRun returns a saved run with all its values, so that it can be replayed without its engine.
-func (fetch Fetch) SavedRun(s *SavedRun) (*SavedRun, error) {
+// SaveRun returns the file of a run. Unlike the report SubjectSaved it has all values, so it can be replayed without its engine.
+func SaveRun(ctx context.Context, s Session, id ID) ([]byte, error) {
+	file, err := s.Operator().Report(ctx, Inquiry{Subject: SubjectSaved, Invocation: id})
+	if err != nil {
+		return nil, err
+	}
+	saved, err := ParseSavedRun(file)
+	if err == nil {
+		saved, err = FetchFrom(ctx, SessionOf(s, saved.Actor())).savedRun(saved)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return json.Marshal(saved)
+}
+
+func (fetch Fetch) savedRun(s *SavedRun) (*SavedRun, error) {
 	r, err := fetch.Request(&Request{Payload: s.Payload, Undo: s.Undo})
 	if err != nil {
 		return nil, err

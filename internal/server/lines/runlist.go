@@ -11,6 +11,7 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
@@ -71,6 +72,10 @@ type listedRun struct {
 // addValues sets Values and Unreadable.
 func (r *listedRun) addValues(in *engine.Info) {
 	m, o := &Message{Op: "done"}, cmp.Or(in.Outcome, &engine.Outcome{})
+	if large.Is(in.Request.Payload) || large.Is(o.Value) {
+		r.Unreadable = "the input or the result is too large for a list, or is no longer kept"
+		return
+	}
 	var badInput, badResult error
 	m.Input, badInput = inline("the input", args.AsValue(in.Request.Payload))
 	m.Value, badResult = inline("the result", o.Value)
@@ -101,6 +106,9 @@ func readRuns(ctx context.Context, c *dispatch.Worker, q engine.Query, mostBytes
 		}
 		if !q.WithoutValues {
 			if err := view.AddInput(ctx, c.Session().Operator(), in); err != nil {
+				return 0, err
+			}
+			if err := c.Fetch(ctx, in.Request.Actor).WhileKept(large.Inspected).Info(in); err != nil {
 				return 0, err
 			}
 			run.addValues(in)

@@ -148,7 +148,7 @@ func (attempt *Attempt) firstFields() (fields []engine.Field, foreign []byte, er
 		attempt.traceFields(trace.Load, since, engine.TraceFields(fields))
 	}
 	if err == nil {
-		fields, err = engine.Fetch(attempt.fetch).Fields(fields)
+		fields, err = engine.Fetch(attempt.Fetch).Fields(fields)
 	}
 	return fields, foreign, err
 }

@@ -329,7 +329,7 @@ func (attempt *Attempt) mayAsk() error {
 func (attempt *Attempt) Load(ctx context.Context) ([]engine.Field, error) {
 	fields, err := attempt.loadWithForeign(ctx)
 	if fields, _ = engine.CutForeign(fields); err == nil {
-		fields, err = engine.Fetch(attempt.fetch).Fields(fields)
+		fields, err = engine.Fetch(attempt.Fetch).Fields(fields)
 	}
 	return attempt.stored.Fields(fields), err
 }
@@ -365,13 +365,22 @@ func (attempt *Attempt) Lookup(ctx context.Context, k engine.Key) ([]byte, bool,
 		attempt.learnKeys(ctx, k)
 	}
 	if ok && err == nil {
-		v, err = attempt.fetch(v)
+		v, err = attempt.Fetch(v)
 	}
 	return v, ok && err == nil, err
 }
 
 // Scan reads recorded entries of a map durable field of the actor.
 func (attempt *Attempt) Scan(ctx context.Context, field, from string, limit int) ([]engine.Field, error) {
+	fields, err := attempt.ScanLazily(ctx, field, from, limit)
+	if err != nil {
+		return nil, err
+	}
+	return engine.Fetch(attempt.Fetch).Fields(fields)
+}
+
+// ScanLazily is Scan for a caller that passes each value to Fetch when it needs that value, since a page of large values may not fit into memory.
+func (attempt *Attempt) ScanLazily(ctx context.Context, field, from string, limit int) ([]engine.Field, error) {
 	if err := attempt.mayAsk(); err != nil {
 		return nil, err
 	}
@@ -380,10 +389,7 @@ func (attempt *Attempt) Scan(ctx context.Context, field, from string, limit int)
 	if attempt.c.trace != nil && err == nil {
 		attempt.traceFields(trace.Read, since, engine.TraceFields(fields))
 	}
-	if err != nil {
-		return nil, err
-	}
-	return engine.Fetch(attempt.fetch).Fields(fields)
+	return fields, err
 }
 
 // isMarked reports whether the code has said that the call is no effect that stands.

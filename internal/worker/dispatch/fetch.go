@@ -42,8 +42,8 @@ func (c *Worker) fetchPatiently(ctx context.Context, of engine.Actor, value []by
 	}
 }
 
-// fetch is the engine.Fetch of the attempt. After an error the attempt has ended, so its code cannot take another way because of it.
-func (attempt *Attempt) fetch(value []byte) ([]byte, error) {
+// Fetch is the engine.Fetch of the attempt. After an error the attempt has ended, so its code cannot take another way because of it.
+func (attempt *Attempt) Fetch(value []byte) ([]byte, error) {
 	return attempt.fetchOf(attempt.req.Actor, value)
 }
 
@@ -88,7 +88,7 @@ func (attempt *Attempt) forCode(o *engine.Outcome, err error) (*engine.Outcome, 
 	if err != nil || o == nil || !large.Is(o.Value) {
 		return o, err
 	}
-	return engine.Fetch(attempt.fetch).Outcome(o)
+	return engine.Fetch(attempt.Fetch).Outcome(o)
 }
 
 // fetchInput lets Request return the values.
@@ -96,7 +96,7 @@ func (attempt *Attempt) fetchInput() error {
 	if !attempt.req.HasReferences() {
 		return nil
 	}
-	r, err := engine.Fetch(attempt.fetch).Request(attempt.req)
+	r, err := engine.Fetch(attempt.Fetch).Request(attempt.req)
 	if err == nil {
 		attempt.fetched.Store(r)
 	}
@@ -111,7 +111,7 @@ func (attempt *Attempt) fetchAnswers(answers []engine.Answered, parts []*Questio
 			return with, false
 		}
 		with.Name = a.Name
-		with.Value, err = engine.Fetch(attempt.fetch).Answers(a.Value)
+		with.Value, err = engine.Fetch(attempt.Fetch).Answers(a.Value)
 		return with, true
 	})
 	return answers, err

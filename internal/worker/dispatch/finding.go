@@ -45,7 +45,7 @@ func (a *Action) fetchFinding() (err error) {
 	if a.finding == nil || a.Kept != nil {
 		return nil
 	}
-	if a.finding.Outcome.Value, err = a.attempt.fetch(a.finding.Outcome.Value); err != nil {
+	if a.finding.Outcome.Value, err = a.attempt.Fetch(a.finding.Outcome.Value); err != nil {
 		a.Close()
 	}
 	return err

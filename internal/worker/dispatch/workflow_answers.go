@@ -25,7 +25,7 @@ func (r *Run) checkAnswer(question *replay.Step) error {
 		return r.replaceQuestion(question)
 	}
 	for i := range late {
-		if err := late[i].Fetch(r.attempt.fetch); err != nil {
+		if err := late[i].Fetch(r.attempt.Fetch); err != nil {
 			return err
 		}
 	}

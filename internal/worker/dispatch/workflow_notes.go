@@ -144,7 +144,7 @@ func (r *Run) Remember(name string, get func() ([]byte, error)) ([]byte, error) 
 		return nil, err
 	}
 	if n.Result != nil {
-		return r.attempt.fetch(n.Result.Value)
+		return r.attempt.Fetch(n.Result.Value)
 	}
 	value, err := get()
 	if err != nil {

@@ -114,6 +114,9 @@ func (b *Build) uses(ctx context.Context, s engine.Session, typ string) (uses []
 	if err != nil {
 		return nil, err
 	}
+	if err := b.fetchSamples(engine.FetchFrom(ctx, s), uses); err != nil {
+		return nil, err
+	}
 	var subscribed report.Uses
 	err = topics.EachOfType(ctx, s, typ, func(sub topics.Subscription) {
 		subscribed.Add(report.UseMethod, sub.Method, fmt.Sprintf("the subscription of %v to %q", sub.Actor, sub.Topic), nil)

@@ -76,7 +76,7 @@ func (c *Map[K, V]) Clear(ctx context.Context) {
 
 // Len implements the method of pawl.Map.
 func (c *Map[K, V]) Len(ctx context.Context) (n int, err error) {
-	for _, err := range c.reader(ctx).all(ctx, "") {
+	for _, err := range c.reader(ctx).keys(ctx, "") {
 		if err != nil {
 			return 0, err
 		}

@@ -42,6 +42,20 @@ func (e *entries) get(ctx context.Context, key string) ([]byte, bool, error) {
 // than from.
 func (e *entries) all(ctx context.Context, from string) iter.Seq2[engine.Field, error] {
 	return func(yield func(engine.Field, error) bool) {
+		for field, err := range e.keys(ctx, from) {
+			if err == nil {
+				field.Value, err = e.attempt.Fetch(field.Value)
+			}
+			if !yield(field, err) || err != nil {
+				return
+			}
+		}
+	}
+}
+
+// keys is all, but does not read large values.
+func (e *entries) keys(ctx context.Context, from string) iter.Seq2[engine.Field, error] {
+	return func(yield func(engine.Field, error) bool) {
 		pages := make([]page, len(e.names))
 		for {
 			if err := e.attempt.Check(); err != nil {
@@ -132,7 +146,7 @@ func (p *page) next(ctx context.Context, e *entries, name, from string) (engine.
 			if p.read {
 				size = pageSize
 			}
-			fields, err := e.attempt.Scan(ctx, name, from, size)
+			fields, err := e.attempt.ScanLazily(ctx, name, from, size)
 			if err != nil {
 				return engine.Field{}, false, err
 			}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 // A log with more than crowd readers in a process gets a new view at most every crowdPause, so that
@@ -244,6 +245,9 @@ func (l *log) read(ctx context.Context, s engine.Session, v *logView, room *clai
 
 func (l *log) head(ctx context.Context, s engine.Session) (Head, error) {
 	value, ok, err := s.Lookup(ctx, l.actor, engine.Key{Field: l.name})
+	if err == nil {
+		value, err = large.Fetch(ctx, engine.SessionOf(s, l.actor), value)
+	}
 	if err != nil || !ok {
 		return Head{}, err
 	}
@@ -264,5 +268,6 @@ func (l *log) entries(ctx context.Context, s engine.Session, h *Head, from int64
 	if err != nil || now.ID != h.ID || now.First > from {
 		return nil, err
 	}
-	return slices.DeleteFunc(fields, func(c engine.Field) bool { p := Position(c.Entry); return p < from || p >= h.Next }), nil
+	fields = slices.DeleteFunc(fields, func(c engine.Field) bool { p := Position(c.Entry); return p < from || p >= h.Next })
+	return engine.FetchFrom(ctx, engine.SessionOf(s, l.actor)).Fields(fields)
 }

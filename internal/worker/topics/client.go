@@ -164,6 +164,9 @@ func ListIn(attempt *dispatch.Attempt, a engine.Actor) ([]Subscription, error) {
 
 func recorded(ctx context.Context, s engine.Session, a engine.Actor, prefix string) ([]Subscription, error) {
 	fields, err := s.Load(ctx, a)
+	if err == nil {
+		fields, err = engine.FetchFrom(ctx, s).Fields(fields)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -28,7 +29,8 @@ func publishStep(i *instance, attempt *dispatch.Attempt, event []byte) dispatch.
 	}
 	names := i.names()
 	at, _ := slices.BinarySearch(names, from)
-	size, n, reached := len(event), 0, "" // a tail call's argument is the event once more
+	size, n, reached := large.Weight(event, large.From), 0, "" // a tail call's argument is the event once more
+	var asArray []byte
 	for _, name := range names[at:] {
 		if !strings.HasPrefix(name, subscriptionField) {
 			break
@@ -39,9 +41,12 @@ func publishStep(i *instance, attempt *dispatch.Attempt, event []byte) dispatch.
 		}
 		payload := event
 		if m.Array {
-			payload = args.Mark(slices.Concat([]byte("["), event, []byte("]")))
+			if asArray == nil {
+				asArray = args.Mark(slices.Concat([]byte("["), event, []byte("]")))
+			}
+			payload = asArray
 		}
-		size += len(payload)
+		size += large.Weight(payload, large.From)
 		if n > 0 && (n == atOnce || size > i.outcomeLimit/2) {
 			i.put(reachedField, []byte(reached))
 			return dispatch.Result{Tail: &dispatch.Tail{To: attempt.Self(), Method: publish, Payload: event}}

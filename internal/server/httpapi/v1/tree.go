@@ -82,7 +82,7 @@ func (h *Handler) savedRun(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	b, err := h.rt.Session().Operator().Report(r.Context(), engine.Inquiry{Subject: engine.SubjectSaved, Invocation: id})
+	b, err := engine.SaveRun(r.Context(), h.rt.Session(), id)
 	if err != nil {
 		return err
 	}

@@ -153,6 +153,9 @@ func (h *Handler) entries(ctx context.Context, a engine.Actor, name string) ([]e
 	var all []engine.Field
 	for from := ""; ; {
 		some, err := h.comp.Session().Scan(ctx, a, name, from, scanPage)
+		if err == nil {
+			some, err = h.comp.Fetch(ctx, a).Fields(some)
+		}
 		if err != nil {
 			return nil, err
 		}

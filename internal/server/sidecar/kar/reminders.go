@@ -50,6 +50,12 @@ func (h *Handler) reminders(w http.ResponseWriter, r *http.Request, a engine.Act
 	}
 	switch r.Method {
 	case http.MethodGet:
+		all = slices.Clone(all)
+		for i := range all {
+			if all[i].Payload, err = h.comp.Fetch(r.Context(), a)(all[i].Payload); err != nil {
+				return err
+			}
+		}
 		return showReminders(w, all, len(seg) == 1)
 	case http.MethodDelete:
 		for _, rem := range all {

@@ -46,6 +46,9 @@ func (h *Handler) state(w http.ResponseWriter, r *http.Request, a engine.Actor, 
 
 func (h *Handler) get(w http.ResponseWriter, r *http.Request, a engine.Actor, k engine.Key) error {
 	v, ok, err := h.comp.Session().Lookup(r.Context(), a, k)
+	if err == nil && r.Method != http.MethodHead {
+		v, err = h.comp.Fetch(r.Context(), a)(v)
+	}
 	if err == nil {
 		err = h.seen(r.Context(), a)
 	}
@@ -187,6 +190,9 @@ func (h *Handler) everything(w http.ResponseWriter, r *http.Request, a engine.Ac
 		}
 	}
 	flat, err := h.comp.Session().Load(r.Context(), a)
+	if err == nil {
+		flat, err = h.comp.Fetch(r.Context(), a).Fields(flat)
+	}
 	if err != nil {
 		return err
 	}
