@@ -4,7 +4,8 @@ import { actorPath, go, invocationLink, query, segment } from './address.js'
 import { request, useLive } from './api.js'
 import { attempt, Dialog, open } from './dialog.js'
 import { Check, Field, schemaOf, ValueFields, valueOf } from './form.js'
-import { many, number } from './format.js'
+import { bytes, many, number } from './format.js'
+import { mostLoaded } from './large.js'
 import { callName, codeName, isOver, methodName, plain } from './names.js'
 import { Act, html, Json } from './parts.js'
 import { Plan } from './plan.js'
@@ -223,6 +224,18 @@ function Call(target) {
 /** Opens the form for a call. Only `type` of {type, actor, method, input} is required. */
 export const call = target => open(html`<${Call} ...${target} />`)
 
+/** Opens that form with the input of an invocation's first step. */
+export const callAgain = step => attempt(async () => void call({ ...step, input: await wholeInput(step, `invocations/${step.id}/input?step=1`) }))
+
+/** Returns the input of something for a form, which must never get less than the whole of it. */
+async function wholeInput({ input, input_large: large }, path) {
+  if (!large) return input
+  if (large.size > mostLoaded) throw new Error(`The input has ${bytes(large.size)}, which is too much for a form. Download it, and send it with the command line.`)
+  const { value } = await request('GET', path)
+  if (value === undefined) throw new Error('The input is not JSON, so a form cannot have it.')
+  return value
+}
+
 export const reminderPath = (of, name) => `${actorPath(of.type, of.actor)}/reminders/${segment(name)}`
 
 /** Opens the form for a reminder of {type, actor}: a new one, or the one named `reminder`. */
@@ -231,15 +244,18 @@ export const remind = of => attempt(async () => {
   async function submit({ name = old.name, method, delay, every, zone, ...fields }) {
     const repeat = /[ @]/.test(every.trim()) ? { cron: every.trim(), zone: zone.trim() } : { every: every.trim() }
     const when = delay ? { delay } : repeat.cron ? {} : { at: old.next }
-    await request('PUT', reminderPath(of, name), { body: { method, input: valueOf(fields), misfire: old.misfire, ...repeat, ...when } })
+    const target = old.input_large ? {} : { method, input: valueOf(fields) } // without a method the server keeps both
+    await request('PUT', reminderPath(of, name), { body: { ...target, misfire: old.misfire, ...repeat, ...when } })
     return `The reminder ${name} is set.`
   }
   open(html`<${Dialog} title="Reminder ${old.name ?? ''} of ${of.type}/${of.actor}" verb="Set" submit=${submit}>
     ${!old.name && html`<${Field} label="Name" name="name" required />`}
     <${Field} label="Next in (90s, 2h; 1ms for now)" name="delay" required=${!old.next && !old.every && !old.cron} placeholder=${old.name && 'as before'} />
-    <${Field} label="Then every (24h, or a cron expression)" name="every" placeholder="only once" defaultValue=${old.every ?? old.cron} />
+    <${Field} label="Then every (24h, or a cron expression)" name="every" placeholder=${old.input_large ? 'as before' : 'only once'} defaultValue=${old.every ?? old.cron} />
     <${Field} label="Time zone of the expression" name="zone" placeholder="UTC" defaultValue=${old.zone} />
-    <${Target} type=${of.type} actor=${of.actor} method=${old.method} input=${old.input} />
+    ${old.input_large
+      ? html`<p class="second">Its method and its input of ${bytes(old.input_large.size)} stay as they are. To change those, use pawl schedules set.</p>`
+      : html`<${Target} type=${of.type} actor=${of.actor} method=${old.method} input=${old.input} />`}
   <//>`)
 })
 

@@ -8,6 +8,7 @@ const days = new Intl.DateTimeFormat('en-GB', { day: 'numeric', month: 'short' }
 export const number = n => numbers.format(n)
 export const rate = n => (n < 10 ? n.toFixed(n > 0 && n < 0.1 ? 2 : 1) : number(Math.round(n)))
 export const many = (n, one, more = one + 's') => `${number(n)} ${n === 1 ? one : more}`
+export const bytes = n => (n < 1 << 10 ? many(n, 'byte') : n < 1 << 20 ? Math.round(n / 1024) + ' KiB' : (n / (1 << 20)).toFixed(1) + ' MiB')
 export const sum = (list, of = x => x) => list.reduce((total, x) => total + of(x), 0)
 export const most = (list, of) => list.reduce((best, x) => (of(x) > of(best) ? x : best), list[0])
 export const percent = (part, whole) => (whole ? (100 * part) / whole : 0) + '%'

@@ -1,5 +1,6 @@
 // The undos that an act will send, and the invocations that it cancels too.
 import { many, number, sum } from './format.js'
+import { Brief } from './large.js'
 import { callName, codeName, plain } from './names.js'
 import { cut, html } from './parts.js'
 
@@ -21,7 +22,7 @@ export function Undos({ title, of: undos }) {
     <p>${title} ${many(undos.length, 'undo')}:</p>
     <ul>${undos.length > 10
       ? [...Map.groupBy(undos, codeName)].map(([name, all]) => html`<li><b>${name}</b> × ${number(all.length)}</li>`)
-      : undos.map(u => html`<li>${u.method.startsWith('@') ? html`<b>${callName(u)}</b>` : html`<b>${u.method}</b> ${u.type}/${u.actor}`} ${hasInput(u) && json(u.input)}<p class="second"><${TakenBack} of=${u} /></p></li>`)}
+      : undos.map(u => html`<li>${u.method.startsWith('@') ? html`<b>${callName(u)}</b>` : html`<b>${u.method}</b> ${u.type}/${u.actor}`} ${u.input_large ? html`<${Brief} large=${u.input_large} />` : hasInput(u) && json(u.input)}<p class="second"><${TakenBack} of=${u} /></p></li>`)}
     </ul>
   </div>`
 }

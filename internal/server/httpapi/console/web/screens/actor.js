@@ -5,8 +5,9 @@ import { now, request, useLive } from '../api.js'
 import { attempt, Dialog, open } from '../dialog.js'
 import { Field } from '../form.js'
 import { clock, duration, many, number, time } from '../format.js'
+import { Brief } from '../large.js'
 import { methodName, plain } from '../names.js'
-import { Act, ActorLink, cut, html, Screen, Short, Status, Table, useSteady } from '../parts.js'
+import { Act, ActorLink, cut, html, Screen, Status, Table, useSteady } from '../parts.js'
 import { Undos } from '../undos.js'
 import { answer, Offers } from './questions.js'
 import { State } from './state.js'
@@ -84,7 +85,7 @@ const Questions = ({ of }) => of.length > 0 && html`
     <h2>Awaited events</h2>
     ${of.map(q => html`<div class="question-card" key="${q.invocation} ${q.name}">
       <p class="spread"><a class="medium" href=${invocationLink(q.invocation)}>${q.name}</a><span class="second">${duration(now() - time(q.asked))} ago</span></p>
-      <p class="why"><${Short} of=${q.subject} /></p>
+      <p class="why"><${Brief} of=${q.subject} large=${q.subject_large} /></p>
       ${q.expires && html`<p class="why third">expires at ${clock(q.expires)}</p>`}
       <div class="buttons"><${Act} onClick=${() => answer(q)}>Answer…<//><${Acts} on=${{ ids: [q.invocation] }} offer=${['cancel']} /></div>
     </div>`)}

@@ -2,7 +2,7 @@
 import { call } from '../acts.js'
 import { link, parameters, pick, query } from '../address.js'
 import { seesPayloads, useLive } from '../api.js'
-import { many } from '../format.js'
+import { bytes, many } from '../format.js'
 import { Act, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs } from '../parts.js'
 import { command } from '../shell.js'
 import { written } from './find.js'
@@ -15,7 +15,7 @@ function List({ type, items }) {
   if (!fields.length) return html`<ul class="ids">${items.map(a => html`<li key=${a.path}><${Id} of=${a} /></li>`)}</ul>`
   return html`<${Table} class="actors" columns=${['Id', ...fields, '']}>${items.map(a => html`<tr key=${a.path}>
     <td class="medium"><${Id} of=${a} /></td>
-    ${a.indexed?.map(({ key, value }) => html`<td class="second">${value === undefined ? '–'
+    ${a.indexed?.map(({ key, value, value_large }) => html`<td class="second">${value_large ? bytes(value_large.size) : value === undefined ? '–'
       : html`<a class="name" href=${link('find', { index: `${type}.${key}`, value: written(value) })}><${Short} of=${value === '' ? '""' : value} /></a>`}</td>`)}
     <td class="grow" />
   </tr>`)}<//>`

@@ -2,7 +2,7 @@
 import { Acts, PauseButton } from '../acts.js'
 import { actorPath, changed, invocationLink, parameters, pick, query } from '../address.js'
 import { now, seesPayloads, useLive } from '../api.js'
-import { clock, duration, many, nanoseconds, time } from '../format.js'
+import { bytes, clock, duration, many, nanoseconds, time } from '../format.js'
 import { methodName } from '../names.js'
 import { ActorLink, cut, Empty, Filter, html, Screen, Status, Table, Tabs, useSteady } from '../parts.js'
 
@@ -18,10 +18,10 @@ const kinds = [
   ['join,leave,lost,epoch', 'Workers'],
 ]
 
-function change({ key, entry, old, value, removed }) {
-  const text = v => cut(JSON.stringify(v) ?? '', 60)
+function change({ key, entry, old, old_large, value, value_large, removed }) {
+  const text = (v, large) => cut(large ? `(${bytes(large.size)}) ${large.head ?? ''}` : JSON.stringify(v) ?? '', 60)
   return html`<span class="pair"><span class="third">${key}${entry !== undefined && `[${entry}]`} </span>
-    ${old !== undefined && text(old) + ' → '}${removed ? 'removed' : text(value)}</span>`
+    ${(old !== undefined || old_large) && text(old, old_large) + ' → '}${removed ? 'removed' : text(value, value_large)}</span>`
 }
 
 function Detail({ of: e }) {

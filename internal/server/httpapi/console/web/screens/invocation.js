@@ -1,11 +1,12 @@
 // One invocation: its story from the outermost caller on, and the details of one row.
-import { Acts, call, offerForHeld } from '../acts.js'
+import { Acts, callAgain, offerForHeld } from '../acts.js'
 import { link, parameters } from '../address.js'
 import { useLive } from '../api.js'
 import { Advice, Trouble } from '../difference.js'
 import { clock, duration, most, nanoseconds, nextTry, number, time } from '../format.js'
+import { largeResult, Whole } from '../large.js'
 import { callName, codeName, methodName, plain, runLink } from '../names.js'
-import { Act, ActorLink, commas, Facts, html, Json, Screen, Status } from '../parts.js'
+import { Act, ActorLink, commas, Facts, html, Screen, Status } from '../parts.js'
 import { SettleButton } from '../settle.js'
 import { ReportButtons, reportText, SourceLink } from './reports.js'
 import { Run, runPath } from './run.js'
@@ -72,7 +73,7 @@ function ActionDetails({ row: { action: a, step } }) {
       ]} />
       ${waits && html`<${Acts} on=${{ ids: [step.id] }} offer=${['retry', 'cancel']} />`}
       <${Events} title="Failed attempts of the action" of=${tries} />
-      ${a.status === 'done' && html`<h3>Result</h3><${Json} of=${a.value} absent=${a.size ? 'It is too long to show here.' : 'nothing'} />`}
+      ${a.status === 'done' && html`<h3>Result</h3><${Whole} of=${a.value} large=${largeResult(a)} path="invocations/${step.id}/steps/${a.key}" />`}
     </div>`
 }
 
@@ -116,10 +117,10 @@ function StepDetails({ row, info, first }) {
       ${(info?.passed || info?.hold) && html`<${Advice} of=${info.advice} />`}
       ${info && !over && !asking && html`<${Acts} on=${{ ids: [step.id] }} status=${info.status} calm=${info.passed}
         offer=${info.hold && [...offerForHeld(info.hold), 'answer']}><${SettleButton} of=${info} /><//>`}
-      ${over && first && !first.method.startsWith('@') && html`<div class="buttons"><${Act} onClick=${() => call(first)}>Call again with this input…<//></div>`}
+      ${over && first && !first.method.startsWith('@') && html`<div class="buttons"><${Act} onClick=${() => callAgain(first)}>Call again with this input…<//></div>`}
       <${Events} title="Events" of=${notesOf(row)} />
-      ${!step.question && html`<h3>Input</h3><${Json} of=${step.input} />`}
-      ${!info?.error && html`<h3>Result</h3><${Json} of=${info?.value} absent=${over ? 'nothing' : 'not yet'} />`}
+      ${!step.question && html`<h3>Input</h3><${Whole} of=${step.input} large=${step.input_large} path="invocations/${step.id}/input?step=${step.step}" />`}
+      ${!info?.error && html`<h3>Result</h3><${Whole} of=${info?.value} large=${info?.value_large} path="invocations/${step.id}/outcome" absent=${over ? 'nothing' : 'not yet'} />`}
     </div>`
 }
 
@@ -128,7 +129,7 @@ const Report = ({ of: x }) => html`
     tools=${html`<${ReportButtons} of=${x} on=${{ ids: [x.id] }} />`}>
     <div class="run-trouble"><${Trouble} text=${x.report.code === 'input_differs' ? x.error.detail : reportText(x.error.detail)} data=${x.error.data} /></div>
     <${Facts} of=${[['Since', clock(x.created)], ['Undo', x.report.undo && callName(x)], ['Key', !['unused_event', 'replaced_run', 'partly_done'].includes(x.report.code) && html`<span class="mono key">${x.undoes}</span>`]]} />
-    ${x.input !== undefined && html`<h3>${x.report.undo ? 'Input of the undo' : 'Value'}</h3><${Json} of=${x.input} />`}
+    ${(x.input !== undefined || x.input_large) && html`<h3>${x.report.undo ? 'Input of the undo' : 'Value'}</h3><${Whole} of=${x.input} large=${x.input_large} path="invocations/${x.id}/input" />`}
   <//>`
 
 function StoryOf({ path, info }) {

@@ -4,8 +4,9 @@ import { Acts, offerFor } from '../acts.js'
 import { invocationLink, link, parameters, pick, query } from '../address.js'
 import { now, useLive } from '../api.js'
 import { clock, duration, many, number, sum, time, whenNext } from '../format.js'
+import { Brief } from '../large.js'
 import { methodName, openStatuses, plain, statuses } from '../names.js'
-import { ActorLink, Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
+import { ActorLink, Empty, Filter, html, Pages, Screen, Status, Table, Tabs, useSteady } from '../parts.js'
 import { command } from '../shell.js'
 
 const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key', 'error', 'cause', 'since', 'until', 'by', 'label', 'at', 'release', 'only']
@@ -14,7 +15,7 @@ const names = ['type', 'id', 'prefix', 'method', 'status', 'form', 'root', 'key'
 function Remark({ of }) {
   if (of.passed) return html`<span class="tag">${of.passed.replace('_', ' ')}</span>${plain(of.last_error)}`
   if (of.held_by && !of.last_error) return html`held up by <${ActorLink} of=${of.held_by} />`
-  return plain(of.last_error) || (of.status !== 'running' && plain(of.why)) || html`<${Short} of=${of.input} />`
+  return plain(of.last_error) || (of.status !== 'running' && plain(of.why)) || html`<${Brief} of=${of.input} large=${of.input_large} />`
 }
 
 function Cells({ of }) {

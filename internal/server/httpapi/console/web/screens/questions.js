@@ -1,19 +1,22 @@
 // Questions: the flows that wait for an answer from outside.
 import { Acts } from '../acts.js'
-import { invocationLink, parameters, pick, query, segment } from '../address.js'
-import { now, request, useLive } from '../api.js'
+import { actorPath, invocationLink, parameters, pick, query, segment } from '../address.js'
+import { now, request, seesPayloads, useLive } from '../api.js'
 import { Dialog, open } from '../dialog.js'
 import { schemaOf, ValueFields, valueOf } from '../form.js'
 import { duration, many, most, time } from '../format.js'
-import { Act, ActorLink, Empty, Filter, html, Json, Pages, Screen, Short, Table, useSteady } from '../parts.js'
+import { Brief, Download, Whole } from '../large.js'
+import { Act, ActorLink, Empty, Filter, html, Pages, Screen, Table, useSteady } from '../parts.js'
 
 const names = ['type', 'id', 'name']
 const keyOf = q => `${q.invocation} ${q.name}` // only operators get the id
+const subjectPath = q => `${actorPath(q.type, q.actor)}/questions/${segment(q.name)}/subject` + query({ invocation: q.invocation })
+const valuePath = o => `${actorPath(o.type, o.actor)}/offers/${segment(o.name)}/value` + query({ key: o.key, made: o.made, size: o.value_large.size })
 
 export function answer(q) {
   const submit = fields => request('POST', `questions/${segment(q.id)}/answer`, { body: valueOf(fields) ?? null }).then(() => `Answered ${q.name}.`)
   open(html`<${Dialog} title="${q.name} for ${q.type}/${q.actor}" verb="Answer" submit=${submit}>
-    ${q.subject !== undefined && html`<${Json} of=${q.subject} />`}
+    ${(q.subject !== undefined || q.subject_large) && html`<${Whole} of=${q.subject} large=${q.subject_large} path=${subjectPath(q)} />`}
     <${ValueFields} label="Answer" schema=${q.example === undefined ? undefined : schemaOf(q.example)} value=${q.example} />
   <//>`)
 }
@@ -26,7 +29,8 @@ export const Offers = ({ of, named }) => of?.length > 0 && html`
     ${of.map(o => html`<div class="item">
       <span><span class="medium name">${o.name === '@cancel' ? 'a cancel' : o.name}</span> ${named && html`<${ActorLink} of=${o} />`}</span>
       <span class="second right">${duration(now() - time(o.made))} ago</span>
-      <p class="why"><${Short} of=${o.value} /> ${o.key && html`<span class="third">key</span> ${o.key}`}</p>
+      <p class="why"><${Brief} of=${o.value} large=${o.value_large} /> ${o.key && html`<span class="third">key</span> ${o.key}`}</p>
+      ${o.value_large && seesPayloads() && html`<p class="why"><${Download} path=${valuePath(o)} /></p>`}
       <p class="why third">lapses in ${duration(time(o.expires) - now())}</p>
     </div>`)}
   </section>`
@@ -48,7 +52,7 @@ export function Questions() {
           ${rows.map(q => html`<tr key=${keyOf(q)}>
             <td><a class="name medium" href=${invocationLink(q.invocation)}>${q.name}</a></td>
             <td><${ActorLink} of=${q} /></td>
-            <td class="grow second"><${Short} of=${q.subject} /></td>
+            <td class="grow second">${q.subject_large && seesPayloads() && html`<${Download} path=${subjectPath(q)} /> `}<${Brief} of=${q.subject} large=${q.subject_large} /></td>
             <td class="right">${duration(now() - time(q.asked))} ago</td>
             <td class="right wide second">${q.expires ? 'in ' + duration(time(q.expires) - now()) : 'never'}</td>
             <td><div class="buttons">

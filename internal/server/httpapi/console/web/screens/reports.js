@@ -4,8 +4,9 @@ import { actorPath, changed, invocationLink, link, parameters, pick, query } fro
 import { useLive } from '../api.js'
 import { Trouble } from '../difference.js'
 import { clock, many, number } from '../format.js'
+import { Brief } from '../large.js'
 import { callName, codeName, isWorkflow, plain, runLink } from '../names.js'
-import { Empty, html, Pages, Screen, Short, Table, useSteady } from '../parts.js'
+import { Empty, html, Pages, Screen, Table, useSteady } from '../parts.js'
 
 const titles = {
   unused_effect: 'an effect that was not used', unused_event: 'an event that no run has received',
@@ -51,7 +52,7 @@ const Row = ({ of: x }) => html`
   <tr>
     <td class="title"><${SourceLink} of=${x.report.of} look="row name medium" /></td>
     <td class="grow second"><a href=${invocationLink(x.id)}>${reportText(x.error.detail)}</a></td>
-    <td class="wide"><span class="name"><${Short} of=${x.input} /></span></td>
+    <td class="wide"><span class="name"><${Brief} of=${x.input} large=${x.input_large} /></span></td>
     <td class="right wide third">${clock(x.created)}</td>
     <td><${ReportButtons} of=${x} on=${{ ids: [x.id] }} calm /></td>
   </tr>`

@@ -4,8 +4,9 @@ import { actorPath, invocationLink, link, query, segment } from '../address.js'
 import { mayAct, now, root, useLive } from '../api.js'
 import { Advice, Fixes, Trouble } from '../difference.js'
 import { clock, duration, many, nextTry, time, whenNext } from '../format.js'
+import { Whole } from '../large.js'
 import { codeName, isOver, plain, runLink, workflowLink } from '../names.js'
-import { commas, Facts, html, Json, Screen, Status } from '../parts.js'
+import { commas, Facts, html, Screen, Status } from '../parts.js'
 import { ChooseButton, exactStep, RedoButton } from '../redo.js'
 import { SettleButton } from '../settle.js'
 import { ReportButtons, reportText } from './reports.js'
@@ -80,8 +81,8 @@ function About({ run }) {
         [run.status === 'parked' ? 'Parked' : 'Ended', run.ended && clock(run.ended)],
         ['Tail calls', run.step - 1],
       ]} />
-      ${(run.input !== undefined || !isOver(run.status)) && html`<h3>Input</h3><${Json} of=${run.input} />`}
-      ${run.status === 'done' && html`<h3>Result</h3><${Json} of=${run.value} />`}
+      ${(run.input !== undefined || run.input_large || !isOver(run.status)) && html`<h3>Input</h3><${Whole} of=${run.input} large=${run.input_large} path="invocations/${run.id}/input" />`}
+      ${run.status === 'done' && html`<h3>Result</h3><${Whole} of=${run.value} large=${run.value_large} path="invocations/${run.id}/outcome" />`}
       <ul class="further">
         <li><a class="linked" href=${runLink(run, { history: '1' })}>History, with each attempt and each command of an operator</a></li>
         <li><a class="linked" href=${link(actorPath(type, actor))}>Unused events, pause and purge</a></li>

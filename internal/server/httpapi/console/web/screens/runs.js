@@ -4,8 +4,9 @@ import { Acts } from '../acts.js'
 import { link, parameters, pick, query } from '../address.js'
 import { now, useLive } from '../api.js'
 import { clock, duration, many, number, sum, time } from '../format.js'
+import { Brief } from '../large.js'
 import { isOver, plain, runLink, statuses, stepName, workflowLink } from '../names.js'
-import { Empty, Filter, html, Pages, Screen, Short, Status, Table, Tabs, useSteady } from '../parts.js'
+import { Empty, Filter, html, Pages, Screen, Status, Table, Tabs, useSteady } from '../parts.js'
 import { RedoButton } from '../redo.js'
 import { Repairs } from './causes.js'
 
@@ -17,7 +18,7 @@ const Row = ({ of, chosen, choose }) => html`
     <td><${Status} of=${of.status} /></td>
     <td><a class="row name medium" href=${runLink(of)}><span class="second">${of.type}/</span>${of.actor}</a></td>
     <td>${of.at?.join(', ')}</td>
-    <td class="wide second">${plain(of.last_error || of.why)?.replace(/^action ".*?": /, '') || html`<${Short} of=${of.value} />`}</td>
+    <td class="wide second">${plain(of.last_error || of.why)?.replace(/^action ".*?": /, '') || html`<${Brief} of=${of.value} large=${of.value_large} />`}</td>
     <td class="wide third">${of.release}</td>
     <td class="right wide second">${clock(of.created)}</td>
     <td class="right wide">${of.status !== 'scheduled' && duration(Math.max(0, (time(of.ended) ?? now()) - time(of.due ?? of.created)))}</td>

@@ -1,10 +1,11 @@
 // Schedules: the reminders and delayed tells that are due next.
 import { Acts, PauseButton, remind, reminderPath, runReminder, unremind } from '../acts.js'
 import { invocationLink, link, parameters, pick, query } from '../address.js'
-import { now, useLive } from '../api.js'
+import { now, seesPayloads, useLive } from '../api.js'
 import { clock, duration, many, time } from '../format.js'
+import { Brief, Download } from '../large.js'
 import { methodName } from '../names.js'
-import { Act, ActorLink, Empty, Filter, html, Screen, Short, Status, Table, useSteady } from '../parts.js'
+import { Act, ActorLink, Empty, Filter, html, Screen, Status, Table, useSteady } from '../parts.js'
 
 const names = ['type', 'id', 'prefix']
 const keyOf = s => s.id ?? JSON.stringify([s.type, s.actor, s.reminder])
@@ -31,7 +32,7 @@ export function Schedules() {
     <${Screen} title="Schedules" say=${say} error=${error}>
       <${Filter} names=${names} example="type:Order  prefix:2026" />
       ${rows.length > 0 && html`
-        <${Table} class="stack" columns=${['Due', ['At', 'wide'], 'Actor', 'Method', 'Why', ['Input', 'wide'], '']}>
+        <${Table} class="stack" columns=${['Due', ['At', 'wide'], 'Actor', 'Method', 'Why', ['Input', 'wide'], '', '']}>
           ${rows.map(s => html`<tr key=${keyOf(s)}>
             <td>${s.paused ? html`<${Status} of="paused" />` : due(s)}</td>
             <td class="wide second">${clock(s.due)}</td>
@@ -40,7 +41,8 @@ export function Schedules() {
             <td class="second">${s.id ? html`<a href=${invocationLink(s.id)}>a delayed tell</a>` : html`<span class="name">reminder ${s.reminder}</span>, ${period(s)}${s.overlap && ', overlap: ' + s.overlap}${s.within && ', within ' + s.within}
               <p class="third">${[s.last && 'last at ' + clock(s.last), s.edited && 'set by an operator'].filter(Boolean).join(', ')}</p>
               ${['skip', 'wait'].includes(s.overlap) && html`<${Skipped} of=${s} />`}`}</td>
-            <td class="grow wide second"><${Short} of=${s.input} /></td>
+            <td class="grow wide second"><${Brief} of=${s.input} large=${s.input_large} /></td>
+            <td>${s.input_large && seesPayloads() && html`<${Download} path=${(s.id ? 'invocations/' + s.id : reminderPath(s, s.reminder)) + '/input'} />`}</td>
             <td>${s.id ? html`<${Acts} on=${{ ids: [s.id] }} offer=${['cancel']} />` : html`<div class="buttons">
               <${Act} onClick=${() => runReminder(s)}>Run…<//><${PauseButton} path=${reminderPath(s, s.reminder)} paused=${s.paused} />
               <${Act} onClick=${() => remind(s)}>Change…<//><${Act} onClick=${() => unremind(s)}>Remove…<//>

@@ -4,6 +4,7 @@ import { changed, go, invocationLink, parameters, query, segment } from '../addr
 import { mayAct, request, seesPayloads, useLive } from '../api.js'
 import { submitOnCtrlEnter } from '../dialog.js'
 import { clock, many } from '../format.js'
+import { Brief, Download, mostLoaded } from '../large.js'
 import { methodName } from '../names.js'
 import { cut, html, Table } from '../parts.js'
 
@@ -75,20 +76,23 @@ function Editor({ owner, path, name }) {
     </form>`
 }
 
-function Value({ owner, cell, entry, value }) {
+const textOf = ({ value, value_large: large }) => (large ? html`<${Brief} large=${large} />` : cut(JSON.stringify(value) ?? '', 400))
+
+function Value({ owner, cell, entry, of }) {
   const present = parameters()
   const inMap = entry !== undefined
   const path = `${owner.path}/state/${segment(cell)}` + (inMap ? '/' + segment(entry) : '')
   const writer = owner.writers.find(w => w.key === cell && w.entry === entry)
-  const text = cut(JSON.stringify(value) ?? '', 400)
+  const text = textOf(of)
   const edit = () => go(changed({ edit: cell, entry }), { replace: true })
   return html`<tr>
     <th scope="row" class=${inMap ? 'mono entry' : 'mono'}><span class="name">${entry ?? cell}</span></th>
     <td class="value">
       ${!seesPayloads() ? html`<span class="third">hidden from your role</span>`
-        : !mayAct() ? html`<span class="mono">${text}</span>`
+        : !mayAct() || of.value_large?.size > mostLoaded ? html`<span class="mono">${text}</span>`
         : present.edit === cell && (present.entry ?? '') === (entry ?? '') ? html`<${Editor} owner=${owner} path=${path} name=${entry ?? cell} />`
         : html`<button class="plain mono row" title="Change" onClick=${edit}>${text}</button>`}
+      ${of.value_large && seesPayloads() && html`<p><${Download} path=${path} /></p>`}
     </td>
     <td class="right">
       ${!writer ? html`<span class="third" title="The records that were read do not say">–</span>`
@@ -115,7 +119,7 @@ function MapRows({ owner, cell }) {
         ${more && entries.length > 0 && html`<button class="button" onClick=${() => begin(entries.at(-1).key + '\0')}>Next</button>`}
       </div></td>
     </tr>
-    ${entries.map(e => html`<${Value} key=${e.key} owner=${owner} cell=${cell.key} entry=${e.key} value=${e.value} />`)}`
+    ${entries.map(e => html`<${Value} key=${e.key} owner=${owner} cell=${cell.key} entry=${e.key} of=${e} />`)}`
 }
 
 /** A log shows its newest entries, which cannot be edited. */
@@ -138,7 +142,8 @@ function LogRows({ owner, cell }) {
     </tr>
     ${entries.map(e => html`<tr key=${e.key}>
       <th scope="row" class="mono entry">${Number(e.key)}</th>
-      <td class="value mono" colspan="2">${cut(JSON.stringify(e.value) ?? '', 400)}</td>
+      <td class="value mono" colspan="2">${textOf(e)}
+        ${e.value_large && html`<p><${Download} path="${owner.path}/state/${segment(cell.key)}/${e.key}" /></p>`}</td>
     </tr>`)}`
 }
 
@@ -149,6 +154,6 @@ export function State({ owner }) {
   return html`<${Table} class="state" columns=${['Field', 'Value', ['Written by', 'right']]}>
     ${state.items.map(cell => cell.log ? html`<${LogRows} key="log ${cell.key}" owner=${owner} cell=${cell} />` : cell.map
       ? html`<${MapRows} key="map ${cell.key}" owner=${owner} cell=${cell} />`
-      : html`<${Value} key=${cell.key} owner=${owner} cell=${cell.key} value=${cell.value} />`)}
+      : html`<${Value} key=${cell.key} owner=${owner} cell=${cell.key} of=${cell} />`)}
   <//>`
 }

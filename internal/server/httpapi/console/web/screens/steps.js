@@ -1,8 +1,9 @@
 // The timeline of a run: its steps, its children and its undos on one axis. They come from the run's record, however old that is.
 import { useState } from 'preact/hooks'
-import { changed, invocationLink, parameters } from '../address.js'
+import { changed, invocationLink, parameters, segment } from '../address.js'
 import { now, useLive } from '../api.js'
-import { clock, duration, many, nextTry, number, time } from '../format.js'
+import { clock, duration, nextTry, number, time } from '../format.js'
+import { Brief, largeResult, Whole } from '../large.js'
 import { codeName, isOver, plain, runLink } from '../names.js'
 import { Facts, html, Json, Short, Status } from '../parts.js'
 import { exactStep, RedoButton } from '../redo.js'
@@ -35,7 +36,7 @@ function Remark({ of: s }) {
   if (progress) return progress
   if (s.until) return `until ${clock(s.until)}`
   if (error) return html`<span class=${s.status === 'canceled' ? '' : 'red'}>${error}</span>`
-  return s.doubt ? 'it may have happened' : s.size ? many(s.size, 'byte') : s.value !== null && html`<${Short} of=${s.value} />`
+  return s.doubt ? 'it may have happened' : s.value !== null && html`<${Brief} of=${s.value} large=${largeResult(s)} />`
 }
 
 function Line({ of: s, x, depth, look = '', name, remark, ...rest }) {
@@ -52,7 +53,7 @@ function Line({ of: s, x, depth, look = '', name, remark, ...rest }) {
     <//>`
 }
 
-const Details = ({ of: s, undo, redo }) => html`
+const Details = ({ of: s, run, undo, redo }) => html`
   <div class="opened">
     <${Facts} of=${[
       ['Began', clock(s.began)],
@@ -60,7 +61,7 @@ const Details = ({ of: s, undo, redo }) => html`
       s.kind === 'action' ? ['Key', html`<span class="mono key">${s.id}</span>`] : ['Id', s.id && html`<a class="mono linked" href=${invocationLink(s.id)}>${s.id}</a>`],
       ['Input', s.excerpt ? html`<pre tabindex="0">${s.excerpt}</pre>` : s.input !== undefined && html`<${Json} of=${s.input} />`],
       ['Progress', s.progress !== undefined && html`<${Json} of=${s.progress} />`],
-      ['Result', s.status === 'done' && s.kind !== 'sleep' && html`<${Json} of=${s.value} absent=${s.size ? 'It is too long to show here.' : 'nothing'} />`],
+      ['Result', s.status === 'done' && s.kind !== 'sleep' && html`<${Whole} of=${s.value} large=${largeResult(s)} path="invocations/${run.id}/steps/${segment(s.name)}?kind=${s.kind}" />`],
       ['Error', plain(s.error)],
       ['In doubt', s.doubt && 'It may have happened.'],
       ['Settled', s.settled],
@@ -95,7 +96,7 @@ function Steps({ run, of: { steps, undos = [] }, x, depth, redo, from = Math.max
       <div key=${key} class="entry ${here ? (hasStopped ? 'here ' + run.status : 'here') : ''}">
         <${Line} of=${s} x=${x} depth=${depth} name=${s.name} remark=${remark} look=${undone ? 'undone' : ''}
           aria-expanded=${Boolean(flipped[key])} onClick=${() => setFlipped({ ...flipped, [key]: !flipped[key] })} />
-        ${flipped[key] && html`<${Details} of=${s} undo=${undo} redo=${redo && { id: redo, from: exactStep(s.name) }} />`}
+        ${flipped[key] && html`<${Details} of=${s} run=${run} undo=${undo} redo=${redo && { id: redo, from: exactStep(s.name) }} />`}
       </div>
       ${showsChild && html`<${Child} key=${s.id} id=${s.id} x=${x} depth=${depth + 1} />`}`
   }

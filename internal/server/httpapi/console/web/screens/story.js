@@ -1,7 +1,7 @@
 // A story as a waterfall: steps, actions, tells, undos and reminders on one axis of time.
 import { link } from '../address.js'
 import { seesPayloads } from '../api.js'
-import { clock, duration, many, nextTry, number, percent, sum, time } from '../format.js'
+import { bytes, clock, duration, many, nextTry, number, percent, sum, time } from '../format.js'
 import { callName, methodName, plain } from '../names.js'
 import { cut, html, Status } from '../parts.js'
 import { foldSiblings, length } from './timeline.js'
@@ -22,7 +22,7 @@ export function Origin({ of: { link: how, caller, undoes, reminder, person } }) 
 /** An undo has an id once it is sent. */
 export const UndoOf = ({ of }) => (of.id ? html`undone by <${StepLink} of=${of} />` : `undo: ${callName(of)}`)
 
-export const resultOf = action => (!seesPayloads() ? '' : action.size ? `${number(action.size)} bytes` : JSON.stringify(action.value) ?? '')
+export const resultOf = action => (!seesPayloads() ? '' : action.size ? `(${bytes(action.size)}) ${action.head ?? ''}…` : JSON.stringify(action.value) ?? '')
 
 function actionFacts({ action: a, step }) {
   const error = a.status !== 'done' && a.failures?.at(-1).error
