@@ -5,6 +5,7 @@ import (
 	"errors"
 	"io"
 	"net/http"
+	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/large"
@@ -88,7 +89,10 @@ func (h *Handler) savedRun(w http.ResponseWriter, r *http.Request) error {
 	if err != nil {
 		return err
 	}
-	b, err := engine.SaveRun(r.Context(), h.rt.Session(), id)
+	b, err := h.rt.Session().Operator().Report(r.Context(), engine.Inquiry{Subject: engine.SubjectSaved, Invocation: id})
+	if err == nil && hasLargeFinding(b) {
+		b, err = engine.SaveRun(r.Context(), h.rt.Session(), id)
+	}
 	if err != nil {
 		return err
 	}
@@ -97,4 +101,16 @@ func (h *Handler) savedRun(w http.ResponseWriter, r *http.Request) error {
 	}
 	w.Header().Set("Cache-Control", "no-store")
 	return h.copy(w, r, "application/json", -1, func(out io.Writer) error { return h.stored().CopyBytes(r.Context(), out, append(b, '\n')) })
+}
+
+// hasLargeFinding reports whether a saved run has the only kind of reference that CopyBytes does not find.
+func hasLargeFinding(file []byte) bool {
+	saved, err := engine.ParseSavedRun(file)
+	return err == nil && slices.ContainsFunc(saved.Made, func(m engine.Made) bool {
+		if m.Note == 0 || m.Result == nil {
+			return false
+		}
+		_, finding := engine.ReadSettlement(m.Result.Value)
+		return finding != nil && large.Is(finding.Outcome.Value)
+	})
 }
