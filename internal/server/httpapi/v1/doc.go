@@ -28,6 +28,9 @@
 // from codes to HTTP statuses and to exit codes of the command line. An error
 // of the application is 422, never 5xx, since proxies repeat those.
 //
+// The handler may run in a leader with little memory. So bodies and long lists wait at a door (door.go), large values stream in
+// (body.go, envelope.go) and out (payload.go), and documents have only their size and beginning (values.go).
+//
 // Nothing is answered before the records that it reflects are committed.
 //
 // A write of state drops the durable fields cached in a live instance. If-Match compares with the
