@@ -30,7 +30,7 @@ func hostMinutes(t *testing.T) {
 		if err != nil {
 			return "", err
 		}
-		return pawl.Ask[string](ctx, "approved", text).Wait(ctx)
+		return pawl.Ask[string](ctx, "approved", text[:large.From]).Wait(ctx)
 	})
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
@@ -75,12 +75,13 @@ func TestLargeValuesOnTheCommandLine(t *testing.T) {
 	})
 	abbreviates(spoken, "runs", "show", "minutes/may")
 	abbreviates(written, "runs", "show", "minutes/may")
-	abbreviates(written, "questions")
+	subject := written[:1+large.From] + `"`
+	abbreviates(subject, "questions")
 	prints(t, v1.ExitDone, "pawl runs value minutes/may --input", "runs", "show", "minutes/may")
 	prints(t, v1.ExitDone, "pawl runs value minutes/may --step transcribe", "runs", "show", "minutes/may")
 	printsOnly(t, spoken, "runs", "value", "minutes/may", "--input")
 	printsOnly(t, written, "runs", "value", "minutes/may", "--step", "transcribe")
-	printsOnly(t, written, "questions", "--subjects")
+	printsOnly(t, subject, "questions", "--subjects")
 	prints(t, v1.ExitNotFound, "no result yet", "runs", "value", "minutes/may")
 
 	file := filepath.Join(t.TempDir(), "run.json")

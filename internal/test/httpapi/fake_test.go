@@ -163,6 +163,12 @@ func (s *fakeSession) NewID() engine.ID                            { return draw
 // PutChunk keeps nothing.
 func (s *fakeSession) PutChunk(context.Context, large.ID, []byte) error { return nil }
 
+func (s *fakeSession) KeepChunks(context.Context, []large.ID) error { return engine.ErrNotFound }
+
+func (s *fakeSession) Chunk(context.Context, large.ID) ([]byte, error) {
+	return nil, engine.ErrNotFound
+}
+
 func (s *fakeSession) Ask(context.Context, *engine.Question) ([]byte, error) {
 	return nil, engine.ErrNotFound
 }

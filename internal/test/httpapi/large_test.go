@@ -1,18 +1,22 @@
 package httpapi_test
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/report"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 )
 
@@ -44,17 +48,27 @@ func (*Desk) Copy(ctx context.Context, s string) (pawl.None, error) {
 
 func shout(_ context.Context, s string) (string, error) { return strings.ToUpper(s), nil }
 
-// review has its input in an action and as the subject of a wait, and returns the event.
+// review has its input in an action and its beginning as the subject of a wait, and returns the event.
 func review(ctx context.Context, draft string) (string, error) {
 	if _, err := pawl.ActOn(ctx, "copy", shout, draft); err != nil {
 		return "", err
 	}
-	q := pawl.Ask[string](ctx, "verdict", draft)
+	q := pawl.Ask[string](ctx, "verdict", draft[:apart-2])
 	verdict, err := q.Wait(ctx)
 	if err != nil {
 		return "", err
 	}
 	return verdict, q.Reply(ctx, verdict)
+}
+
+const loud pawl.Workflow[string, string] = "loud"
+
+// chorus has the result of a child among the answers of a wait for many, and then waits.
+func chorus(ctx context.Context, text string) (string, error) {
+	if _, err := pawl.All(ctx, loud.Delegate(ctx, "one", text), loud.Delegate(ctx, "two", "la")); err != nil {
+		return "", err
+	}
+	return pawl.Receive[string](ctx, "verdict")
 }
 
 // desks starts an application with large values. No response may have the text of a reference.
@@ -66,6 +80,8 @@ func desks(t *testing.T) (do asker, console http.Handler) {
 	ask, _ := boxesIn(t, shortDir(t), func(app *pawl.App) {
 		pawl.Register[Desk](app)
 		pawl.RegisterWorkflow(app, "review", review)
+		pawl.RegisterWorkflow(app, loud, shout)
+		pawl.RegisterWorkflow(app, "chorus", chorus)
 		console = app.Console(pawl.WithPeople(people))
 	})
 	return func(status int, method, path, body string, headers ...string) (string, http.Header) {
@@ -136,8 +152,8 @@ func TestALargeRun(t *testing.T) {
 		awaitQuestion(t, do)
 		abbreviates(t, do, inv+"/steps", "", strings.ToUpper(draft))
 		gives(t, do, strings.ToUpper(draft), "GET", inv+"/steps/copy", "")
-		abbreviates(t, do, "/v1/questions", `"subject_large":{`, draft)
-		gives(t, do, draft, "GET", run+"/questions/verdict/subject", "")
+		abbreviates(t, do, "/v1/questions", `"subject_large":{`, paper("draft", apart))
+		gives(t, do, paper("draft", apart), "GET", run+"/questions/verdict/subject", "")
 
 		do(204, "POST", run+"/offers/other", " "+early+"\n")
 		abbreviates(t, do, "/v1/offers", `"value_large":{`, early)
@@ -157,12 +173,54 @@ func TestALargeRun(t *testing.T) {
 	})
 }
 
+func TestTheLargeResultOfAChild(t *testing.T) {
+	do, _ := desks(t)
+	const inv = "/v1/invocations/chorus%2Fa"
+	text := paper("hello", apart)
+	do(202, "POST", "/v1/workflows/chorus/a", text)
+	awaitQuestion(t, do)
+	abbreviates(t, do, inv+"/steps", "", strings.ToUpper(text))
+	do(200, "GET", inv+"/story", "")
+	steps, _ := do(200, "GET", inv+"/steps", "")
+	var timeline report.Timeline
+	if err := json.Unmarshal([]byte(steps), &timeline); err != nil {
+		t.Fatal(err)
+	}
+	gives(t, do, strings.ToUpper(text), "GET", inv+"/steps/"+v1.Segment(timeline.Steps[0].Name), "")
+
+	file, _ := do(200, "GET", inv+"/saved", "")
+	saved, err := engine.ParseSavedRun([]byte(file))
+	if err != nil || string(saved.Payload) != text {
+		t.Fatalf("the saved run: %v, %.200s", err, file)
+	}
+	if !slices.ContainsFunc(saved.Made, func(m engine.Made) bool {
+		answers, _ := engine.DecodeAnswers(cmp.Or(m.Result, &engine.Outcome{}).Value)
+		return len(answers) == 2 && string(answers[0].Value) == strings.ToUpper(text)
+	}) {
+		t.Errorf("the saved run of %d bytes lacks the result of the child", len(file))
+	}
+}
+
+func TestAValueThatIsNoLongerKept(t *testing.T) {
+	for _, size := range []int{apart, streamed} {
+		f, id, text := newFake(), engine.ID{Hi: 7, Lo: 1}, paper("old", size)
+		f.infos = []engine.Info{{Request: &engine.Request{Frame: engine.Frame{ID: id}}, Status: engine.StatusDone, Outcome: &engine.Outcome{Value: large.Describe([]byte(text)).Encode()}}}
+		h, inv := face(t, f), "/v1/invocations/"+id.String()
+		if w := ask(h, "GET", inv, ""); !strings.Contains(w.Body.String(), fmt.Sprintf(`"value_large":{"size":%d,"head":"\"old...`, size)) {
+			t.Error(w.Body)
+		}
+		if w := ask(h, "GET", inv+"/outcome", ""); w.Code != 410 || !strings.Contains(w.Body.String(), "the value is no longer kept") {
+			t.Error(w.Code, w.Body)
+		}
+	}
+}
+
 // awaitQuestion returns when a run waits for an event.
 func awaitQuestion(t *testing.T, do asker) {
 	t.Helper()
 	ctx, stop := context.WithTimeout(t.Context(), longestAnswer)
 	defer stop()
-	for text := ""; !strings.Contains(text, `"name"`); text, _ = do(200, "GET", "/v1/questions", "") {
+	for text := ""; !strings.Contains(text, `"verdict"`); text, _ = do(200, "GET", "/v1/questions", "") {
 		if ctx.Err() != nil || t.Failed() {
 			t.Fatal("no run waits for an event")
 		}
