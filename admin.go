@@ -1,15 +1,19 @@
 package pawl
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/jsonstream"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 	"github.com/pawl-go/pawl/pawltype"
@@ -41,7 +45,7 @@ func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, 
 		}
 		for info, err := range comp.Invocations(ctx, eq) {
 			if err == nil {
-				err = comp.Fetch(ctx, info.Request.Actor).WhileKept(q.largestValue()).Info(&info)
+				err = fetchValues(ctx, comp, &info, q.largestValue())
 			}
 			if err != nil {
 				yield(Invocation{}, fmt.Errorf("list invocations: %w", err))
@@ -66,7 +70,7 @@ func (a *Admin) invocation(ctx context.Context, id string, largestValue int) (In
 	err := a.on(id, "look up", func(op engine.Operator, id engine.ID) error {
 		info, err := op.Invocation(ctx, id)
 		if err == nil {
-			err = a.app.comp.Load().Fetch(ctx, info.Request.Actor).WhileKept(largestValue).Info(&info)
+			err = fetchValues(ctx, a.app.comp.Load(), &info, largestValue)
 		}
 		if err == nil {
 			inv = invocationOf(&info)
@@ -74,6 +78,27 @@ func (a *Admin) invocation(ctx context.Context, id string, largestValue int) (In
 		return err
 	})
 	return inv, err
+}
+
+// fetchValues reads the values of an invocation that have up to most bytes, and are kept. The input of a report may have several.
+func fetchValues(ctx context.Context, comp *dispatch.Worker, in *engine.Info, most int) error {
+	input := in.Request.Payload
+	if !in.Request.IsReport() || !jsonstream.HasParts(input) {
+		return comp.Fetch(ctx, in.Request.Actor).WhileKept(most).Info(in)
+	}
+	in.Request = new(*in.Request)
+	in.Request.Payload = nil
+	if _, described := view.Show(input, 0); described.Size > most {
+		return nil
+	}
+	var whole bytes.Buffer
+	switch err := (jsonstream.Stored{Place: comp.Session()}).CopyParts(ctx, &whole, input); {
+	case err == nil:
+		in.Request.Payload = whole.Bytes()
+	case !errors.Is(err, engine.ErrNotFound):
+		return err
+	}
+	return nil
 }
 
 // Cancel ends an invocation with [ErrCanceled]. If its code is not running, it ends at once. Otherwise its actions,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"os"
@@ -198,6 +199,36 @@ func TestTheLargeResultOfAChild(t *testing.T) {
 		return len(answers) == 2 && string(answers[0].Value) == strings.ToUpper(text)
 	}) {
 		t.Errorf("the saved run of %d bytes lacks the result of the child", len(file))
+	}
+}
+
+func TestTheReportOfAReplacedRunHasItsLargeInput(t *testing.T) {
+	var admin *pawl.Admin
+	do, _ := boxesIn(t, shortDir(t), func(app *pawl.App) {
+		admin = app.Admin()
+		pawl.RegisterWorkflow(app, "picky", func(ctx context.Context, text string) (string, error) {
+			if text != "" {
+				return "", pawl.Final(errors.New("too long"))
+			}
+			return pawl.Receive[string](ctx, "verdict")
+		})
+	})
+	text := paper("hello", apart)
+	do(202, "POST", "/v1/workflows/picky/a", text)
+	do(422, "GET", "/v1/invocations/picky%2Fa/outcome?wait=1m", "")
+	do(200, "GET", "/v1/invocations/picky%2Fa/steps", "")
+	do(204, "POST", "/v1/workflows/picky/a/offers/other?next_run=true", `{"input": "", "value": 1}`)
+	awaitQuestion(t, do)
+
+	var reports v1.Page[v1.Invocation]
+	list, _ := do(200, "GET", "/v1/invocations?only=reports", "")
+	if err := json.Unmarshal([]byte(list), &reports); err != nil || len(reports.Items) != 1 || reports.Items[0].InputLarge == nil || large.MayBeIn([]byte(list)) {
+		t.Fatal(err, list)
+	}
+	id, want := reports.Items[0].ID, `{"input":`+text+`}`
+	gives(t, do, want, "GET", "/v1/invocations/"+id+"/input", "")
+	if in, err := admin.Invocation(t.Context(), id); err != nil || string(in.Input) != want {
+		t.Errorf("in Go its input is %.200s: %v", in.Input, err)
 	}
 }
 
