@@ -56,7 +56,7 @@ func drawSteps(l *cli.List, t *report.Timeline) {
 		l.Add(s, s.Name, statusColour(s.Status), s.Name, s.Form, string(s.Status), attempts, s.Began.Local().Format(time.DateTime), took, cmp.Or(cli.Brief(input, 30), "-"), resultOfStep(&s)+undoneText(undos[i]))
 	}
 	if i := slices.IndexFunc(t.Steps, func(s report.RunStep) bool { return s.Size > 0 }); i >= 0 {
-		l.Say("to print a long result: %s --step %s", shell.Command("pawl runs value", "", t.Type+"/"+t.Actor), shell.Word(t.Steps[i].Name))
+		l.Say("to print a long result: %s", shell.Command("pawl runs value", "--step "+shell.Word(t.Steps[i].Name), t.Type+"/"+t.Actor))
 	}
 }
 

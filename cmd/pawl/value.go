@@ -117,17 +117,17 @@ func largeResult(size int, head string) *v1.Large {
 
 // describeValues prints the input and the result of an invocation, or of large ones their beginnings and the command for the rest.
 func describeValues(line func(name, value string), in *v1.Invocation, resultName string) {
-	command := shell.Command("pawl invocations value", "", in.ID)
+	command, name := "pawl invocations value", in.ID
 	if in.Run {
-		command = shell.Command("pawl runs value", "", runName(in))
+		command, name = "pawl runs value", runName(in)
 	}
 	text := func(value json.RawMessage, large *v1.Large, flag string) string {
 		if large == nil {
 			return pretty(value)
 		}
-		return fmt.Sprintf("%s\n%13sall of it: %s%s", cli.Visible(brief(nil, large, 160)), "", command, flag)
+		return fmt.Sprintf("%s\n%13sall of it: %s", cli.Visible(brief(nil, large, 160)), "", shell.Command(command, flag, name))
 	}
-	line("input", text(in.Input, in.InputLarge, " --input"))
+	line("input", text(in.Input, in.InputLarge, "--input"))
 	line(resultName, text(in.Value, in.ValueLarge, ""))
 }
 

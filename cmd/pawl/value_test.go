@@ -18,9 +18,8 @@ import (
 )
 
 // hostMinutes hosts a workflow that transcribes its input, and returns the approved text.
-func hostMinutes(t *testing.T) {
-	dir := t.TempDir()
-	app, err := pawl.Open(t.Context(), "local:"+dir+"?durability=process", pawl.Config{App: "main", Logger: slog.New(slog.DiscardHandler)})
+func hostMinutes(t *testing.T, url string) {
+	app, err := pawl.Open(t.Context(), url, pawl.Config{App: "main", Logger: slog.New(slog.DiscardHandler)})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -35,7 +34,6 @@ func hostMinutes(t *testing.T) {
 	if err := app.Start(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	t.Setenv("PAWL_ENGINE", dir)
 }
 
 // speech returns a JSON string above large.Inspected, and the argument for a file with it.
@@ -55,7 +53,9 @@ func printsOnly(t *testing.T, want string, args ...string) {
 }
 
 func TestLargeValuesOnTheCommandLine(t *testing.T) {
-	hostMinutes(t)
+	dir := t.TempDir()
+	hostMinutes(t, "local:"+dir+"?durability=process")
+	t.Setenv("PAWL_ENGINE", dir)
 	spoken, spokenFile := speech(t, "hello")
 	final, finalFile := speech(t, "final")
 	written := strings.ToUpper(spoken)
