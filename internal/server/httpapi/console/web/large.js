@@ -22,7 +22,7 @@ function Large({ of, path }) {
   const [loaded, setLoaded] = useState(null)
   const [error, setError] = useState(null)
   const load = () => request('GET', path).then(({ value, text }) => setLoaded(value === undefined ? text : JSON.stringify(value, null, 2)), setError)
-  return html`<div class="large">
+  return html`<div class="abridged">
     ${(loaded ?? of.head) && html`<pre tabindex="0">${loaded ?? of.head + '…'}</pre>`}
     <div class="buttons">
       <span class="tag">${bytes(of.size)}</span>
