@@ -1,14 +1,19 @@
 package pawl
 
 import (
+	"bytes"
 	"context"
+	"errors"
 	"fmt"
 	"iter"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
+	"github.com/pawl-go/pawl/internal/codec/jsonstream"
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 	"github.com/pawl-go/pawl/pawltype"
@@ -39,6 +44,9 @@ func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, 
 			return
 		}
 		for info, err := range comp.Invocations(ctx, eq) {
+			if err == nil {
+				err = fetchValues(ctx, comp, &info, q.largestValue())
+			}
 			if err != nil {
 				yield(Invocation{}, fmt.Errorf("list invocations: %w", err))
 				return
@@ -51,17 +59,46 @@ func (a *Admin) Invocations(ctx context.Context, q Query) iter.Seq2[Invocation, 
 }
 
 // Invocation returns the invocation with the given id. It returns [ErrNotFound] if the id is
-// unknown or the invocation is no longer kept.
+// unknown or the invocation is no longer kept. Unlike a list, it reads an input or a result of any size.
 func (a *Admin) Invocation(ctx context.Context, id string) (Invocation, error) {
+	return a.invocation(ctx, id, large.Limit)
+}
+
+// invocation reads the values of up to some bytes.
+func (a *Admin) invocation(ctx context.Context, id string, largestValue int) (Invocation, error) {
 	var inv Invocation
 	err := a.on(id, "look up", func(op engine.Operator, id engine.ID) error {
 		info, err := op.Invocation(ctx, id)
+		if err == nil {
+			err = fetchValues(ctx, a.app.comp.Load(), &info, largestValue)
+		}
 		if err == nil {
 			inv = invocationOf(&info)
 		}
 		return err
 	})
 	return inv, err
+}
+
+// fetchValues reads the values of an invocation that have up to most bytes, and are kept. The input of a report may have several.
+func fetchValues(ctx context.Context, comp *dispatch.Worker, in *engine.Info, most int) error {
+	input := in.Request.Payload
+	if !in.Request.IsReport() || !jsonstream.HasParts(input) {
+		return comp.Fetch(ctx, in.Request.Actor).WhileKept(most).Info(in)
+	}
+	in.Request = new(*in.Request)
+	in.Request.Payload = nil
+	if _, described := view.Show(input, 0); described.Size > most {
+		return nil
+	}
+	var whole bytes.Buffer
+	switch err := (jsonstream.Stored{Place: comp.Session()}).CopyParts(ctx, &whole, input); {
+	case err == nil:
+		in.Request.Payload = whole.Bytes()
+	case !errors.Is(err, engine.ErrNotFound):
+		return err
+	}
+	return nil
 }
 
 // Cancel ends an invocation with [ErrCanceled]. If its code is not running, it ends at once. Otherwise its actions,

@@ -3,9 +3,13 @@ package v1
 import (
 	"context"
 	"errors"
+	"io"
 	"net/http"
+	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/report"
 )
 
 // Tree is an invocation with those that it waits for.
@@ -47,7 +51,10 @@ func (h *Handler) tree(w http.ResponseWriter, r *http.Request) error {
 }
 
 func grow(ctx context.Context, op engine.Operator, in *engine.Info, asked engine.ID, left *int) (Tree, error) {
-	t := Tree{Invocation: invocationOf(in), Asked: in.Request.ID == asked}
+	t := Tree{Invocation: invocationUpTo(in, report.MostValue), Asked: in.Request.ID == asked}
+	if t.Asked {
+		t.Invocation = invocationOf(in)
+	}
 	below := in.Callees
 	if in.Tally != nil {
 		for _, l := range in.Tally.Open {
@@ -83,11 +90,27 @@ func (h *Handler) savedRun(w http.ResponseWriter, r *http.Request) error {
 		return err
 	}
 	b, err := h.rt.Session().Operator().Report(r.Context(), engine.Inquiry{Subject: engine.SubjectSaved, Invocation: id})
+	if err == nil && hasLargeFinding(b) {
+		b, err = engine.SaveRun(r.Context(), h.rt.Session(), id)
+	}
 	if err != nil {
 		return err
 	}
-	w.Header().Set("Content-Type", "application/json")
+	if err := enterToSend(r, large.Limit); err != nil {
+		return err
+	}
 	w.Header().Set("Cache-Control", "no-store")
-	_, _ = w.Write(append(b, '\n')) // fails only if the client has gone
-	return nil
+	return h.copy(w, r, "application/json", -1, func(out io.Writer) error { return h.stored().CopyBytes(r.Context(), out, append(b, '\n')) })
+}
+
+// hasLargeFinding reports whether a saved run has the only kind of reference that CopyBytes does not find.
+func hasLargeFinding(file []byte) bool {
+	saved, err := engine.ParseSavedRun(file)
+	return err == nil && slices.ContainsFunc(saved.Made, func(m engine.Made) bool {
+		if m.Note == 0 || m.Result == nil {
+			return false
+		}
+		_, finding := engine.ReadSettlement(m.Result.Value)
+		return finding != nil && large.Is(finding.Outcome.Value)
+	})
 }
