@@ -4,6 +4,7 @@ package burst
 
 import (
 	"context"
+	crypto "crypto/rand"
 	"encoding/base64"
 	"errors"
 	"fmt"
@@ -13,9 +14,11 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"testing"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/sys/memory"
 	"github.com/pawl-go/pawl/internal/sys/spawn"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
@@ -24,12 +27,18 @@ import (
 const containerMiB = 256
 
 // load is a burst of runs, each with an input of Input bytes and Steps results of Result bytes.
-type load struct{ Runs, Senders, Input, Steps, Result int }
+type load struct {
+	Runs, Senders, Input, Steps, Result int
+	IsBackedUp                          bool // one backup follows the other meanwhile
+}
 
 var loads = map[string]load{
 	"documents":    {Runs: 500, Senders: 500, Steps: 4, Result: 256 << 10},
 	"large inputs": {Runs: 1000, Senders: 32, Input: 256 << 10, Steps: 2, Result: 8},
 	"orders":       {Runs: 10_000, Senders: 1000, Steps: 5, Result: 2 << 10},
+
+	"documents during backups": {Runs: 300, Senders: 8, Steps: 4, Result: 256 << 10, IsBackedUp: true},
+	"pages during backups":     {Runs: 200, Senders: 8, Steps: 32, Result: 32 << 10, IsBackedUp: true},
 }
 
 type job struct {
@@ -42,7 +51,7 @@ const work pawl.Workflow[job, int] = "work"
 // text returns text that compression shrinks by only a quarter.
 func text(_ context.Context, bytes int) (string, error) {
 	random := make([]byte, bytes/4*3)
-	_, err := rand.NewChaCha8([32]byte{byte(rand.Uint32()), byte(rand.Uint32())}).Read(random)
+	_, err := rand.NewChaCha8([32]byte([]byte(crypto.Text() + crypto.Text()))).Read(random)
 	return base64.StdEncoding.EncodeToString(random), err
 }
 
@@ -92,6 +101,11 @@ func keep(args []string) error {
 	for i := range failed {
 		senders.Go(func() { failed[i] = l.send(app.Context(ctx), i) })
 	}
+	if l.IsBackedUp {
+		if err := backUpUntil(ctx, args[0], senders.Wait); err != nil {
+			return err
+		}
+	}
 	senders.Wait()
 	status, err := os.ReadFile("/proc/self/status")
 	if err := errors.Join(append(failed, err)...); err != nil {
@@ -99,6 +113,25 @@ func keep(args []string) error {
 	}
 	_, peak, _ := strings.Cut(string(status), "VmHWM:")
 	_, err = fmt.Fprintln(os.Stdout, strings.Fields(peak)[0])
+	return err
+}
+
+// backUpUntil makes backups of the engine at a URL until wait has returned, and then one more.
+func backUpUntil(ctx context.Context, url string, wait func()) error {
+	if !strings.HasPrefix(url, "local:") {
+		url += "?keeper=no"
+	}
+	eng, err := engine.Open(ctx, url, engine.Options{App: "burst", Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		return err
+	}
+	defer eng.Close()
+	var hasEnded atomic.Bool
+	go func() { wait(); hasEnded.Store(true) }()
+	for isLast := false; !isLast && err == nil; {
+		isLast = hasEnded.Load()
+		err = eng.(engine.Exporter).Export(ctx, func([]byte) error { return nil })
+	}
 	return err
 }
 
