@@ -71,7 +71,6 @@ func TestSnippets(t *testing.T) {
 	s.actions()
 	s.tries()
 	s.controls()
-	s.documents()
 	s.recipes()
 	s.actorRecipes()
 	s.failures()

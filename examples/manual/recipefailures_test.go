@@ -274,17 +274,6 @@ func TestRecipePostsAtMostOnce(t *testing.T) {
 	}, pawltest.Cancels(1), pawltest.LostAnswers(1))
 }
 
-func TestRecipeDocumentLeavesNoText(t *testing.T) {
-	exploreRecipe(t, func(ctx context.Context, w *pawltest.World) {
-		check(onUpload(ctx, "u1", largePDF))
-		w.Advance(time.Hour)
-		wantOnce(w, runOf(ctx, Ingest, "u1"), "index 5 MiB")
-		if len(store) != 1 {
-			w.Errorf("the store has %d objects, want only the upload", len(store))
-		}
-	}, pawltest.Cancels(1))
-}
-
 func TestRecipeStepWaitsForItsMachine(t *testing.T) {
 	exploreRecipe(t, func(ctx context.Context, w *pawltest.World) {
 		check(onRecording(ctx, "e1", "intro.mp3"))

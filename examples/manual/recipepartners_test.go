@@ -2,11 +2,8 @@
 package manual
 
 import (
-	"bytes"
 	"context"
 	"errors"
-	"fmt"
-	"io/fs"
 	"strings"
 	"time"
 
@@ -27,11 +24,10 @@ type outsideWorld struct {
 var (
 	outside *outsideWorld
 	vault   fakeVault
-	store   fakeStore
 )
 
 func resetOutside() {
-	outside, vault, store = &outsideWorld{keys: map[string]bool{}}, fakeVault{}, fakeStore{}
+	outside, vault = &outsideWorld{keys: map[string]bool{}}, fakeVault{}
 }
 
 func nextStatus() (status int) {
@@ -133,29 +129,4 @@ func (v fakeVault) CompareAndSwap(_ context.Context, account string, old, fresh 
 		v[account] = fresh
 	}
 	return nil
-}
-
-type fakeStore map[string][]byte
-
-func (s fakeStore) Get(_ context.Context, name string) ([]byte, error) {
-	if s[name] == nil {
-		return nil, fs.ErrNotExist
-	}
-	return s[name], nil
-}
-
-func (s fakeStore) Put(_ context.Context, name string, content []byte) error {
-	s[name] = content
-	return nil
-}
-
-func (s fakeStore) Delete(_ context.Context, name string) error {
-	delete(s, name)
-	return nil
-}
-
-func textOf(pdf []byte) []byte { return bytes.TrimPrefix(pdf, []byte("%PDF")) }
-
-func indexText(ctx context.Context, name string) (string, error) {
-	return withKeys("index")(ctx, fmt.Sprint(len(store[name])>>20, " MiB"))
 }

@@ -197,41 +197,6 @@ func onAnnounce(ctx context.Context, id, text string) (string, error) {
 	return Announce.Start(ctx, id, text).Wait(ctx)
 }
 
-// snippet: large-document
-
-const (
-	Ingest     pawl.Workflow[string, string] = "ingest"
-	RemoveText pawl.UndoFunc[string, string] = "remove_text"
-)
-
-func ingest(ctx context.Context, pdfName string) (string, error) {
-	textName, err := pawl.ActOn(ctx, "extract", extract, pdfName, RemoveText.Finally(), pawl.Backoff{Timeout: 5 * time.Minute})
-	if err != nil {
-		return "", err
-	}
-	return pawl.ActOn(ctx, "index", indexText, textName)
-}
-
-func extract(ctx context.Context, pdfName string) (string, error) {
-	pdf, err := store.Get(ctx, pdfName)
-	if err != nil {
-		return "", err
-	}
-	name := "text/" + pawl.StepID(ctx)
-	return name, store.Put(ctx, name, textOf(pdf))
-}
-
-func removeText(ctx context.Context, _, key string, _ *string) error {
-	return store.Delete(ctx, "text/"+key)
-}
-
-func onUpload(ctx context.Context, uploadID string, pdf []byte) error {
-	if err := store.Put(ctx, "pdf/"+uploadID, pdf); err != nil {
-		return err
-	}
-	return Ingest.Start(ctx, uploadID, "pdf/"+uploadID).Err()
-}
-
 // snippet: special-machine
 
 const (

@@ -3,8 +3,6 @@ package manual
 
 import (
 	"context"
-	"maps"
-	"slices"
 	"strings"
 	"time"
 
@@ -21,8 +19,6 @@ func ordinaryMachine(app *pawl.App) {
 	pawl.RegisterWorkflow(app, Digest, digest)
 	pawl.RegisterWorkflow(app, KeepFresh, keepFresh)
 	pawl.RegisterWorkflow(app, Announce, announce)
-	pawl.RegisterWorkflow(app, Ingest, ingest)
-	pawl.RegisterUndo(app, RemoveText, removeText)
 	pawl.RegisterWorkflow(app, Episode, episode)
 	pawl.RegisterWorkflow(app, Alert, alert)
 }
@@ -76,8 +72,6 @@ func sendNotes(ctx context.Context, w *pawltest.World) {
 		w.Advance(10 * time.Minute)
 	}
 }
-
-var largePDF = make([]byte, 5<<20)
 
 func (s stage) recipes() {
 	s.recipe("status", func(ctx context.Context, w *pawltest.World) {
@@ -133,11 +127,6 @@ func (s stage) recipes() {
 		say(must(onAnnounce(ctx, "a1", "Hello")))
 		w.Advance(time.Hour)
 		needsNoOperator(w)
-	})
-	s.recipe("large document", func(ctx context.Context, w *pawltest.World) {
-		check(onUpload(ctx, "u1", largePDF))
-		w.Advance(time.Hour)
-		say(strings.Join(slices.Sorted(maps.Keys(store)), " "))
 	})
 	s.recipe("special machine", func(ctx context.Context, w *pawltest.World) {
 		check(onRecording(ctx, "e1", "intro.mp3"))

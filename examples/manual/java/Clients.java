@@ -26,9 +26,7 @@ class Clients {
   static String postText(String text, String key) { return send("post " + text); }
   static void sendByPrimary(String text, String key) { send("primary " + text); }
   static void sendByFallback(String text, String key) { send("fallback " + text); }
-  static void indexText(String name, String key) { send("index " + (Store.get(name).length >> 20) + " MiB"); }
   static String runModel(String audio, String key) { return "words of " + audio; }
-  static byte[] textOf(byte[] pdf) { return pdf; }
 
   static void copyChanges(String account, String key) {
     send("copy " + account);
@@ -51,12 +49,4 @@ class Vault {
 
   static Grant load(String account) { return GRANTS.get(account); }
   static void compareAndSwap(String account, Grant old, Grant fresh) { GRANTS.replace(account, old, fresh); }
-}
-
-class Store {
-  static final Map<String, byte[]> OBJECTS = new ConcurrentHashMap<>();
-
-  static byte[] get(String name) { return OBJECTS.get(name); }
-  static void put(String name, byte[] content) { OBJECTS.put(name, content); }
-  static void delete(String name) { OBJECTS.remove(name); }
 }

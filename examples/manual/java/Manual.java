@@ -12,7 +12,6 @@ public class Manual {
     Tries.main();
     SlowBank.main();
     Controls.main();
-    Documents.main();
     RecipeScenes.main();
     ActorRecipes.main();
     Failures.main();

@@ -127,11 +127,6 @@ class RecipeScenes {
       Clients.statuses = new Scanner("503");
       System.out.println(Announce.onAnnounce("a1", "Hello"));
     }, Announce.class);
-    playRecipe("large document", () -> {
-      Ingest.onUpload("u1", new byte[5 << 20]);
-      advance(ofHours(1));
-      System.out.println(String.join(" ", Store.OBJECTS.keySet()));
-    }, Ingest.class, RemoveText.class);
     playRecipe("special machine", () -> Episode.onRecording("e1", "intro.mp3"), Episode.class, Transcribe.class);
     playRecipe("fallback", RecipeScenes::sendAlerts, Alert.class);
     neverSendsTwice(() -> Announce.onAnnounce("a1", "Hello"));

@@ -140,31 +140,6 @@ class Announce extends Workflow {
   }
 }
 
-// snippet: large-document
-class Ingest extends Workflow {
-  public void run(String pdfName) {
-    var slow = new Backoff().timeout(Duration.ofMinutes(5));
-    String textName = actOn("extract", String.class, Ingest::extract, pdfName, undoFinally(RemoveText.class), slow);
-    actOn("index", Clients::indexText, textName);
-  }
-
-  static String extract(String pdfName, String key) {
-    Store.put("text/" + key, Clients.textOf(Store.get(pdfName)));
-    return "text/" + key;
-  }
-
-  static void onUpload(String uploadId, byte[] pdf) {
-    Store.put("pdf/" + uploadId, pdf);
-    ref(Ingest.class, uploadId).start(Ingest::run, "pdf/" + uploadId);
-  }
-}
-
-class RemoveText extends UndoFunction<String, String> {
-  public void run(String pdfName, String key, String textName) {
-    Store.delete("text/" + key);
-  }
-}
-
 // snippet: special-machine
 class Episode extends Workflow { // serve on the ordinary machines
   public void run(String audio) {

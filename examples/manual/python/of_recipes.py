@@ -7,7 +7,7 @@ from datetime import datetime
 import pawl
 import recipe_partners as partners
 from of_tries import Rejected
-from recipe_partners import store, vault
+from recipe_partners import vault
 
 
 # snippet: status
@@ -137,28 +137,6 @@ async def announce(text: str) -> str:
 async def on_announce(id: str, text: str) -> str:
     run = await pawl.start(announce.ref(id), text)
     return await run.aresult()
-
-
-# snippet: large-document
-@pawl.workflow
-async def ingest(pdf_name: str) -> None:
-    text_name = await pawl.act_on("extract", extract, pdf_name, pawl.finally_(remove_text), pawl.backoff(timeout="5m"))
-    await pawl.act_on("index", partners.index_text, text_name)
-
-
-async def extract(pdf_name: str, key: str) -> str:
-    await store.put(f"text/{key}", await partners.text_of(await store.get(pdf_name)))
-    return f"text/{key}"
-
-
-@pawl.undo_function
-async def remove_text(pdf_name: str, key: str) -> None:
-    await store.delete(f"text/{key}")
-
-
-async def on_upload(upload_id: str, pdf: bytes) -> None:
-    await store.put(f"pdf/{upload_id}", pdf)
-    await pawl.start(ingest.ref(upload_id), f"pdf/{upload_id}")
 
 
 # snippet: special-machine

@@ -4,7 +4,6 @@ import of_actions
 import of_actor_recipes
 import of_actors
 import of_controls
-import of_documents
 import of_events
 import of_failures
 import of_jobs
@@ -20,7 +19,6 @@ parts = (
     of_tries,
     of_slow_bank,
     of_controls,
-    of_documents,
     recipe_scenes,
     of_actor_recipes,
     of_failures,

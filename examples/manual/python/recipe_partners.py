@@ -69,26 +69,4 @@ class Vault(dict[str, Grant]):
             self[account] = fresh
 
 
-class Store:
-    def __init__(self) -> None:
-        self.objects: dict[str, bytes] = {}
-
-    async def get(self, name: str) -> bytes:
-        return self.objects[name]
-
-    async def put(self, name: str, content: bytes) -> None:
-        self.objects[name] = content
-
-    async def delete(self, name: str) -> None:
-        self.objects.pop(name, None)
-
-
-vault, store = Vault(), Store()
-
-
-async def text_of(pdf: bytes) -> bytes:
-    return pdf.removeprefix(b"%PDF")
-
-
-async def index_text(name: str, key: str) -> None:
-    effects.append(f"index {len(await store.get(name)) >> 20} MiB")
+vault = Vault()

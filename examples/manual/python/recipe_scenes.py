@@ -8,7 +8,7 @@ import of_recipes as recipes
 import pawl
 from of_recipes import Post
 from pawl.testing import advance, explore
-from recipe_partners import Grant, effects, statuses, store, valid_tokens, vault
+from recipe_partners import Grant, effects, statuses, valid_tokens, vault
 
 
 def play_recipe(name: str, scene: Callable[[], Awaitable[None]], *hosted: Any) -> None:
@@ -100,12 +100,6 @@ async def post_in_an_outage() -> None:
     print(await recipes.on_announce("a1", "Hello"))
 
 
-async def upload() -> None:
-    await recipes.on_upload("u1", bytes(5 << 20))
-    await advance("1h")
-    print(*store.objects)
-
-
 async def send_alerts() -> None:
     statuses[:] = [429, 200, 400, 200, 429, 429, 429]
     for text in "accepted", "rejected", "throttled":
@@ -135,7 +129,6 @@ def main() -> None:
     play_recipe("at most once", click_twice, recipes.announce)
     print("# unconfirmed")
     explore([recipes.announce], post_in_an_outage, failures=0)
-    play_recipe("large document", upload, recipes.ingest, recipes.remove_text)
     play_recipe("special machine", lambda: recipes.on_recording("e1", "intro.mp3"), recipes.episode, recipes.transcribe)
     play_recipe("fallback", send_alerts, recipes.alert)
     explore([recipes.announce, recipes.alert], sends_nothing_twice, failures=1, lost_answers=1)

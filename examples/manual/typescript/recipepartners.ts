@@ -10,7 +10,6 @@ export const outside = {
   statuses: [] as number[], // of the next requests; then 200
   refreshToken: '', // the only token that the provider accepts
   grants: new Map<string, Grant>(),
-  objects: new Map<string, Buffer>(),
 }
 
 /** Returns an action that has its effect in each attempt, even if the status is 503. */
@@ -30,8 +29,6 @@ export const sendByFallback = partner('fallback')
 
 export const mail = (lines: string[]): Promise<string> => partner('mail')(lines.join(', '))
 export const runModel = async (audio: string): Promise<string> => `words of ${audio}`
-export const textOf = async (pdf: Buffer): Promise<Buffer> => pdf
-export const indexText = async (name: string): Promise<string> => partner('index')(`${(await store.get(name)).length >> 20} MiB`)
 
 export async function copyChanges(account: string): Promise<void> {
   outside.effects.push(`copy ${account}`)
@@ -51,10 +48,4 @@ export const vault = {
   async compareAndSwap(account: string, old: Grant, fresh: Grant): Promise<void> {
     if (outside.grants.get(account) === old) outside.grants.set(account, fresh)
   },
-}
-
-export const store = {
-  get: async (name: string): Promise<Buffer> => outside.objects.get(name)!,
-  put: async (name: string, content: Buffer): Promise<void> => void outside.objects.set(name, content),
-  delete: async (name: string): Promise<void> => void outside.objects.delete(name),
 }

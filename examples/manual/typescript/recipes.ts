@@ -2,10 +2,10 @@
 
 import {
   actOn, any, atMostOnce, backoff, delegate, Expired, limit, offer, outcomeUnknown, PawlError, readStep, receive, receiveBatch,
-  refuseRequests, repeatStep, request, setLabel, sleep, start, tail, undoFinally, undoFunction, uniqueId, uuid, workflow,
+  refuseRequests, repeatStep, request, setLabel, sleep, start, tail, uniqueId, uuid, workflow,
 } from 'pawl'
 import * as partners from './recipepartners.js'
-import { store, vault } from './recipepartners.js'
+import { vault } from './recipepartners.js'
 import { Rejected } from './tries.js'
 
 // snippet: status
@@ -123,24 +123,6 @@ export const announce = workflow('announce', async (text: string) => {
 export async function onAnnounce(id: string, text: string): Promise<string> {
   const run = await start(announce.ref(id), text)
   return await run.result()
-}
-
-// snippet: large-document
-export const ingest = workflow('ingest', async (pdfName: string) => {
-  const textName = await actOn('extract', extract, pdfName, undoFinally(removeText), backoff({ timeout: '5m' }))
-  await actOn('index', partners.indexText, textName)
-})
-
-async function extract(pdfName: string, key: string): Promise<string> {
-  await store.put(`text/${key}`, await partners.textOf(await store.get(pdfName)))
-  return `text/${key}`
-}
-
-export const removeText = undoFunction('remove_text', (_pdfName: string, key) => store.delete(`text/${key}`))
-
-export async function onUpload(uploadId: string, pdf: Buffer): Promise<void> {
-  await store.put(`pdf/${uploadId}`, pdf)
-  await start(ingest.ref(uploadId), `pdf/${uploadId}`)
 }
 
 // snippet: special-machine

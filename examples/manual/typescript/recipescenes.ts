@@ -108,11 +108,6 @@ export async function main(): Promise<void> {
     outside.statuses = [503]
     console.log(await recipes.onAnnounce('a1', 'Hello'))
   })
-  await playRecipe('large document', [recipes.ingest, recipes.removeText], async () => {
-    await recipes.onUpload('u1', Buffer.alloc(5 << 20))
-    await advance('1h')
-    console.log(...outside.objects.keys())
-  })
   await playRecipe('special machine', [recipes.episode, recipes.transcribe], () => recipes.onRecording('e1', 'intro.mp3'))
   await playRecipe('fallback', [recipes.alert], sendAlerts)
   for (const send of [recipes.onAnnounce, recipes.onAlert]) {
