@@ -2,6 +2,7 @@ package lines
 
 import (
 	"bufio"
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -26,8 +27,8 @@ type Conn interface {
 }
 
 const (
-	lineLimit  = 32 << 20 // twice the default limit of an outcome
 	keptBuffer = 1 << 20
+	writePiece = 1 << 20         // a longer write shows its progress
 	closeWait  = 2 * time.Second // for an application that does not read
 )
 
@@ -39,14 +40,19 @@ type stream struct {
 	rw      io.ReadWriteCloser
 	outlet  outlet      // rw, if it can write without waiting; else nil
 	heard   atomic.Bool // a message has been received since a sender last wrote
-	in      *bufio.Scanner
+	in      *bufio.Reader
 	wake    chan struct{}
 	written chan struct{} // closed when the writer has ended
 
+	// A ping or a pong may wait behind a long line, so the progress of that line is a sign of life.
+	moved   atomic.Bool // a piece has passed since isBusy
+	parsing atomic.Bool
+
 	mu struct {
 		sync.Mutex
+		before [][]byte // long lines, and the messages before them
 		out    []byte
-		queued int  // the messages in out
+		queued int  // the messages in before and out
 		single bool // the writer is idle, and its last write had at most one message
 		closed bool
 		sent   chan struct{} // closed after the next write; nil unless flush waits
@@ -61,28 +67,41 @@ type outlet interface {
 
 // NewConn returns a connection on rw, which it owns.
 func NewConn(rw io.ReadWriteCloser) Conn {
-	s := &stream{rw: rw, in: bufio.NewScanner(rw), wake: make(chan struct{}, 1), written: make(chan struct{})}
+	s := &stream{rw: rw, in: bufio.NewReaderSize(rw, 64<<10), wake: make(chan struct{}, 1), written: make(chan struct{})}
 	s.outlet, _ = rw.(outlet)
-	s.in.Buffer(make([]byte, 64<<10), lineLimit)
-	s.in.Split(func(b []byte, _ bool) (int, []byte, error) {
-		return bufio.ScanLines(b, false) // a process that is killed may leave half a line
-	})
 	go s.write()
 	return s
 }
 
 func (s *stream) Receive() (*Message, error) {
-	if s.in.Scan() {
-		s.heard.Store(true)
-		return Decode(s.in.Bytes())
+	var pieces [][]byte
+	line, err := s.in.ReadSlice('\n')
+	for size := 0; errors.Is(err, bufio.ErrBufferFull); line, err = s.in.ReadSlice('\n') {
+		if size += len(line); size >= lineLimit {
+			return nil, fmt.Errorf("%w: a line has more than %d bytes", engine.ErrTooLarge, lineLimit)
+		}
+		pieces = append(pieces, bytes.Clone(line))
+		s.moved.Store(true)
 	}
-	if errors.Is(s.in.Err(), bufio.ErrTooLong) {
-		return nil, fmt.Errorf("%w: a line has more than %d bytes", engine.ErrTooLarge, lineLimit)
+	if err != nil { // a process that is killed may leave half a line
+		return nil, io.EOF
 	}
-	return nil, io.EOF
+	if s.heard.Store(true); pieces != nil {
+		s.parsing.Store(true)
+		defer s.parsing.Store(false)
+		line = bytes.Join(append(pieces, line), nil)
+	}
+	return Decode(line[:len(line)-1])
 }
 
+// isBusy reports whether a long line has been under way since the last call.
+func (s *stream) isBusy() bool { return s.moved.Swap(false) || s.parsing.Load() }
+
 func (s *stream) Send(m *Message) {
+	if size := m.valueBytes(); size > keptBuffer {
+		s.sendLong(m.Append(make([]byte, 0, size+64<<10)))
+		return
+	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.mu.closed {
@@ -95,6 +114,19 @@ func (s *stream) Send(m *Message) {
 			return
 		}
 	}
+	if s.mu.queued++; s.mu.queued == 1 {
+		signal(s.wake)
+	}
+}
+
+// sendLong queues a line that was encoded without the mutex, for which other senders would wait.
+func (s *stream) sendLong(line []byte) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.mu.closed {
+		return
+	}
+	s.mu.before, s.mu.out = append(s.mu.before, s.mu.out, line), nil
 	if s.mu.queued++; s.mu.queued == 1 {
 		signal(s.wake)
 	}
@@ -127,12 +159,14 @@ func (s *stream) write() {
 		runtime.Gosched() // goroutines that are ready add their messages first
 		s.mu.Lock()
 		batch, s.mu.out, closed = s.mu.out, batch[:0], s.mu.closed
-		single, sent := s.mu.queued <= 1, s.mu.sent
-		s.mu.queued, s.mu.single, s.mu.sent = 0, false, nil
+		before, single, sent := s.mu.before, s.mu.queued <= 1, s.mu.sent
+		s.mu.before, s.mu.queued, s.mu.single, s.mu.sent = nil, 0, false, nil
 		s.mu.Unlock()
-		if len(batch) > 0 {
-			_, _ = s.rw.Write(batch) // the reader notices the end
+		for i, b := range before {
+			before[i] = nil
+			s.writeAll(b)
 		}
+		s.writeAll(batch)
 		if cap(batch) > keptBuffer {
 			batch = nil
 		}
@@ -142,6 +176,17 @@ func (s *stream) write() {
 		s.mu.Lock()
 		s.mu.single = single
 		s.mu.Unlock()
+	}
+}
+
+func (s *stream) writeAll(b []byte) {
+	for piece := range slices.Chunk(b, writePiece) {
+		if _, err := s.rw.Write(piece); err != nil {
+			return // the reader notices the end
+		}
+		if len(piece) == writePiece {
+			s.moved.Store(true)
+		}
 	}
 }
 

@@ -84,6 +84,9 @@ func (l *link) convert(ctx context.Context, t *Type, m *Message, fields map[stri
 }
 
 func (l *link) askToConvert(ctx context.Context, m *Message) (*Message, error) {
+	if err := m.checkSize(); err != nil {
+		return nil, err
+	}
 	answers := make(chan *Message, 1)
 	m.Run = l.numbers.Add(1)
 	l.decodes.Store(m.Run, answers)

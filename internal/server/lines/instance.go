@@ -33,6 +33,7 @@ type instance struct {
 		fields []engine.Write
 		maps   map[string]*overlay.Map
 		logs   map[string]*logHead // by durable field
+		sizes  fieldSizes          // as recorded
 		// Adopted has the fields that were found under their present name, and not in their durable field.
 		adopted []string
 		// undone has the changes of a method that has failed, which the object no longer has. It is partial if the application could not send them all.
@@ -52,7 +53,9 @@ func (i *instance) Load(fields []engine.Field) error {
 	}
 	i.state = make(map[string]json.RawMessage, len(fields))
 	late := map[string]json.RawMessage{}
+	var sizes fieldSizes
 	for _, c := range fields {
+		sizes = sizes.with(c.Field, len(c.Value))
 		value, err := inline("the field "+c.Field, c.Value)
 		if err != nil {
 			return err
@@ -64,6 +67,9 @@ func (i *instance) Load(fields []engine.Field) error {
 		}
 	}
 	i.adopt(late)
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	i.mu.sizes = sizes
 	return nil
 }
 
@@ -148,6 +154,9 @@ func (i *instance) Writes(dst []engine.Write) ([]engine.Write, error) {
 	if i.mu.undoneIsPartial {
 		return nil, errUnsentChanges
 	}
+	if err := i.mu.sizes.after(i.mu.fields).check(); err != nil && len(i.mu.fields) > 0 {
+		return nil, err
+	}
 	i.mu.taken, i.mu.entries = len(i.mu.fields), nil
 	for _, h := range i.mu.logs {
 		h.taken = h.present
@@ -183,6 +192,7 @@ func (i *instance) HasWrites() bool {
 func (i *instance) Recorded() {
 	i.mu.Lock()
 	defer i.mu.Unlock()
+	i.mu.sizes = i.mu.sizes.after(i.mu.fields[:i.mu.taken])
 	i.mu.fields = slices.Delete(i.mu.fields, 0, i.mu.taken)
 	i.stale = i.stale || len(i.mu.undone) > 0 // an operator has kept them
 	i.mu.taken, i.mu.maps, i.mu.undone = 0, nil, nil

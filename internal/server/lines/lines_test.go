@@ -27,6 +27,8 @@ type world struct {
 	*testing.T
 	eng    engine.Engine
 	client *dispatch.Worker
+
+	payloadLimit int // of the applications that connect
 }
 
 var quiet = slog.New(slog.DiscardHandler)
@@ -43,7 +45,7 @@ func inWorld(t *testing.T, test func(*world)) {
 			t.Fatal(err)
 		}
 		defer client.Close(context.Background())
-		test(&world{t, eng, client})
+		test(&world{T: t, eng: eng, client: client})
 	})
 }
 
@@ -77,7 +79,7 @@ func (w *world) connect(silence time.Duration, first string) *app {
 	go func() {
 		defer close(a.served)
 		Serve(context.Background(), NewConn(there), Config{Engine: w.eng, Logger: quiet, Silence: silence, New: func(h Hosting) (*dispatch.Worker, error) {
-			return dispatch.New(dispatch.Config{Name: w.client.Session().NewID().String(), Types: h.Types, Logger: quiet})
+			return dispatch.New(dispatch.Config{Name: w.client.Session().NewID().String(), Types: h.Types, Logger: quiet, PayloadLimit: w.payloadLimit})
 		}})
 	}()
 	w.Cleanup(a.die)

@@ -115,7 +115,7 @@ func Serve(ctx context.Context, conn Conn, cfg Config) error {
 // outcomes, and the application repeats its requests on the next connection.
 func (l *link) send(m *Message) {
 	if l.ctx.Err() == nil {
-		l.conn.Send(m)
+		l.conn.Send(m.orRefusal())
 	}
 }
 
@@ -130,7 +130,8 @@ func (l *link) watch() {
 			return
 		case <-tick:
 		}
-		if l.heard.Swap(false) {
+		s, isStream := l.conn.(*stream)
+		if isBusy := isStream && s.isBusy(); l.heard.Swap(false) || isBusy {
 			missed = -1
 		}
 		l.send(&Message{Op: "ping"})

@@ -142,11 +142,11 @@ func (r *run) readLog(m *Message) waiter {
 		}
 		found = slices.DeleteFunc(found, func(c engine.Field) bool { p := live.Position(c.Entry); return p == 0 || p >= h.Next })
 		page := logPage{First: max(h.First, 1), Next: max(h.Next, 1)}
-		page.Entries, err = entryList(found)
+		page.Entries, err = r.entryList(found)
 		for n, entry := range page.Entries {
 			entry[0] = live.Position(found[n].Entry)
 		}
-		return valued(page), err
+		return &engine.Outcome{Value: encodeUnescaped(page)}, err
 	}
 }
 

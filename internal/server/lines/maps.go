@@ -8,6 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/overlay"
 )
 
@@ -53,27 +54,21 @@ func (i *instance) overlay(w engine.Write) {
 	}
 }
 
-// readEntries returns the waiter for a get or a scan. It sees the writes that came before it.
-func (r *run) readEntries(m *Message) waiter {
-	field := r.inst.typ.Field(m.Map)
-	var over overlay.Map
-	r.inst.mu.Lock()
-	if own := r.inst.mu.maps[field]; own != nil {
+// writtenSoFar returns the writes to a map that a read sees.
+func (i *instance) writtenSoFar(field string) (over overlay.Map) {
+	i.mu.Lock()
+	defer i.mu.Unlock()
+	if own := i.mu.maps[field]; own != nil {
 		over = own.Snapshot()
 	}
-	r.inst.mu.Unlock()
+	return over
+}
+
+// readEntry returns the waiter for a get.
+func (r *run) readEntry(m *Message) waiter {
+	field := r.inst.typ.Field(m.Map)
+	over := r.inst.writtenSoFar(field)
 	return func(ctx context.Context) (_ *engine.Outcome, err error) {
-		if m.Op == "scan" {
-			read := func(from string, limit int) ([]engine.Field, error) { return r.scan(ctx, &over, field, from, limit) }
-			if m.Numbers {
-				read = byNumber(read).scan
-			}
-			found, err := read(m.Key, min(max(m.Limit, 1), maxPage))
-			if err != nil {
-				return nil, err
-			}
-			return pairs(found)
-		}
 		value, _, hides := over.Get(m.Key)
 		if !hides {
 			value, _, err = r.attempt.Lookup(ctx, engine.Key{Field: field, Entry: m.Key, InMap: true})
@@ -82,12 +77,47 @@ func (r *run) readEntries(m *Message) waiter {
 	}
 }
 
+func (r *run) answerScan(m *Message) {
+	field := r.inst.typ.Field(m.Map)
+	over, more := r.inst.writtenSoFar(field), false
+	page := func(ctx context.Context) (*engine.Outcome, error) {
+		read := func(from string, limit int) ([]engine.Field, error) { return r.scan(ctx, &over, field, from, limit) }
+		if m.Numbers {
+			read = byNumber(read).scan
+		}
+		found, err := read(m.Key, min(max(m.Limit, 1), maxPage))
+		if err != nil {
+			return nil, err
+		}
+		n := entriesWithin(found, m.Bytes)
+		more = n < len(found)
+		list, err := r.entryList(found[:n])
+		return &engine.Outcome{Value: encodeUnescaped(list)}, err
+	}
+	r.beside(func(ctx context.Context) {
+		o, err := r.l.failingAlone(m, page)(ctx)
+		answer := done(m.N, o, err)
+		answer.More = more
+		r.l.send(answer)
+	})
+}
+
+// entriesWithin returns the number of entries up to the one that reaches a size. With 0 it counts all.
+func entriesWithin(entries []engine.Field, size int) int {
+	for n := 0; n < len(entries) && size > 0; n++ {
+		if size -= large.Size(entries[n].Value); size <= 0 {
+			return n + 1
+		}
+	}
+	return len(entries)
+}
+
 // scan returns the first entries from a key on. They are fewer than limit only at
-// the end of the map.
+// the end of the map. Their values may be references.
 func (r *run) scan(ctx context.Context, over *overlay.Map, field, from string, limit int) ([]engine.Field, error) {
 	var found []engine.Field
 	for next, more := from, !over.Cleared(); more && len(found) < limit; {
-		page, err := r.attempt.Scan(ctx, field, next, limit)
+		page, err := r.attempt.ScanLazily(ctx, field, next, limit)
 		if err != nil {
 			return nil, err
 		}
@@ -111,13 +141,12 @@ func (r *run) scan(ctx context.Context, over *overlay.Map, field, from string, l
 	return found[:min(len(found), limit)], nil
 }
 
-func pairs(entries []engine.Field) (*engine.Outcome, error) {
-	list, err := entryList(entries)
-	return valued(list), err
-}
-
 // entryList returns the key, the value and the marks, if any, of each entry.
-func entryList(entries []engine.Field) ([][]any, error) {
+func (r *run) entryList(entries []engine.Field) ([][]any, error) {
+	entries, err := engine.Fetch(r.attempt.Fetch).Fields(entries)
+	if err != nil {
+		return nil, err
+	}
 	list := make([][]any, len(entries))
 	for n, c := range entries {
 		value, err := inline("the entry "+c.Entry, c.Value)

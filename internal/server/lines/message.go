@@ -12,6 +12,7 @@ import (
 	"unsafe"
 
 	"github.com/pawl-go/pawl/internal/codec/args"
+	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
@@ -187,7 +188,7 @@ func (r *Body) append(b []byte) []byte {
 	if others.isBlank() {
 		return b
 	}
-	object := encode(new(others))
+	object := encodeUnescaped(new(others))
 	if fields := object[1 : len(object)-1]; len(fields) > 0 {
 		b = append(append(b, ','), fields...)
 	}
@@ -219,16 +220,25 @@ func encode(v any) json.RawMessage {
 	return b
 }
 
+// encodeUnescaped is encode without the escapes for HTML, which could make a value of the application six times as long.
+func encodeUnescaped(v any) json.RawMessage {
+	b, err := exactjson.ShowUnescaped(v)
+	if err != nil {
+		panic(fmt.Sprintf("lines: encode %T: %v", v, err))
+	}
+	return b
+}
+
 // inline returns a recorded value in a form that can be part of a line. It returns
 // ErrBadPayload for the value of another codec.
 func inline(what string, value []byte) (json.RawMessage, error) {
 	if len(value) > 0 && (!utf8.Valid(value) || !json.Valid(value)) {
 		return nil, errorf(engine.ErrBadPayload, "%s is not JSON in UTF-8: all workers must use the JSON codec", what)
 	}
-	if !bytes.ContainsAny(value, "\r\n") {
+	if bytes.IndexByte(value, '\n') < 0 && bytes.IndexByte(value, '\r') < 0 {
 		return value, nil
 	}
-	return encode(json.RawMessage(value)), nil
+	return encodeUnescaped(json.RawMessage(value)), nil
 }
 
 // attachMarks moves the marks of a message of the application behind their values.

@@ -128,6 +128,7 @@ type DoneOp struct {
 	Other   bool `json:"other,omitempty"`   // with Guess: it is rehearsal.OtherPlaceholder
 
 	Began *bool `json:"began,omitempty"` // the start of a client has created the run
+	More  bool  `json:"more,omitempty"`  // a scan has ended because of its Bytes
 
 	// ClosesUnless is set if a refusal closes the key of this attempt (dispatch.Action.ClosesKey). It has the classes of SQLSTATE that are no refusals.
 	ClosesUnless string `json:"closes_unless,omitempty"`
@@ -227,6 +228,7 @@ type MembersOp struct {
 // EntriesOp has the members of scan and entries, which read a map and a log.
 type EntriesOp struct {
 	Numbers  bool  `json:"numbers,omitempty"`  // the keys of a scan are integers
+	Bytes    int   `json:"bytes,omitempty"`    // a scan ends with the entry that reaches this size
 	Position int64 `json:"position,omitempty"` // in a log
 }
 

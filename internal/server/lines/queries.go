@@ -8,8 +8,8 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// answerLimit leaves room in a line for the other members of a done.
-const answerLimit = lineLimit - 1<<20
+// answerLimit bounds the answer to a query, apart from the values of listed runs.
+const answerLimit = 31 << 20
 
 // isQuery reports whether a request only reads, so that a panic in it leaves nothing half changed.
 func (m *Message) isQuery() bool {
@@ -43,7 +43,7 @@ func answerOfQuery(v any) (*engine.Outcome, error) {
 	if err != nil {
 		return nil, errorf(engine.ErrBadPayload, "encode the answer: %v", err)
 	}
-	if len(b) > answerLimit {
+	if page, _ := v.(runPage); len(b) > answerLimit+2*page.valueBytes { // escapes may double them
 		return nil, errorf(engine.ErrTooLarge, "the answer has more than %d bytes: ask for fewer items, or read them in pages", answerLimit)
 	}
 	return &engine.Outcome{Value: b}, nil

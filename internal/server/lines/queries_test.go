@@ -86,7 +86,7 @@ func (a *app) asks(fields string) *Message {
 func TestQueryFailsAlone(t *testing.T) {
 	for code, spoil := range map[engine.Code]func(*engine.Info){
 		engine.ErrBadPayload:  func(in *engine.Info) { in.Ended = time.Date(58000, 1, 1, 0, 0, 0, 0, time.UTC) },
-		engine.ErrTooLarge:    func(in *engine.Info) { in.Why = strings.Repeat("x", lineLimit) },
+		engine.ErrTooLarge:    func(in *engine.Info) { in.Why = strings.Repeat("x", answerLimit) },
 		engine.ErrUnavailable: func(*engine.Info) { panic("planted") },
 	} {
 		inWorld(t, func(w *world) {

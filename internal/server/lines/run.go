@@ -118,8 +118,14 @@ func (r *run) first(method *dispatch.Method, payload []byte) (m *Message, err er
 		r.inst.mu.known = true
 		r.inst.mu.Unlock()
 	}
-	m.State, err = r.inst.fresh(attempt)
-	return m, err
+	if m.State, err = r.inst.fresh(attempt); err != nil {
+		return nil, err
+	}
+	if err := m.checkSize(); err != nil {
+		r.inst.state = m.State // for the next run
+		return nil, err
+	}
+	return m, nil
 }
 
 // lost ends a run whose connection has ended. It returns when no outcome can be recorded.
@@ -159,8 +165,10 @@ func (r *run) take(m *Message) error {
 		r.takeProgress(m)
 	case "entries":
 		r.answer(m, r.readLog(m))
-	case "get", "scan":
-		r.answer(m, r.readEntries(m))
+	case "get":
+		r.answer(m, r.readEntry(m))
+	case "scan":
+		r.answerScan(m)
 	case "attach":
 		r.release()
 		r.answer(m, attach(r.attempt.Worker(), m))

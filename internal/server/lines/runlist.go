@@ -70,31 +70,41 @@ type listedRun struct {
 }
 
 // addValues sets Values and Unreadable.
-func (r *listedRun) addValues(in *engine.Info) {
-	m, o := &Message{Op: "done"}, cmp.Or(in.Outcome, &engine.Outcome{})
-	if large.Is(in.Request.Payload) || large.Is(o.Value) {
-		r.Unreadable = "the input or the result is too large for a list, or is no longer kept"
-		return
+func (r *listedRun) addValues(in *engine.Info, fetch engine.Fetch) error {
+	if large.Size(in.Request.Payload)+large.Size(cmp.Or(in.Outcome, &engine.Outcome{}).Value) > listedLimit {
+		r.Unreadable = "the input and the result are too large for a list"
+		return nil
 	}
+	if err := fetch.WhileKept(large.Limit).Info(in); err != nil {
+		return err
+	}
+	m, o := &Message{Op: "done"}, cmp.Or(in.Outcome, &engine.Outcome{})
 	var badInput, badResult error
-	m.Input, badInput = inline("the input", args.AsValue(in.Request.Payload))
-	m.Value, badResult = inline("the result", o.Value)
+	m.Input, badInput = inlineIfKept("the input", args.AsValue(in.Request.Payload))
+	m.Value, badResult = inlineIfKept("the result", o.Value)
 	if o.Failure != nil {
 		m.Error = problemOf(o.Failure)
 	}
 	if err := cmp.Or(badInput, badResult); err != nil {
 		r.Unreadable = Refusal(err).Message
 	}
-	const most = (answerLimit - 2*view.RunPageBytes) / 2 // escapes may double the text
-	if r.Values = strings.TrimSuffix(string(m.Append(nil)), "\n"); len(r.Values) > most {
-		r.Values, r.Unreadable = "", "the input and the result are too large for a list"
+	r.Values = strings.TrimSuffix(string(m.Append(nil)), "\n")
+	return nil
+}
+
+func inlineIfKept(what string, value []byte) (json.RawMessage, error) {
+	if large.Is(value) {
+		return nil, errorf(engine.ErrNotFound, "the history no longer keeps %s of this run, which had %d bytes", what, large.Size(value))
 	}
+	return inline(what, value)
 }
 
 // runPage is the value of the operation page.
 type runPage struct {
 	Runs []json.RawMessage `json:"runs"`
 	Next string            `json:"next,omitempty"`
+
+	valueBytes int // of all listedRun.Values
 }
 
 func readRuns(ctx context.Context, c *dispatch.Worker, q engine.Query, mostBytes int) (page runPage, err error) {
@@ -108,10 +118,10 @@ func readRuns(ctx context.Context, c *dispatch.Worker, q engine.Query, mostBytes
 			if err := view.AddInput(ctx, c.Session().Operator(), in); err != nil {
 				return 0, err
 			}
-			if err := c.Fetch(ctx, in.Request.Actor).WhileKept(large.Inspected).Info(in); err != nil {
+			if err := run.addValues(in, c.Fetch(ctx, in.Request.Actor)); err != nil {
 				return 0, err
 			}
-			run.addValues(in)
+			page.valueBytes += len(run.Values)
 		}
 		b, err := exactjson.ShowUnescaped(run)
 		if err != nil {

@@ -49,9 +49,7 @@ func status(c *dispatch.Worker, m *Message) waiter {
 		if err != nil {
 			return nil, err
 		}
-		inv := view.InUTC(view.Of(&info))
-		inv.Input, inv.Value = nil, nil
-		return answerOfQuery(inv)
+		return answerOfQuery(view.InUTC(view.WithoutValues(&info)))
 	}
 }
 

@@ -79,11 +79,12 @@ func TestQuietValueSurvivesDeathInNextLine(t *testing.T) {
 
 func TestNoActionBeginsAfterRefusedQuietValue(t *testing.T) {
 	inWorld(t, func(w *world) {
+		w.payloadLimit = 1000
 		p := w.call("a", "m", "")
 		a := w.connect(0, hello)
 		run := a.gets("run")
 		a.beginsAction(run, "charge")
-		a.reportsValue(run, "charge", strings.Repeat("x", 5<<20))
+		a.reportsValue(run, "charge", strings.Repeat("x", w.payloadLimit))
 		if next := a.beginsAction(run, "ship"); next.Error == nil || next.Error.Code != string(engine.ErrTooLarge) {
 			t.Errorf("the next action gets %+v, want %s", next, engine.ErrTooLarge)
 		}
