@@ -4,16 +4,14 @@ package sdk
 
 import (
 	"slices"
-	"strconv"
 	"testing"
 
-	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/test/kit/rig"
 )
 
 // TestLargestValues gives the largest size to each SDK's test of large values. The languages take turns, since each needs gigabytes.
 func TestLargestValues(t *testing.T) {
-	env := append(sources(t), "PAWL_TEST_SIZES="+strconv.Itoa(large.Limit))
+	env := append(sources(t), "PAWL_TEST_LARGEST=1")
 	t.Run("typescript", func(t *testing.T) {
 		run(t, "typescript", env, "node", "--max-old-space-size=8192", "test/large.test.js")
 	})

@@ -13,10 +13,10 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import pawl.*;
 
-/** Large values on the real engine, which PAWL_BIN names. PAWL_TEST_SIZES has other sizes, in bytes of JSON. */
+/** Large values on the real engine, which PAWL_BIN names. With PAWL_TEST_LARGEST they have 256 MiB, and more. */
 class LargeValuesTest {
   static final int LIMIT = 256 << 20;
-  static final String SIZES = System.getenv().getOrDefault("PAWL_TEST_SIZES", (100 << 10) + " " + (6 << 20));
+  static final boolean IS_LARGEST = System.getenv("PAWL_TEST_LARGEST") != null;
   static final AtomicInteger ACTS = new AtomicInteger();
   static final Semaphore WAITING = new Semaphore(0);
   static volatile int size;
@@ -27,7 +27,7 @@ class LargeValuesTest {
   record Cargo(String text, byte[] photo) {
     static Cargo of(String letter) {
       int room = size - "{\"text\":\"\",\"photo\":\"\"}".length();
-      return isPhoto ? new Cargo("", letter.repeat(room / 4 * 3).getBytes()) : new Cargo("é<\n" + letter.repeat(room - 5), new byte[0]);
+      return isPhoto ? new Cargo("", letter.repeat(room / 4 * 3).getBytes()) : new Cargo("漢<\n" + letter.repeat(room - 6), new byte[0]);
     }
 
     boolean has(String letter) {
@@ -99,10 +99,10 @@ class LargeValuesTest {
 
   @Test
   void valuesPassEachWayAndARestart() throws InterruptedException {
-    for (String bytes : SIZES.split(" ")) {
-      size = Integer.parseInt(bytes);
+    for (int bytes : IS_LARGEST ? List.of(LIMIT) : List.of(100 << 10, 6 << 20)) {
+      size = bytes;
       passCargo(false);
-      passCargo(true);
+      if (!IS_LARGEST) passCargo(true);
     }
   }
 
@@ -122,6 +122,7 @@ class LargeValuesTest {
 
   @Test
   void aValueAboveTheLimitIsRefusedAndTheResultOfAnActionParksItsRun() {
+    Assumptions.assumeTrue(IS_LARGEST);
     size = LIMIT + 1;
     isPhoto = false;
     ACTS.set(0);

@@ -1,4 +1,4 @@
-"""Large values on the real engine, which PAWL_BIN names. PAWL_TEST_SIZES has other sizes, in bytes of JSON."""
+"""Large values on the real engine, which PAWL_BIN names. With PAWL_TEST_LARGEST they have 256 MiB, and more."""
 
 import os
 import tempfile
@@ -10,7 +10,7 @@ import pawl
 from pawl.agents._memory import Tracked
 
 LIMIT = 256 << 20
-SIZES = [int(size) for size in os.environ.get("PAWL_TEST_SIZES", f"{100 << 10} {6 << 20}").split()]
+IS_LARGEST = "PAWL_TEST_LARGEST" in os.environ
 
 
 @dataclass(repr=False)
@@ -28,7 +28,7 @@ class Present:
 
 def cargo(letter: str) -> Cargo:
     room = Present.size - len('{"text":"","photo":""}')
-    return Cargo(photo=letter.encode() * (room // 4 * 3)) if Present.is_photo else Cargo("é<\n" + letter * (room - 5))
+    return Cargo(photo=letter.encode() * (room // 4 * 3)) if Present.is_photo else Cargo("漢<\n" + letter * (room - 6))
 
 
 def make() -> Cargo:
@@ -93,8 +93,8 @@ class Large(unittest.TestCase):
         pawl.serve(Shelf, child, carry, excess)
 
     def test_values_pass_each_way_and_a_restart(self):
-        for size in SIZES:
-            for is_photo in False, True:
+        for size in [LIMIT] if IS_LARGEST else [100 << 10, 6 << 20]:
+            for is_photo in [False] if IS_LARGEST else [False, True]:
                 with self.subTest(size=size, is_photo=is_photo):
                     Present.size, Present.is_photo, Present.acts, name = size, is_photo, 0, f"{size} {is_photo}"
                     Present.waiting.clear()
@@ -107,6 +107,7 @@ class Large(unittest.TestCase):
                     self.assertTrue(pawl.start(carry.ref(name), cargo("i")).result() == cargo("r"))
                     self.assertEqual((Present.acts, Shelf.ref(name).check()), (1, [True] * 4))
 
+    @unittest.skipUnless(IS_LARGEST, "it needs gigabytes")
     def test_value_above_the_limit(self):
         Present.size, Present.is_photo, Present.acts = LIMIT + 1, False, 0
         shelf = Shelf.ref("full")

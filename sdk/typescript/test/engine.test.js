@@ -108,11 +108,13 @@ test('calls side by side come back, and those that fail leave nothing', async ()
 })
 
 test('changes that the engine refuses leave memory too', async () => {
-  for (const size of [5 << 20, 40 << 20]) {
-    const grow = () => assert.rejects(inside('large', box => box.push('x'.repeat(size))), { code: 'too_large' })
-    await grow()
-    assert.equal(await inside('large', box => grow().then(() => box.list.length)), 0)
+  const excess = box => {
+    box.push(1)
+    for (let n = 0; n < 300; n++) box.seats.set(String(n), 'x'.repeat(60_000)) // too small to be stored apart
   }
+  const grow = () => assert.rejects(inside('large', excess), { code: 'too_large' })
+  await grow()
+  assert.equal(await inside('large', box => grow().then(() => box.list.length)), 0)
 })
 
 test('a map shows the writes of its method over the recorded entries', async () => {

@@ -1,4 +1,4 @@
-// Large values on the real engine, which PAWL_BIN names. PAWL_TEST_SIZES has other sizes, in bytes of JSON.
+// Large values on the real engine, which PAWL_BIN names. With PAWL_TEST_LARGEST they have 256 MiB, and more.
 
 import assert from 'node:assert/strict'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -8,9 +8,9 @@ import { after, before, test } from 'node:test'
 import * as pawl from 'pawl'
 
 const limit = 256 << 20
-const sizes = process.env.PAWL_TEST_SIZES?.split(' ').map(Number) ?? [100 << 10, 6 << 20]
+const isLargest = !!process.env.PAWL_TEST_LARGEST
 
-const textOf = (size, letter) => `é<\n${letter.repeat(size - 7)}`
+const textOf = (size, letter) => `漢<\n${letter.repeat(size - 8)}`
 const photoOf = (size, letter) => Buffer.alloc(Math.floor((size - 32) / 4) * 3, letter) // its marks count too
 const same = (got, want) => (Buffer.isBuffer(want) ? Buffer.isBuffer(got) && got.equals(want) : got === want)
 
@@ -72,8 +72,8 @@ function open() {
 before(open)
 after(() => pawl.close().then(() => rmSync(dir, { recursive: true })))
 
-for (const size of sizes) {
-  for (const make of [textOf, photoOf]) {
+for (const size of isLargest ? [limit] : [100 << 10, 6 << 20]) {
+  for (const make of isLargest ? [textOf] : [textOf, photoOf]) {
     test(`${make.name} ${size} bytes passes each way, and a restart`, async () => {
       const id = make.name + size
       cargo = letter => make(size, letter)
@@ -92,7 +92,7 @@ for (const size of sizes) {
 
 const refusal = what => new RegExp(`${what} has (more than )?\\d+ bytes, the limit is ${limit}: keep the data in a file or an object store and pass its name`)
 
-test('a value above the limit is refused, and the result of an action parks its run', async () => {
+test('a value above the limit is refused, and the result of an action parks its run', { skip: !isLargest }, async () => {
   await assert.rejects(Shelf.ref('full').keep('x'.repeat(limit - 1)), { code: 'too_large', message: refusal('the argument') })
   await assert.rejects(Shelf.ref('full').grow(limit - 1), { code: 'too_large', message: refusal('state "value"') })
   assert.deepEqual(await Shelf.ref('full').lengths(), [undefined, undefined])
@@ -104,7 +104,7 @@ test('a value above the limit is refused, and the result of an action parks its 
   }
 })
 
-test('the fields of an actor may be longer than a string', { skip: !sizes.includes(limit) }, async () => {
+test('the fields of an actor may be longer than a string', { skip: !isLargest }, async () => {
   await Shelf.ref('two').fill(limit - 2)
   await pawl.close()
   await open()

@@ -211,7 +211,7 @@ final class Actions {
 
   private Json encode(Object value) {
     try {
-      return result.write(resultPath(), value).orAbsent();
+      return Sizes.checkedResult(name, result.write(resultPath(), value).orAbsent());
     } catch (RuntimeException e) {
       throw unfit(e);
     }

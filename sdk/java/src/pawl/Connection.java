@@ -21,11 +21,14 @@ final class Connection implements AutoCloseable {
     void write(byte[] bytes, int from, int length) throws IOException;
   }
 
+  private static final int USUAL_BUFFER = 64 << 10;
+  private static final int PIECE = 1 << 20; // a read or a write takes as much memory outside of the heap as its length
+
   private final Source in;
   private final Sink out;
   private final Closeable ender;
   private final Process child; // or null
-  private byte[] buffer = new byte[64 << 10];
+  private byte[] buffer = new byte[USUAL_BUFFER];
   private int start, end; // of the unread bytes
 
   private Connection(Source in, Sink out, Closeable ender, Process child) {
@@ -64,21 +67,28 @@ final class Connection implements AutoCloseable {
       if (buffer[start + length] != '\n') continue;
       String line = new String(buffer, start, length, UTF_8);
       start += length + 1;
+      if (buffer.length > PIECE && end - start <= USUAL_BUFFER) shrink();
       return line;
     }
+  }
+
+  private void shrink() {
+    buffer = Arrays.copyOf(Arrays.copyOfRange(buffer, start, end), USUAL_BUFFER);
+    end -= start;
+    start = 0;
   }
 
   private void fill() throws IOException {
     if (start > 0) System.arraycopy(buffer, start, buffer, 0, end -= start);
     start = 0;
     if (end == buffer.length) buffer = Arrays.copyOf(buffer, 2 * end);
-    int n = in.read(buffer, end, buffer.length - end);
+    int n = in.read(buffer, end, Math.min(buffer.length - end, PIECE));
     if (n < 0) throw new EOFException("the connection has ended");
     end += n;
   }
 
   void write(byte[] bytes, int length) throws IOException {
-    out.write(bytes, 0, length);
+    for (int from = 0; from < length; from += PIECE) out.write(bytes, from, Math.min(length - from, PIECE));
   }
 
   /** Ends the connection for the thread that reads it. */

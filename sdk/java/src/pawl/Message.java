@@ -9,8 +9,6 @@ import java.util.Map;
 
 /** A message of the protocol, or an object in one. */
 record Message(Map<String, Object> members) {
-  private static final int LINE_LIMIT = 30 << 20;
-
   Message() {
     this(new LinkedHashMap<>());
   }
@@ -76,11 +74,12 @@ record Message(Map<String, Object> members) {
   }
 
   byte[] line() {
+    Sizes.checkValues(this);
     var out = new StringBuilder(160);
     var marks = Marked.marksOf(this);
     Json.write(out, marks.isEmpty() ? this : new Message().with(this).with("marks", marks), 0);
     byte[] line = out.append('\n').toString().getBytes(UTF_8);
-    if (line.length > LINE_LIMIT) throw new PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name");
+    Sizes.checkLine(line.length);
     return line;
   }
 }

@@ -15,6 +15,7 @@ import java.util.stream.Stream;
  */
 public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   private static final int PAGE = 256;
+  private static final int PAGE_BYTES = 4 << 20;
 
   private final Actor owner;
   private final Layout.MapCell cell;
@@ -74,18 +75,22 @@ public final class PawlMap<K, V> implements Iterable<Map.Entry<K, V>> {
   /** Returns the entries in the order of {@link #entries()}, starting at a key. Give that key as a string, even if the keys are numbers. */
   @SuppressWarnings("unchecked")
   public Stream<Map.Entry<K, V>> entries(String first) {
-    return Stream.iterate(page(first), Objects::nonNull, page -> page.size() < PAGE ? null : page(page.get(PAGE - 1).get(0).tree() + "\0"))
-        .flatMap(List::stream).map(pair -> {
+    return Stream.iterate(page(first), Objects::nonNull, page -> page.isLast() ? null : page(page.pairs().getLast().get(0).tree() + "\0"))
+        .flatMap(page -> page.pairs().stream()).map(pair -> {
           K key = (K) key(() -> cell.key().decodeKey(pair.get(0).tree()));
           String marks = pair.size() > 2 ? (String) pair.get(2).tree() : "";
           return Map.entry(key, read((String) pair.get(0).tree(), new Json(pair.get(1).text(), marks)));
         });
   }
 
-  private List<List<Json>> page(String first) {
+  private record Page(List<List<Json>> pairs, boolean isLast) {}
+
+  private Page page(String first) {
     var scan = Message.of("scan").with("map", name).with("key", first).with("limit", PAGE).with("numbers", cell.key().isInteger() ? true : null);
-    var in = new JsonReader(request(scan).text());
-    return in.list(() -> in.list(in::raw));
+    Message answer = Context.request(scan.with("bytes", PAGE_BYTES), run()).await();
+    var in = new JsonReader(answer.<Json>get("value").text());
+    List<List<Json>> pairs = in.list(() -> in.list(in::raw));
+    return new Page(pairs, pairs.size() < PAGE && !answer.has("more"));
   }
 
   private V read(String key, Json recorded) {

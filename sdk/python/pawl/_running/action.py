@@ -214,7 +214,12 @@ class Action:
                 result, value = value, await self._convert(self._result.encode, value)
                 note_defaults(self._run, self._result, result, value)
                 members = ({} if value is None else {"value": value}) | (self._unused() if own.finishes else {})
-                reply = await self._succeeded(members, reply.get("quiet", False))
+                try:
+                    reply = await self._succeeded(members, reply.get("quiet", False))
+                except PawlError as e:
+                    if e.code == "too_large":  # the value is not recorded, but the action has happened
+                        await self._acted({"happened": True} | ending(e))
+                    raise
                 continue
             reply = await self._failed(own, error)
         if self._run.failed:  # the code behind the action must not continue

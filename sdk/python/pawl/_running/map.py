@@ -17,6 +17,7 @@ V = TypeVar("V")
 D = TypeVar("D")
 
 _PAGE = 256
+_PAGE_BYTES = 4 << 20
 _ABSENT = object()
 
 
@@ -102,10 +103,11 @@ class Map(Generic[K, V]):
         return (key for key, _ in self.items())
 
     async def _page(self, first: str) -> tuple[list[tuple[K, V]], str | None]:
-        m: Message = {"op": "scan", "map": self._name, "key": first, "limit": _PAGE}
-        found = (await self._run().request(m | {"numbers": True} if self._numbers else m))["value"]
+        m: Message = {"op": "scan", "map": self._name, "key": first, "limit": _PAGE, "bytes": _PAGE_BYTES}
+        answer = await self._run().request(m | {"numbers": True} if self._numbers else m)
+        found = answer["value"]
         page = [(self._key.decode(k), self._read(k, restore(*value))) for k, *value in found]
-        return page, found[-1][0] + "\0" if len(found) == _PAGE else None
+        return page, found[-1][0] + "\0" if len(found) == _PAGE or "more" in answer else None
 
     def items(self, first: str | int = "") -> Iterator[tuple[K, V]]:
         """Yields (key, value) pairs in key order, from `first` on.

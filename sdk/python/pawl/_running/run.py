@@ -13,6 +13,7 @@ from .._wire.errors import PawlError
 from .._wire.marks import with_marks
 from .._wire.messages import Message, dumps
 from .._wire.reading import messages_of
+from .._wire.sizes import check_line
 from .._wire.transport import Writer, running_loop
 from .deactivations import Deactivations
 from .method import UNDO, WORKFLOW, Method
@@ -25,14 +26,12 @@ from .waivers import Waivers
 from .workers import Workers
 
 log = logging.getLogger("pawl")
-_LINE_LIMIT = 30 << 20
 
 
 def line_of(m: Message, members: str = "") -> bytes:
     """Encodes a message, with further fields that are encoded already."""
     line = f"{dumps(with_marks(m))[:-1]}{members}}}\n".encode(errors="backslashreplace")
-    if len(line) > _LINE_LIMIT:
-        raise PawlError("too_large", "a value may have 4 MiB: keep it in a store, and pass its name")
+    check_line(m, len(line))
     return line
 
 

@@ -19,6 +19,7 @@ from .._values.lacks import UNKNOWN, Lack, lacks_of
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
 from .._wire.messages import Message, seconds
+from .._wire.sizes import check_value
 from .backoff import policy_of
 from .conversions import Conversions
 from .default_policy import Default
@@ -264,6 +265,7 @@ def _with_changes(m: Message, changes: dict[str, str]) -> tuple[Message, str]:
     members: list[str] = []
     for name, text in changes.items():
         plain, _, marks = text.partition("\n")
+        check_value(f'state "{name}"', plain)
         members.append(f'"{name}":{plain}')
         if marks:
             m = m | {"marks": m.get("marks", {}) | {f".{name}": marks}}

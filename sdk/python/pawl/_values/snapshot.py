@@ -20,13 +20,16 @@ _MAX_DEPTH = 32
 class Snapshot:
     """Encodes values up to a total size. It raises Mismatch for a value that is too large, or is not data."""
 
-    def __init__(self) -> None:
-        self.room = _ROOM
+    def __init__(self, text_room: int = 0) -> None:
+        """Texts take `text_room` before they count for the total size."""
+        self.room, self._text_room = _ROOM, text_room
         self._path: list[int] = []  # the ids of the values that are being encoded
 
     def of(self, value: Any) -> Any:
         kind: Any = value.__class__
-        self.room -= _PART_SIZE + (len(value) if kind is str else 0)
+        length = len(value) if kind is str else 0
+        self.room -= _PART_SIZE + max(length - self._text_room, 0)
+        self._text_room = max(self._text_room - length, 0)
         if self.room < 0 or len(self._path) > _MAX_DEPTH or id(value) in self._path:
             raise Mismatch(" is too large, or contains itself")
         if value is None or kind in (str, bool) or (kind is int and abs(value) < 2**53):

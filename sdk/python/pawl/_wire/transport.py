@@ -20,6 +20,7 @@ from .reading import messages_of
 
 NO_BINARY = "install the wheel of pawl-sdk for this platform, or set PAWL_BIN to the program pawl"
 _BATCH = 24  # lines, on which the engine can work while the next ones are made
+_PIECE = 1 << 20  # bytes
 _SILENCE = 10  # seconds; over TCP the server sends a ping every two
 
 running_loop: Callable[[], asyncio.AbstractEventLoop | None] = asyncio._get_running_loop  # exported; the other one raises
@@ -38,12 +39,12 @@ class Connection:
         self._sock, self._process = sock, process
         self._streams: list[socket.socket | io.FileIO]
         self._read: Callable[[int], bytes]
-        self.write: Callable[[bytes], object]
+        self._write: Callable[[bytes], object]
         if sock:
-            self._streams, self._read, self.write = [sock], sock.recv, sock.sendall
+            self._streams, self._read, self._write = [sock], sock.recv, sock.sendall
         elif process:
             into, out = cast(io.FileIO, process.stdin), cast(io.FileIO, process.stdout)
-            self._streams, self._read, self.write = [into, out], out.read, into.write
+            self._streams, self._read, self._write = [into, out], out.read, into.write
 
     def batches(self) -> Iterator[list[Message]]:
         """Yields the messages that have arrived together, until the connection ends."""
@@ -51,9 +52,17 @@ class Connection:
         while chunk := self._read(1 << 16):
             whole, newline, rest = chunk.rpartition(b"\n")
             if newline:
-                yield messages_of(b"".join([*parts, whole]))
-                parts = []
+                whole, parts = b"".join([*parts, whole]), []
+                yield messages_of(whole)
             parts.append(rest)
+
+    def write(self, lines: bytes) -> None:
+        """Writes long lines in pieces, since the timeout of a socket holds for a whole write."""
+        if len(lines) <= _PIECE:
+            self._write(lines)
+            return
+        for start in range(0, len(lines), _PIECE):
+            self._write(lines[start : start + _PIECE])
 
     def interrupt(self) -> None:
         """Ends the connection for the thread that reads it."""

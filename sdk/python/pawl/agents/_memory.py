@@ -18,6 +18,7 @@ from .._running.misuse import log_once
 from .._values import stored_texts
 from .._values.codec import FAULTS
 from .._values.snapshot import Snapshot, rebuilt
+from .._wire.sizes import VALUE_LIMIT
 
 _MOST_VALUES = 50_000  # in one view; they are compared for each step
 _MAX_DEPTH = 32
@@ -175,7 +176,7 @@ class Tracked:
         changes, self._unrecorded = self._unrecorded, []
         for path, before, value in differences(old, self._view):
             try:
-                after = [] if value is _ABSENT else [Snapshot().of(value)]
+                after = [] if value is _ABSENT else [Snapshot(VALUE_LIMIT).of(value)]
                 changes.append([Snapshot().of(path), before.digest(), *after])
             except FAULTS:
                 self._note_loss(stored_texts.context_without_data(type(value).__name__, type(self._root).__name__))

@@ -11,13 +11,14 @@ from .._running.misuse import misuse
 from .._values import stored_texts
 from .._values.codec import FAULTS
 from .._values.snapshot import Snapshot, rebuilt
+from .._wire.sizes import VALUE_LIMIT
 from ._errors import error_in, form_of
 from ._journal import End, Journal
 from ._memory import Memory, Tracked, differences, view_of
 
 T = TypeVar("T")
 
-_RESULT_ROOM = 1 << 20  # characters, roughly
+_RESULT_ROOM = 1 << 20  # characters, roughly, beside the texts
 
 
 @contextlib.contextmanager
@@ -124,7 +125,7 @@ class _Result(Snapshot):
     """Refers to the arguments of a callback, which every attempt has."""
 
     def __init__(self, known: Sequence[object]) -> None:
-        super().__init__()
+        super().__init__(VALUE_LIMIT)
         self.room = _RESULT_ROOM
         self._places = {id(value): i for i, value in enumerate(known) if not isinstance(value, str | int | None)}
 

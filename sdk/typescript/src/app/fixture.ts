@@ -13,6 +13,7 @@ import type { Fields, Message, Problem } from '../wire/messages.js'
 import { clearInterval, setInterval } from '../wire/timers.js'
 import { child, withoutRealWork, type Connection } from '../wire/transport.js'
 import { KitLink } from './kitlink.js'
+import type { Line } from '../wire/sizes.js'
 
 const nudgeMillis = 10
 
@@ -54,7 +55,7 @@ class TestLink extends KitLink {
   }
 
   /** An exploration shows these causes in its timeline. A test that fails by its own assertion has none. */
-  override send(m: Fields, members?: string): string {
+  override send(m: Fields, members?: string[]): Line {
     const problem = m['error'] as Problem | undefined
     if (m['op'] === 'park' || (m['op'] === 'end' && problem?.stack)) logLine('error', problem!.stack ?? problem!.message)
     return super.send(m, members)

@@ -16,6 +16,7 @@ import type { Host, Run } from '../running/run.js'
 import { schemaOf } from '../running/schemas.js'
 import { problemOf } from '../values/problem.js'
 import { parsed } from '../values/shape.js'
+import { lineOf, parseLine, type Line } from '../wire/sizes.js'
 import { clearTimeout, nextTick, setImmediate, setTimeout } from '../wire/timers.js'
 import type { Connection, Dial, Receiver } from '../wire/transport.js'
 import { workflowMethod, type Fields, type Labels, type Message } from '../wire/messages.js'
@@ -23,13 +24,13 @@ import { workflowMethod, type Fields, type Labels, type Message } from '../wire/
 interface Wait {
   run?: Run
   background: boolean // a method started its code with outside
-  line: string
+  line: Line
   resolve(m: Message): void
   reject(e: Error): void
 }
 
 const reconnectFor = 5 * 60_000
-const lineLimit = 30 << 20
+const batchLength = 1 << 20 // a longer line leaves in a write of its own
 
 export class Link implements Receiver, Host {
   /** In an exploration: returns the application's file and line, of an error or of the caller. */
@@ -114,21 +115,28 @@ export class Link implements Receiver, Host {
   }
 
   /** Sends a message, with further fields that are encoded already. */
-  send(m: Fields, members = ''): string {
+  send(m: Fields, members?: string[]): Line {
     mark(m)
-    const line = members ? `${JSON.stringify(m).slice(0, -1)}${members}}\n` : `${JSON.stringify(m)}\n`
-    if (line.length > lineLimit / 3 && Buffer.byteLength(line) > lineLimit) {
-      throw new PawlError('too_large', 'a value may have 4 MiB: keep it in a store, and pass its name')
-    }
+    const line = lineOf(m, members)
     // The answer to the engine's idle, which follows, takes the requests of a replay along.
     const mayWait = (m['n'] || m['op'] === 'took') && this.runs.get(m['run'] as number)?.replay?.ahead.answers.length
-    if (mayWait) this.#out += line
+    if (mayWait && this.#fitsBatch(line)) this.#out += line
     else this.#write(line)
     return line
   }
 
-  #write(line: string): void {
+  #fitsBatch(line: Line): line is string {
+    return typeof line === 'string' && this.#out.length + line.length <= batchLength
+  }
+
+  #write(line: Line): void {
     if (!this.connection) return
+    if (!this.#fitsBatch(line)) {
+      this.connection.write(this.#out)
+      this.connection.write(line)
+      this.#out = ''
+      return
+    }
     if (!this.#flushes) nextTick(this.#flush)
     this.#flushes = true
     this.#out += line
@@ -175,7 +183,7 @@ export class Link implements Receiver, Host {
     return new Promise(resolve => {
       this.#checkOpen(run)
       m['run'] = run.message.run
-      nextTick(resolve, restored(JSON.parse(this.send(m)))) // send has queued the flush before
+      nextTick(resolve, restored(parseLine(this.send(m)))) // send has queued the flush before
     })
   }
 
@@ -197,8 +205,8 @@ export class Link implements Receiver, Host {
     return run && reply.guess ? placeholder(run, reply) : valueOf(reply)
   }
 
-  line(text: string): void {
-    this.take(restored(JSON.parse(text)))
+  line(line: Line): void {
+    this.take(restored(parseLine(line)))
   }
 
   protected take(m: Message): void {

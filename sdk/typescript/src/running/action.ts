@@ -53,14 +53,20 @@ export class Action {
       const { members, thrown } = await unrepeated(() => this.#try(reply))
       // The engine orders the ends of a workflow's steps, unless no other code of the run can have continued since the message `act`.
       const alone = !replay || (run.requests.length === requestsIfAlone && !replay.hasTimer && !replay.validating)
-      if (reply.quiet && alone && !members['error']) {
-        const now = replay ? replay.endQuietly(unrepeated(() => Date.now())) : run.clock?.advance(clock.virtual ? Date.parse(clock.virtual) : Date.now())
-        reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now }, run)
-        break
+      try {
+        if (reply.quiet && alone && !members['error']) {
+          const now = replay ? replay.endQuietly(unrepeated(() => Date.now())) : run.clock?.advance(clock.virtual ? Date.parse(clock.virtual) : Date.now())
+          reply = await run.link.report({ op: 'acted', name: this.name, key, value: members['value'], now }, run)
+          break
+        }
+        if (reply.finishes && run.inWorkflow && run.returned && !members['error']) members['unused'] = 'unawaited'
+        const reported = this.#request({ op: 'acted', key, ...members })
+        reply = await (members.ending ? this.#verdict(reported, reply.key) : reported)
+      } catch (e) {
+        // The value was not sent, but the action has happened.
+        if (e instanceof PawlError && e.code === 'too_large') await this.#request({ op: 'acted', key, ...parking(e).members })
+        throw e
       }
-      if (reply.finishes && run.inWorkflow && run.returned && !members['error']) members['unused'] = 'unawaited'
-      const reported = this.#request({ op: 'acted', key, ...members })
-      reply = await (members.ending ? this.#verdict(reported, reply.key) : reported)
       if (thrown && !reply.error && !reply.key) throw this.#withLive(inDoubt(thrown[0], reply.unknown), thrown)
       live = thrown
     }

@@ -31,6 +31,7 @@ export interface LargeMap<V> extends AsyncIterable<[string, V]> {
 export const map = <V>(): LargeMap<V> => new Entries<V>()
 
 const page = 256
+const pageBytes = 4 << 20
 
 /** @internal */
 export class Entries<V> implements LargeMap<V> {
@@ -85,13 +86,15 @@ export class Entries<V> implements LargeMap<V> {
   async *entries(from = ''): AsyncGenerator<[string, V]> {
     for (;;) {
       const run = this.#run()
-      const found = (await run.request({ op: 'scan', map: this.#name, key: String(from), limit: page })) as [string, unknown, string?][]
+      let more: boolean | undefined
+      const scan = { op: 'scan', map: this.#name, key: String(from), limit: page, bytes: pageBytes }
+      const found = (await run.track('scan', run.link.value(scan, run, answer => (more = answer.more)))) as [string, unknown, string?][]
       for (const [key, plain, marks] of found) {
         const value = entryOf(run, this.#name, this.#names, received(`${this.#name}[${key}]`, restore(plain, marks) as V))
         yield [key, Copies.of(run).watch(this.#name, key, value)]
       }
-      if (found.length < page) return
-      from = `${found[page - 1]![0]}\0`
+      if (found.length < page && !more) return
+      from = `${found.at(-1)![0]}\0`
     }
   }
 

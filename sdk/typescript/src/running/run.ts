@@ -23,11 +23,11 @@ export interface Host {
   readonly types: ReadonlyMap<string, Signature>
   where?: (error?: unknown) => string | undefined
   readonly slips?: SlipFinding // in an exploration
-  send(m: Fields, members?: string): string
+  send(m: Fields, members?: string[]): unknown
   labels(): Labels | undefined
   request(m: Fields, run?: Run): Promise<Message>
   report(m: Fields, run: Run): Promise<Message>
-  value(m: Fields, run?: Run): Promise<unknown>
+  value(m: Fields, run?: Run, see?: (answer: Message) => void): Promise<unknown>
   abandon(n: number, run: Run): void
   takeAhead(run: Run): boolean
   counts(run: Run): boolean

@@ -8,6 +8,7 @@ import { LogField } from './log.js'
 import { Entries } from './map.js'
 import { addMarks, partsOf, restore, textOf } from '../wire/marks.js'
 import type { Fields } from '../wire/messages.js'
+import { checkSize, errorOfEncoding } from '../wire/sizes.js'
 import { kindOf, readTemporal } from '../wire/temporal.js'
 
 /** Reads a field whose first value has a type that JSON lacks, if its value is recorded without marks. */
@@ -47,16 +48,21 @@ interface Field {
 type Change = [name: string, field: Field, text: string | undefined]
 
 /** Returns the encoded fields `set` and `unset` of the message m, to which it adds their marks. */
-function membersOf(changes: Change[], m: Fields): string {
-  let set = ''
+function membersOf(changes: Change[], m: Fields): string[] {
+  const set: string[] = [] // all fields together may be longer than a string
   let unset = ''
   for (const [name, , text] of changes) {
     const [json, marks] = text === undefined ? [] : partsOf(text)
-    if (json === undefined) unset += `,${JSON.stringify(name)}`
-    else set += `,${JSON.stringify(name)}:${json}`
+    if (json === undefined) {
+      unset += `,${JSON.stringify(name)}`
+    } else {
+      checkSize(`state "${name}"`, json)
+      set.push(`${set.length > 0 ? ',' : ',"set":{'}${JSON.stringify(name)}:`, json)
+    }
     if (marks) addMarks(m, `.${name}`, marks)
   }
-  return (set && `,"set":{${set.slice(1)}}`) + (unset && `,"unset":[${unset.slice(1)}]`)
+  if (set.length > 0) set.push('}')
+  return unset ? [...set, `,"unset":[${unset.slice(1)}]`] : set
 }
 
 const advice = '. If the field is not state, make it private with #'
@@ -85,7 +91,11 @@ export class State {
     const value = this.object[name]
     if (codec && value != null && !codec.is(value)) throw new PawlError('bad_payload', `${this.type}.${name} must keep the type of its first value, or be null`)
     if (value === undefined && first !== undefined) return 'null\n0u' // unset, it would have its first value again
-    return textOf(data(`${this.type}.${name}`, names ? names.stored(value) : value, advice, !!codec))
+    try {
+      return textOf(data(`${this.type}.${name}`, names ? names.stored(value) : value, advice, !!codec))
+    } catch (e) {
+      throw errorOfEncoding(`state "${name}"`, e)
+    }
   }
 
   #assign(name: string, { codec, names }: Field, stored: unknown, onBoth?: OnBoth): void {
@@ -151,7 +161,7 @@ export class State {
   }
 
   /** Passes the changes to send, as fields of the message m. Afterwards they count as recorded. */
-  commit(m: Fields, send: (members: string) => void): void {
+  commit(m: Fields, send: (members: string[]) => void): void {
     const changes = this.#changes()
     this.#cleared = false
     send(membersOf(changes, m))
@@ -163,7 +173,7 @@ export class State {
   }
 
   /** Is `commit` for changes that do not count as recorded. */
-  peek(m: Fields, send: (members: string) => void): void {
+  peek(m: Fields, send: (members: string[]) => void): void {
     const changes = this.#changes()
     const unchanged = m['op'] === 'activated' ? changes.filter(([, field, text]) => text === field.text).map(([name]) => name) : []
     if (unchanged.length > 0) m['unchanged'] = unchanged

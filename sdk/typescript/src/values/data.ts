@@ -4,6 +4,7 @@ import { types } from 'node:util'
 import { errorOf, PawlError } from '../wire/errors.js'
 import { Marked, MarkWriter, nameMark } from '../wire/marks.js'
 import type { Fields, Message } from '../wire/messages.js'
+import { errorOfEncoding } from '../wire/sizes.js'
 import { kindOf, writeTemporal } from '../wire/temporal.js'
 import { lazyFlaw } from './lazy.js'
 
@@ -11,9 +12,12 @@ const maxDepth = 200
 
 const exact = (n: number): boolean => Math.abs(n) <= Number.MAX_SAFE_INTEGER || (Math.abs(n) >= 1e21 && Number.isFinite(n))
 
+// The fast path of JSON.stringify in V8 ends the process for a string of 2^27 characters. It is not taken for a Marked, which has toJSON.
+const longestPlain = 1 << 24
+
 /** Reports whether JSON alone brings a value back. */
 function isPlain(v: unknown, depth: number): boolean {
-  if (typeof v !== 'object') return typeof v === 'string' || typeof v === 'boolean' || (typeof v === 'number' && exact(v) && !Object.is(v, -0))
+  if (typeof v !== 'object') return typeof v === 'string' ? v.length <= longestPlain : typeof v === 'boolean' || (typeof v === 'number' && exact(v) && !Object.is(v, -0))
   if (v === null) return true
   if (depth > maxDepth) return false
   const prototype = Object.getPrototypeOf(v)
@@ -65,7 +69,7 @@ class Encoder extends MarkWriter {
     if (types.isSet(v) && name === 'Set') return this.#items(this.mark('S', [...v]), depth)
     if (types.isMap(v) && name === 'Map') return this.#map(v, depth)
     if (Buffer.isBuffer(v)) return this.mark('B', v.toString('base64'))
-    if (types.isUint8Array(v) && name === 'Uint8Array') return this.mark('Y', Buffer.from(v).toString('base64'))
+    if (types.isUint8Array(v) && name === 'Uint8Array') return this.mark('Y', Buffer.from(v.buffer, v.byteOffset, v.length).toString('base64'))
     if (types.isArrayBuffer(v)) return this.mark('A', Buffer.from(v).toString('base64'))
     if (types.isDate(v) && (name === 'Date' || prototype === Date.prototype)) {
       if (Number.isNaN(v.getTime())) throw new Flaw('is an invalid Date: use null')
@@ -131,7 +135,7 @@ export function data(what: string, v: unknown, advice = '', pairs = false): unkn
   try {
     return new Marked(encoder.value(v, 0), encoder.marks)
   } catch (e) {
-    throw e instanceof Flaw ? new PawlError('bad_payload', `${what}${e.path.join('')} ${e.reason}${advice}`) : e
+    throw e instanceof Flaw ? new PawlError('bad_payload', `${what}${e.path.join('')} ${e.reason}${advice}`) : errorOfEncoding(what, e)
   }
 }
 

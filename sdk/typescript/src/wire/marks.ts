@@ -111,7 +111,7 @@ export function mark(m: Fields): void {
 }
 
 /** Returns one text for a result of `data`, by which it can be compared and restored. */
-export const textOf = (v: unknown): string | undefined => (v instanceof Marked && v.marks ? `${JSON.stringify(v.plain)}\n${v.marks}` : JSON.stringify(v))
+export const textOf = (v: unknown): string | undefined => (v instanceof Marked && v.marks ? `${JSON.stringify(v)}\n${v.marks}` : JSON.stringify(v))
 
 /** Returns the JSON and the marks of such a text. */
 export const partsOf = (text: string): [json: string, marks?: string] => text.split('\n') as [string, string?]

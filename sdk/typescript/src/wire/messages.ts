@@ -95,6 +95,7 @@ export interface Message extends Target {
   began?: boolean // the start created a run
   run_token?: string // names the run that the start created or found
   unique_id?: string // of a run
+  more?: boolean // a scan has ended because of its size
   guess?: boolean // a dry pass or a trial has no result for this new step
   other?: boolean // with guess: the placeholder is that of the second pass
   dry?: boolean // the run is a dry pass of this worker

@@ -9,10 +9,11 @@ import { PawlError } from './errors.js'
 import { installed, pathOfDependency } from './home.js'
 import type { Options } from './messages.js'
 import { ticketFor, type Ticket } from './owner.js'
+import { longestString, type Line } from './sizes.js'
 import { setImmediate, setTimeout } from './timers.js'
 
 export interface Connection {
-  write(text: string): void
+  write(lines: Line): void
   end(): void
   /** Sets whether the connection keeps the process alive. */
   hold(on: boolean): void
@@ -20,7 +21,7 @@ export interface Connection {
 
 export interface Receiver {
   opened(connection: Connection): void
-  line(text: string): void
+  line(line: Line): void
   /** After a PawlError another attempt is useless. */
   closed(why: Error): void
 }
@@ -92,13 +93,22 @@ function noteArrival(): void {
 }
 
 function readLines(from: Socket, receiver: Receiver): void {
-  let rest = ''
+  let pieces: string[] = [] // of a line that has not ended
   from.setEncoding('utf8').on('data', (chunk: string) => {
     noteArrival()
     let start = 0
-    for (let end; (end = chunk.indexOf('\n', start)) >= 0; start = end + 1, rest = '') receiver.line(rest + chunk.slice(start, end))
-    rest += chunk.slice(start)
+    for (let end; (end = chunk.indexOf('\n', start)) >= 0; start = end + 1) {
+      const line = pieces.length > 0 ? joined([...pieces, chunk.slice(start, end)]) : chunk.slice(start, end)
+      if (pieces.length > 0) pieces = []
+      receiver.line(line)
+    }
+    if (start < chunk.length) pieces.push(chunk.slice(start))
   })
+}
+
+function joined(pieces: string[]): Line {
+  const length = pieces.reduce((sum, piece) => sum + piece.length, 0)
+  return length <= longestString ? pieces.join('') : Buffer.concat(pieces.map(piece => Buffer.from(piece)))
 }
 
 export const child = (flags: string[], env: object = {}): Dial => receiver => {
@@ -115,7 +125,7 @@ export const child = (flags: string[], env: object = {}): Dial => receiver => {
   to.on('error', () => {}) // close follows
   readLines(from, receiver)
   receiver.opened({
-    write: text => to.write(text),
+    write: lines => to.write(lines),
     end: () => to.end(),
     hold: on => [engine, to, from].forEach(handle => (on ? handle.ref?.() : handle.unref?.())), // in Bun the input is no socket
   })
@@ -156,7 +166,7 @@ function server(address: string, token?: string): Dial {
       }
       socket.on('error', e => (why = e)).on('close', () => receiver.closed(why))
       readLines(socket, receiver)
-      receiver.opened({ write: text => socket.write(text), end: () => socket.destroy(), hold: on => (on ? socket.ref() : socket.unref()) })
+      receiver.opened({ write: lines => socket.write(lines), end: () => socket.destroy(), hold: on => (on ? socket.ref() : socket.unref()) })
     })
   }
   return receiver => open(receiver)
