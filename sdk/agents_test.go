@@ -77,10 +77,10 @@ func (f frameworks) test(t *testing.T) {
 	for _, framework := range []string{"openai_agents", "pydantic_ai", "vercel_ai"} {
 		inParallel(t, "patterns/"+framework, func(t *testing.T) { f.python(t, "-m", "patterns.compare", framework) })
 	}
-	for _, name := range []string{"approvals", "releases", "openai_records", "tries"} {
+	for _, name := range []string{"approvals", "releases", "openai_records", "transcript", "tries"} {
 		inParallel(t, name, func(t *testing.T) { f.python(t, name+".py") })
 	}
-	for _, name := range []string{"vercel_approvals", "vercel_releases", "vercel_tries", "vercel_workflow"} {
+	for _, name := range []string{"vercel_approvals", "vercel_releases", "vercel_transcript", "vercel_tries", "vercel_workflow"} {
 		inParallel(t, name, func(t *testing.T) { run(t, f.dir, f.env(t), "node", name+".mjs") })
 	}
 	inParallel(t, "types", func(t *testing.T) {

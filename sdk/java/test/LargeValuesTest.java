@@ -27,7 +27,9 @@ class LargeValuesTest {
   record Cargo(String text, byte[] photo) {
     static Cargo of(String letter) {
       int room = size - "{\"text\":\"\",\"photo\":\"\"}".length();
-      return isPhoto ? new Cargo("", letter.repeat(room / 4 * 3).getBytes()) : new Cargo("漢<\n" + letter.repeat(room - 6), new byte[0]);
+      if (letter.equals("n")) return new Cargo("on the next page", new byte[0]);
+      if (isPhoto) return new Cargo("", letter.repeat(room / 4 * 3).getBytes());
+      return new Cargo((letter.equals("r") ? "漢" : "abc") + "<\n" + letter.repeat(room - 6), new byte[0]); // a wide character doubles the memory
     }
 
     boolean has(String letter) {
@@ -116,7 +118,7 @@ class LargeValuesTest {
     close();
     open();
     ref(Carry.class, id).offer("go", Cargo.of("e"), "once");
-    assertTrue(ref(Carry.class, id).start(Carry::run, Cargo.of("i")).result().has("r"), id);
+    assertTrue(ref(Carry.class, id).attach(Carry::run).result().has("r"), id);
     assertEquals(List.of(1, List.of(true, true, true, true)), List.of(ACTS.get(), ref(Shelf.class, id).call(Shelf::check)), id);
   }
 

@@ -28,7 +28,9 @@ class Present:
 
 def cargo(letter: str) -> Cargo:
     room = Present.size - len('{"text":"","photo":""}')
-    return Cargo(photo=letter.encode() * (room // 4 * 3)) if Present.is_photo else Cargo("漢<\n" + letter * (room - 6))
+    if Present.is_photo:
+        return Cargo(photo=letter.encode() * (room // 4 * 3))
+    return Cargo(("漢" if letter == "r" else "abc") + "<\n" + letter * (room - 6))  # a wide character doubles the memory
 
 
 def make() -> Cargo:
@@ -41,10 +43,10 @@ class Shelf(pawl.Actor):
     entries: pawl.Map[str, Cargo]
 
     def keep(self, value: Cargo) -> None:
-        self.value, self.entries["m"], self.entries["n"] = value, cargo("m"), cargo("n")
+        self.value, self.entries["m"], self.entries["n"] = value, cargo("m"), Cargo("on the next page")
 
     def check(self) -> list[bool]:
-        scanned = [value == cargo(key) for key, value in self.entries.items()]
+        scanned = [value == (cargo(key) if key == "m" else Cargo("on the next page")) for key, value in self.entries.items()]
         return [self.value == cargo("i"), self.entries["m"] == cargo("m"), *scanned]
 
     def grow(self) -> None:
@@ -104,7 +106,7 @@ class Large(unittest.TestCase):
                     pawl.close()
                     self.open()
                     pawl.offer(carry.ref(name), "go", cargo("e"))
-                    self.assertTrue(pawl.start(carry.ref(name), cargo("i")).result() == cargo("r"))
+                    self.assertTrue(pawl.attach(carry.ref(name)).result() == cargo("r"))
                     self.assertEqual((Present.acts, Shelf.ref(name).check()), (1, [True] * 4))
 
     @unittest.skipUnless(IS_LARGEST, "it needs gigabytes")

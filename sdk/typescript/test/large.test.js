@@ -10,7 +10,8 @@ import * as pawl from 'pawl'
 const limit = 256 << 20
 const isLargest = !!process.env.PAWL_TEST_LARGEST
 
-const textOf = (size, letter) => `漢<\n${letter.repeat(size - 8)}`
+// Only the result has a wide character, since that doubles the memory of a text.
+const textOf = (size, letter) => `${letter === 'r' ? '漢' : 'abc'}<\n${letter.repeat(size - 8)}`
 const photoOf = (size, letter) => Buffer.alloc(Math.floor((size - 32) / 4) * 3, letter) // its marks count too
 const same = (got, want) => (Buffer.isBuffer(want) ? Buffer.isBuffer(got) && got.equals(want) : got === want)
 
@@ -25,12 +26,12 @@ class Shelf extends pawl.Actor {
   keep(value) {
     this.value = value
     this.entries.set('a', cargo('m'))
-    this.entries.set('b', cargo('n'))
+    this.entries.set('b', 'on the next page')
   }
 
   async check() {
     const found = [same(this.value, cargo('i')), same(await this.entries.get('a'), cargo('m'))]
-    for await (const [key, value] of this.entries) found.push(same(value, cargo(key === 'a' ? 'm' : 'n')))
+    for await (const [key, value] of this.entries) found.push(same(value, key === 'a' ? cargo('m') : 'on the next page'))
     return found
   }
 
