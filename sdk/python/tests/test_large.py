@@ -30,7 +30,8 @@ def cargo(letter: str) -> Cargo:
     room = Present.size - len('{"text":"","photo":""}')
     if Present.is_photo:
         return Cargo(photo=letter.encode() * (room // 4 * 3))
-    return Cargo(("漢" if letter == "r" else "abc") + "<\n" + letter * (room - 6))  # a wide character doubles the memory
+    first = "漢" if letter == "r" else "abc"  # a wide character doubles the memory
+    return Cargo(first + "<\n" + letter * (room - 6))
 
 
 def make() -> Cargo:
@@ -46,7 +47,9 @@ class Shelf(pawl.Actor):
         self.value, self.entries["m"], self.entries["n"] = value, cargo("m"), Cargo("on the next page")
 
     def check(self) -> list[bool]:
-        scanned = [value == (cargo(key) if key == "m" else Cargo("on the next page")) for key, value in self.entries.items()]
+        scanned = [
+            value == (cargo(key) if key == "m" else Cargo("on the next page")) for key, value in self.entries.items()
+        ]
         return [self.value == cargo("i"), self.entries["m"] == cargo("m"), *scanned]
 
     def grow(self) -> None:
