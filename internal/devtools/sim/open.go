@@ -75,6 +75,15 @@ func SkipCycles(eng engine.Engine, n int) error {
 	return eng.(*opened).Engine.(interface{ SkipCycles(int) error }).SkipCycles(n)
 }
 
+// Chunks are those of the large values of an engine.
+type Chunks interface {
+	CheckChunks() error
+	StoredChunks() (int, error)
+}
+
+// ChunksOf takes an engine of [Open].
+func ChunksOf(eng engine.Engine) Chunks { return eng.(*opened).Engine.(Chunks) }
+
 // SkipFirstEra gives the runs of a workflow the generations that they have once an earlier run has lapsed.
 func SkipFirstEra(eng engine.Engine, workflow string) error {
 	return eng.(*opened).Engine.(interface{ SkipFirstEra(string) error }).SkipFirstEra(workflow)

@@ -128,7 +128,7 @@ func (c *cluster) startAll(due []Failure) error {
 		return err
 	}
 	c.operator = w.living(slots)
-	w.life.checker = c.operator.Session()
+	w.life.checker = whole{c.operator.Session(), w}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.due, c.restoring = due, false

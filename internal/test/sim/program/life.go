@@ -22,7 +22,7 @@ type life struct {
 	eng     engine.Engine // watched
 	gates   *sim.Gates
 	at      func(sim.Point) error // waits at a point
-	checker engine.Session        // looks, and hosts nothing
+	checker whole                 // looks, and hosts nothing
 	comps   []*worker
 }
 
@@ -83,7 +83,7 @@ func (l *life) joinAt(ctx context.Context, eng engine.Engine, slot int, p *proce
 	if number%3 != 0 { // the others send small results in their records
 		cfg.LargeValuesFrom = 1
 	}
-	if w.p.Rests {
+	if cfg.ApartFrom = w.p.apartFrom(number); w.p.Rests {
 		cfg.Sleepers = -1
 	}
 	if w.p.Calm {

@@ -111,6 +111,8 @@ type Program struct {
 
 	Lapses bool // it runs again after the end of Keep, and after a restore: see WithLapses
 
+	Apart Apart // empty unless it stores its values apart: see WithLargeValues
+
 	Declares bool // an operator's redo has choices: see WithDeclarations
 
 	Bank    bool     // the scripts use all features: see RandomBooks

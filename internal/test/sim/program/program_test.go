@@ -1,6 +1,7 @@
 package program_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -26,6 +27,7 @@ var (
 	survey   = flag.Bool("survey", false, "go on after a failure, and give each one line")
 
 	workflows = flag.Bool("workflows", false, "give workflows to the programs of all seeds")
+	apart     = flag.String("apart", "", "let \"all\" or \"some\" workers of each program store every value apart")
 )
 
 // progressEvery is how many programs are run between two lines of progress.
@@ -290,6 +292,7 @@ func withChildren(seed uint64) *program.Program {
 
 // runAll runs the programs of so many seeds, or that of the flag seed.
 func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) *tally {
+	random = withLargeValues(random)
 	name, c := t.Name(), &tally{began: time.Now()} //nolint:forbidigo // see tally.String
 	if *seed != 0 {
 		p := random(*seed)
@@ -323,6 +326,14 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 	})
 	fmt.Fprintln(os.Stderr, c.summary())
 	return c
+}
+
+func withLargeValues(random func(uint64) *program.Program) func(uint64) *program.Program {
+	return func(seed uint64) *program.Program {
+		p := program.WithLargeValues(random(seed))
+		p.Apart = cmp.Or(program.Apart(*apart), p.Apart)
+		return p
+	}
 }
 
 // enoughPrograms is the number of programs from which each thing that they are meant to exercise must have occurred.
@@ -371,7 +382,7 @@ func report(t *testing.T, test string, p *program.Program, r *program.Result, ru
 // or a zombie sees the end of its wait, is left to chance.
 func TestRepeats(t *testing.T) {
 	for s := *from; s < *from+uint64(*programs)/3; s++ {
-		p := program.Random(s)
+		p := program.WithLargeValues(program.Random(s))
 		one, two := program.Record(t, p), program.Record(t, p)
 		for i := range max(len(one.Points), len(two.Points)) {
 			if i >= len(one.Points) || i >= len(two.Points) || one.Points[i] != two.Points[i] {

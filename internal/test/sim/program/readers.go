@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/devtools/sim"
 	"github.com/pawl-go/pawl/internal/sys/goroutine"
 	"github.com/pawl-go/pawl/internal/sys/tripwire"
@@ -109,9 +110,9 @@ func (x *extreme) readBack(ctx context.Context, c *worker) error {
 			return err
 		}
 		if r := in.Request; r.Actor == x.To {
-			hasInput := bytes.Equal(r.Payload, x.Payload) || in.Status == engine.StatusCanceled && r.Payload == nil // then only the history has it
+			hasInput := large.Equal(r.Payload, x.Payload) || in.Status == engine.StatusCanceled && r.Payload == nil // then only the history has it
 			if !hasInput || r.Labels != x.labels || !x.due.IsZero() && !x.due.Equal(r.NotBefore) {
-				return fmt.Errorf("a run of %d bytes that is due at %v comes back with %d bytes and the time %v", len(x.Payload), x.due, len(r.Payload), r.NotBefore)
+				return fmt.Errorf("a run of %d bytes that is due at %v comes back with %d bytes and the time %v", len(x.Payload), x.due, large.Size(r.Payload), r.NotBefore)
 			}
 			x.due = r.NotBefore
 			return nil

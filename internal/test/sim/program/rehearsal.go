@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/devtools/sim"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/fit"
@@ -37,6 +38,7 @@ func (w *world) rehearse() error {
 		code.Types = append(code.Types, hosted)
 	}
 	release, last := fit.Release{Code: dispatch.NewRehearser(code)}, w.life.checker.Last()
+	release.Code.Values = func() large.Place { return w.life.checker }
 	found, err := release.Rehearse(context.Background(), w.life.checker.Operator())
 	if err != nil {
 		return err

@@ -224,8 +224,8 @@ func (w *world) isIdle() (bool, error) {
 // sweepsAreOver reports whether each log gets no record for the time of three sweeps. A leader also writes records while it is
 // idle, so several shards may never be quiet at the same time, and get as many chances as there are shards.
 func (w *world) sweepsAreOver() (bool, error) {
-	busy := []engine.Session{w.life.checker}
-	if s, ok := w.life.checker.(engine.Sharded); ok {
+	busy := []engine.Session{w.life.checker.Session}
+	if s, ok := w.life.checker.Session.(engine.Sharded); ok {
 		busy = slices.Clone(s.Shards())
 	}
 	var failed error

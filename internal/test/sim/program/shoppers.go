@@ -105,7 +105,7 @@ func (a *asking) repairRuns(runs []engine.Actor) (open, alive bool) {
 	alive = a.insist(func(ctx context.Context, c *dispatch.Worker) error {
 		open = false
 		for _, run := range append([]engine.Actor{stockOf(0), stockOf(1)}, runs...) {
-			in, err := c.Session().Operator().Invocation(ctx, c.Session().Origin().RunID(run))
+			in, err := whole{c.Session(), a.w}.Operator().Invocation(ctx, c.Session().Origin().RunID(run))
 			if engine.CodeOf(err) == engine.ErrNotFound {
 				continue
 			} else if err != nil {

@@ -60,6 +60,7 @@ func (p *Program) String() string {
 	b.WriteString(when(p.Lapses, "it runs again after the end of Keep, and after a restore\n"))
 	b.WriteString(when(p.Replies, "runs reply to their events\n") + when(p.LateSweeps, "the sweep lags\n"))
 	b.WriteString(when(p.DeskRepairs, "an operator resumes and redoes desks\n") + when(p.Forgets, "the journal keeps no outcomes\n"))
+	b.WriteString(when(p.Apart != "", "%s components store each value apart\n", p.Apart))
 	b.WriteString(p.turnsText())
 	if p.LastCrash {
 		b.WriteString("at the end: crash\n")

@@ -215,6 +215,9 @@ func inBubble(t *testing.T, p *Program, record bool, res *Result) {
 		if res.Trace = w.trace.Events(); res.Err == nil && p.Lapses {
 			res.Err = w.runAfterKeep()
 		}
+		if res.Err == nil {
+			res.Err = w.checkChunks()
+		}
 	})
 }
 
@@ -371,7 +374,7 @@ func (w *world) begin() error {
 	w.mu.Lock()
 	w.busy, w.running = map[engine.Actor]*run{}, map[*run]struct{}{}
 	w.mu.Unlock()
-	l := &life{w: w, gates: &sim.Gates{}}
+	l := &life{w: w, gates: &sim.Gates{}, checker: whole{w: w}}
 	l.at = l.gates.At
 	w.res.Lives++
 	o := sim.Options{Options: programOptions, Durability: w.p.Durability}
@@ -416,7 +419,7 @@ func (w *world) begin() error {
 	if err := w.ageWorkflows(eng); err != nil {
 		return fmt.Errorf("age the workflows in life %d: %w", w.res.Lives, err)
 	}
-	if l.checker, err = eng.Join(context.Background(), engine.Worker{Name: "checker"}, nil); err != nil {
+	if l.checker.Session, err = eng.Join(context.Background(), engine.Worker{Name: "checker"}, nil); err != nil {
 		return fmt.Errorf("join in life %d: %w", w.res.Lives, err)
 	}
 	for slot := range len(w.p.Workers) + len(w.p.Clients) {
