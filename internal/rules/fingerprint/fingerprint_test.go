@@ -2,10 +2,12 @@ package fingerprint
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
 var wallet = engine.Actor{Type: "Wallet", ID: "ann"}
@@ -53,5 +55,20 @@ func TestTheKeysOfFormat47StillMatch(t *testing.T) {
 	}
 	if !slices.Contains(OfNewRun(wallet, []byte(`{"Cents":500}`)), 0x54510a23c66e20b9) {
 		t.Error("the start of a new run does not find its key")
+	}
+}
+
+func TestReferenceHasTheFingerprintOfItsInput(t *testing.T) {
+	for _, size := range []int{large.From, large.Inspected} {
+		text := strings.Repeat("x", size)
+		input, extended := `{"text":"`+text+`"}`, `{"text":"`+text+`","note":""}`
+		reference, isInspected := large.Describe([]byte(input)), len(input) <= large.Inspected
+		if isInspected {
+			reference.Digest = OfContent([]byte(input))
+		}
+		got := Of(deposit(string(reference.Encode())))
+		if got != Of(deposit(input)) || got == Of(deposit(`{"text":"y`+text[1:]+`"}`)) || (got == Of(deposit(extended))) != isInspected {
+			t.Errorf("the reference of %d bytes has a wrong fingerprint", len(input))
+		}
 	}
 }

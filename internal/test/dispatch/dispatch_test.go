@@ -228,8 +228,9 @@ func TestDepth(t *testing.T) {
 }
 
 func TestPayloadAndOutcomeLimits(t *testing.T) {
-	const payload, outcome = 4 << 20, 16 << 20
+	const payload, outcome = 16 << 10, 64 << 10 // so that no value is stored apart
 	w := newWorld(t)
+	w.PayloadLimit, w.OutcomeLimit = payload, outcome
 	w.On("A.result", func(s *scene) result {
 		n := map[string]int{"under": payload - 1, "at": payload, "over": payload + 1}[s.Arg()]
 		return enginetest.Value(strings.Repeat("x", n))

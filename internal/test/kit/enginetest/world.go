@@ -45,6 +45,9 @@ type World struct {
 	heard  chan struct{} // closed and replaced at each event
 	gates  map[string]chan struct{}
 	opened map[string]bool
+
+	// PayloadLimit and OutcomeLimit are those of dispatch.Config for the workers that start later.
+	PayloadLimit, OutcomeLimit int
 }
 
 // Script is the code of a method.
@@ -129,7 +132,7 @@ func (w *World) Node(types ...string) *Node {
 	}
 	c, err := dispatch.New(dispatch.Config{
 		Name: n.name, Logger: w.options.Logger, Types: n.hosted(types), Sleepers: w.sleepers, Linger: cmp.Or(w.linger, 5*time.Millisecond),
-		Answers: map[string]dispatch.Answer{"who": who},
+		Answers: map[string]dispatch.Answer{"who": who}, PayloadLimit: w.PayloadLimit, OutcomeLimit: w.OutcomeLimit,
 	})
 	if err != nil {
 		w.Fatal(err)

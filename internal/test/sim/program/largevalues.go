@@ -137,13 +137,16 @@ func (w *world) checkChunks() error {
 	if err = chunks.CheckChunks(); err == nil {
 		err = eraseAll(eng)
 	}
-	left := 0
-	if err == nil {
-		time.Sleep(5 * large.Lease)
+	left := 1
+	for _, wait := range []time.Duration{5 * large.Lease, 25 * time.Hour} { // the held result of a lapsed run is in no list, and stays for a day
+		if left == 0 || err != nil {
+			break
+		}
+		time.Sleep(wait)
 		left, err = chunks.StoredChunks()
 		err = errors.Join(err, chunks.CheckChunks())
 	}
-	if left > 0 {
+	if left > 0 && err == nil {
 		err = errors.Join(err, fmt.Errorf("%d are left when each actor is erased", left))
 	}
 	if err = errors.Join(err, eng.Close()); err != nil {
