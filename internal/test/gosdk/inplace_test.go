@@ -56,7 +56,7 @@ const newHamper = "1 Al [1] [2]"
 
 func newHamperScript(t *testing.T) *hamperScript {
 	s := &hamperScript{T: t}
-	_, s.ctx = open(t, func(app *pawl.App) {
+	_, s.ctx = openIn(t, t.TempDir(), pawl.Config{Limits: pawl.Limits{Payload: 1 << 20}}, func(app *pawl.App) {
 		pawl.RegisterFunc(app, func(string) *hamper { return &hamper{script: s} }, pawl.ReadOnly((*hamper).Look))
 	})
 	s.ok(func(ctx context.Context, h *hamper) {
@@ -170,7 +170,7 @@ func TestChangeInPlaceOfAFailedMethodIsDiscarded(t *testing.T) {
 		"a panic":     func(context.Context, *hamper) error { panic("no") },
 		"a bad value": func(ctx context.Context, h *hamper) error { h.owner.Get(ctx).Name = func() {}; return nil },
 		"a large item": func(ctx context.Context, h *hamper) error {
-			h.items.Get(ctx)[string(make([]byte, 8<<20))]++
+			h.items.Get(ctx)[string(make([]byte, 1<<20))]++
 			return nil
 		},
 	} {

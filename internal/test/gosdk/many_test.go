@@ -123,8 +123,8 @@ func TestMisuseOfDelegates(t *testing.T) {
 
 func TestAnswersBeyondTheLimit(t *testing.T) {
 	t.Parallel()
-	got, err := pawl.Call(batches(t), may, (*Batch).Run, batch{Payers: 6, Size: 1_000_000})
-	if got[""] != 4 || got["too_large"] != 2 {
+	got, err := pawl.Call(batches(t), may, (*Batch).Run, batch{Payers: 71, Size: 60_000})
+	if got[""] != 69 || got["too_large"] != 2 {
 		t.Errorf("got %v, %v", got, err)
 	}
 }

@@ -69,8 +69,8 @@ func TestLongErrorsDoNotPushOutPayments(t *testing.T) {
 
 func TestDroppedValuesAreInDoubt(t *testing.T) {
 	t.Parallel()
-	ctx := payroll(t, func(context.Context, int) (string, error) { return strings.Repeat("x", 1<<20), nil })
-	if got, err := pawl.Call(ctx, pawl.Actor[*Payroll]("may"), (*Payroll).Begin, 5); got != "3 paid, 2 in doubt" {
+	ctx := payroll(t, func(context.Context, int) (string, error) { return strings.Repeat("x", 60_000), nil })
+	if got, err := pawl.Call(ctx, pawl.Actor[*Payroll]("may"), (*Payroll).Begin, 71); got != "69 paid, 2 in doubt" {
 		t.Errorf("%q, %v", got, err)
 	}
 }

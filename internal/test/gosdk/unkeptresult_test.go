@@ -68,14 +68,14 @@ const runsAgain = "A resume or the next release runs the action again"
 
 // TestResultThatCannotBeKept: the error says that the action will run again, and the way that it names prevents that.
 func TestResultThatCannotBeKept(t *testing.T) {
-	results := map[string]any{"no JSON": math.NaN(), "too large": strings.Repeat("x", 5<<20)}
+	results := map[string]any{"no JSON": math.NaN(), "too large": strings.Repeat("x", 1<<20)}
 	for _, inMethod := range []bool{false, true} {
 		for name, result := range results {
 			for _, settles := range []bool{false, true} {
 				t.Run(fmt.Sprintf("in a method %t, %s, settled %t", inMethod, name, settles), func(t *testing.T) {
 					pawltest.Run(t, func(w *pawltest.World) {
 						testUnkeptInsert(w, unkeptInsert{inMethod: inMethod, result: result}, settles)
-					})
+					}, pawltest.Config(pawl.Config{Limits: pawl.Limits{Payload: 1 << 20}}))
 				})
 			}
 		}

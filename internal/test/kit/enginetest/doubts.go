@@ -115,6 +115,7 @@ var doubts = []test{
 		w.Expect("first key", "at declined", "kept", "new key")
 	}},
 	{"a result that is too large parks the invocation, whatever the method returns", func(w *World) {
+		w.PayloadLimit = 4 << 20
 		w.On("B.say", sayArg)
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			s.Set("n", s.Get("n")+"+")
@@ -131,6 +132,7 @@ var doubts = []test{
 		w.Expect("first key", "first key")
 	}},
 	{"a parked call made once that its caller has repeated cannot be resumed, and a skip sends its undo", func(w *World) {
+		w.PayloadLimit = 4 << 20
 		w.On("B.say", sayArg)
 		parked := make(chan engine.ID, 1)
 		w.On("A.pay", func(s *Scene) dispatch.Result {
