@@ -5,6 +5,7 @@ package gosdk
 import (
 	"context"
 	"errors"
+	"fmt"
 	"log/slog"
 	"os"
 	"path/filepath"
@@ -62,8 +63,8 @@ func TestFullDisk(t *testing.T) {
 	big := strings.Repeat("x", 100<<10)
 	acknowledged := 0
 	var full error
-	for range 2000 {
-		n, err := bounded(ctx, one, big)
+	for i := range 2000 {
+		n, err := bounded(ctx, one, fmt.Sprint(i, big)) // equal values would be stored once
 		if err != nil {
 			full = err
 			break

@@ -150,6 +150,17 @@ func TestLostInputOrFieldParksItsMethod(t *testing.T) {
 	})
 }
 
+func TestClientLearnsOfALostResult(t *testing.T) {
+	inHarborOf(t, "fickle", func(h *harbor) {
+		run := ferry.Start(h.ctx, "1", oneChunk)
+		<-time.After(time.Second)
+		h.chunks.gone.Store(1)
+		if _, err := run.Wait(h.ctx); !errors.Is(err, pawl.ErrNotFound) || pawl.Temporary(err) || !strings.Contains(err.Error(), "has succeeded") {
+			t.Errorf("the wait gives %v", err)
+		}
+	})
+}
+
 func TestResultOfActionIsStoredUntilItIsRecorded(t *testing.T) {
 	for name, trouble := range map[string]func(*chunkTroubles){
 		"full disk":    func(c *chunkTroubles) { c.refusedPuts.Store(5) },

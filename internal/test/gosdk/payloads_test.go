@@ -45,7 +45,7 @@ func TestHistoryShowsTheResultsOfActions(t *testing.T) {
 				url, sizes := "socketless:"+t.TempDir()+"?durability=process&retain=0s&cycle=1MiB&checkpoint=64KiB&history=48h", []int{80, 2000, 40_000, 0, 3000}
 				register := func(app *pawl.App) {
 					pawl.RegisterWorkflow(app, pageReader, readPages, pawl.Keep(keep))
-					pawl.RegisterWorkflow(app, aFlow, func(context.Context, int) (string, error) { return strings.Repeat("x", 300<<10), nil })
+					pawl.RegisterWorkflow(app, aFlow, func(context.Context, int) (string, error) { return strings.Repeat("x", 60<<10), nil })
 				}
 				app, ctx := openAt(t, url, pawl.Config{}, register)
 				run := pageReader.Start(ctx, "book", sizes)
@@ -66,7 +66,7 @@ func TestHistoryShowsTheResultsOfActions(t *testing.T) {
 				if got := fmt.Sprint(actions(app)); got != want {
 					t.Fatalf("the journal tells %s, want %s", got, want)
 				}
-				for n := range 20 { // these push the run out of the journal
+				for n := range 100 { // these push the run out of the journal
 					aFlow.Start(ctx, fmt.Sprint(n), n).Wait(ctx)
 					<-time.After(time.Second)
 				}

@@ -158,7 +158,7 @@ func (c *Worker) fetchOutside(ctx context.Context, of engine.Actor, value []byte
 	return nil, err
 }
 
-// awaited is forClient for the response to a wait. The invocation has succeeded, so no error may say that it has had no effect.
+// awaited is forClient for the response to a wait.
 func (p *Wait) awaited(ctx context.Context, r *engine.Response, err error) (*engine.Outcome, error) {
 	if err != nil {
 		return nil, err
@@ -169,8 +169,22 @@ func (p *Wait) awaited(ctx context.Context, r *engine.Response, err error) (*eng
 	}
 	o, err := p.c.forClient(ctx, p.req.Actor, kept.or(r.Outcome))
 	if err != nil {
-		return nil, p.unknown(fmt.Errorf("it has succeeded, but its result of %d bytes cannot be read: %w", large.Size(r.Outcome.Value), cmp.Or(context.Cause(ctx), err)))
+		failed := unreadResult(ctx, "the invocation", r.Outcome, err)
+		failed.Invocation, failed.Actor, failed.Method = p.id.String(), p.actorName(), p.req.Method
+		return nil, failed
 	}
 	kept.set(o)
 	return o, nil
+}
+
+// unreadResult describes an error of forClient. The work has succeeded, so no error may invite the caller to repeat it without a key.
+func unreadResult(ctx context.Context, what string, o *engine.Outcome, err error) *engine.Error {
+	code := engine.CodeOf(err)
+	switch {
+	case errors.Is(err, large.ErrDamaged):
+		code = engine.ErrBadState
+	case code != engine.ErrNotFound && code != engine.ErrBadState: // a later wait may get the value
+		code, err = engine.ErrOutcomeUnknown, cmp.Or(context.Cause(ctx), err)
+	}
+	return &engine.Error{Code: code, Err: fmt.Errorf("%s has succeeded, but its result of %d bytes cannot be read: %w", what, large.Size(o.Value), err)}
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
@@ -77,8 +76,9 @@ func (c *Worker) SendRequest(ctx context.Context, o Offer) (reply func(context.C
 func (c *Worker) replyFor(ctx context.Context, o *Offer, reply *engine.Outcome) (*engine.Outcome, error) {
 	whole, err := c.forClient(ctx, o.Actor, reply)
 	if err != nil {
-		return nil, &engine.Error{Code: engine.ErrOutcomeUnknown, Actor: o.Actor.String(), Err: fmt.Errorf(
-			"the request %q has a reply of %d bytes, which cannot be read: %w", o.Name, large.Size(reply.Value), err)}
+		failed := unreadResult(ctx, fmt.Sprintf("the request %q", o.Name), reply, err)
+		failed.Actor = o.Actor.String()
+		return nil, failed
 	}
 	return whole, nil
 }

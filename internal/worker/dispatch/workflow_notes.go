@@ -5,6 +5,7 @@ import (
 	"context"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/rules/replay"
 	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
@@ -32,17 +33,17 @@ func (r *Run) beginNote(kind replay.Kind, name string, in func() replay.Input) (
 }
 
 // keep records the result of a note. With an engine elsewhere it leaves that to the attempt's next record, before which
-// nothing outside depends on the result.
+// nothing outside depends on the result. A large result does not wait, since its value stays in memory until that record.
 func (r *Run) keep(result engine.Result) error {
-	g := r.attempt.progress.Load()
+	g, waits := r.attempt.progress.Load(), r.c.poster != nil && !large.Is(result.Outcome.Value)
 	r.c.mu.Lock()
 	g.size += len(result.Outcome.Value)
 	err := cmp.Or(r.attempt.Check(), engine.CheckSize("the list of the run's results", g.size, r.c.cfg.OutcomeLimit))
-	if err == nil && r.c.poster != nil {
+	if err == nil && waits {
 		r.keepLater(&result)
 	}
 	r.c.mu.Unlock()
-	if err != nil || r.c.poster != nil {
+	if err != nil || waits {
 		return err
 	}
 	return r.sendNoted(engine.Effects{}, engine.Progress{Results: []engine.Result{result}})
