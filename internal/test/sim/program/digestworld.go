@@ -267,7 +267,10 @@ func (c *checker) reportsOfDigests() (unused map[string]bool, others string, _ e
 		case reportsEvent(in.Request):
 			unused[string(in.Request.Payload)] = true
 		case in.Request.IsReport():
-			others += string(in.Request.Payload)
+			text, err := c.life.checker.valuesIn(in.Request.Payload)
+			if others += text; err != nil {
+				return nil, "", err
+			}
 		}
 	}
 	return unused, others, nil

@@ -129,30 +129,48 @@ func (w *world) checkChunks() error {
 	if w.p.Seed%2 == 0 {
 		time.Sleep(2 * engine.DefaultKeep)
 	}
+	left, err := w.chunksAfterErasure()
+	if left > 0 && err == nil { // the held result of a lapsed run is in no list, and stays until the sweep looks at it again
+		time.Sleep(2 * engine.DefaultKeep)
+		left, err = w.chunksAfterErasure()
+	}
+	if left > 0 && err == nil {
+		err = fmt.Errorf("%d are left when each actor is erased", left)
+	}
+	if err != nil {
+		return fmt.Errorf("chunks: %w", err)
+	}
+	return nil
+}
+
+func (w *world) chunksAfterErasure() (left int, _ error) {
 	eng, err := sim.Open(w.disk, sim.Options{Options: programOptions, Durability: w.p.Durability, Settings: []string{"cycle=512KiB", "retain=0s"}})
 	if err != nil {
-		return err
+		return 0, err
 	}
 	chunks := sim.ChunksOf(eng)
 	if err = chunks.CheckChunks(); err == nil {
 		err = eraseAll(eng)
 	}
-	left := 1
-	for _, wait := range []time.Duration{5 * large.Lease, 25 * time.Hour} { // the held result of a lapsed run is in no list, and stays for a day
-		if left == 0 || err != nil {
-			break
-		}
-		time.Sleep(wait)
+	if err == nil {
+		time.Sleep(5 * large.Lease)
 		left, err = chunks.StoredChunks()
 		err = errors.Join(err, chunks.CheckChunks())
 	}
-	if left > 0 && err == nil {
-		err = errors.Join(err, fmt.Errorf("%d are left when each actor is erased", left))
+	return left, errors.Join(err, eng.Close())
+}
+
+// valuesIn returns the text of a report, and the values to which it refers.
+func (s whole) valuesIn(report []byte) (text string, _ error) {
+	text = string(report)
+	for r := range large.In(report) {
+		value, err := s.fetch(context.Background(), false)(r.Encode())
+		if err != nil {
+			return "", err
+		}
+		text += " " + string(value)
 	}
-	if err = errors.Join(err, eng.Close()); err != nil {
-		return fmt.Errorf("chunks: %w", err)
-	}
-	return nil
+	return text, nil
 }
 
 // eraseAll erases each actor that has state, an invocation or an event.
