@@ -23,7 +23,7 @@ func TestGrowth(t *testing.T) {
 		if s%2 == 1 || *workflows {
 			p = program.WithEvents(program.RandomWorkflowLeaders(s))
 		}
-		r := program.Record(t, program.WithGrowth(p))
+		r := program.Record(t, storingApart(program.WithGrowth(p)))
 		if restores += r.Restores; r.Err != nil {
 			t.Errorf("seed %d fails: %v\n%s\nAgain: go test ./internal/test/sim/program -run TestGrowth -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"))
 		}

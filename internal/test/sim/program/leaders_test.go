@@ -42,7 +42,7 @@ func TestLeaders(t *testing.T) {
 		}
 		p.Lapses = p.Bank && s%16 == 5
 		p.SlowShelf = *slowShelf
-		r := program.Record(t, p)
+		r := program.Record(t, storingApart(p))
 		localReads, relayed = localReads+r.LocalReads, relayed+r.Relayed
 		if c.add(r); r.Err == nil {
 			continue

@@ -292,10 +292,9 @@ func withChildren(seed uint64) *program.Program {
 
 // runAll runs the programs of so many seeds, or that of the flag seed.
 func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) *tally {
-	random = withLargeValues(random)
 	name, c := t.Name(), &tally{began: time.Now()} //nolint:forbidigo // see tally.String
 	if *seed != 0 {
-		p := random(*seed)
+		p := storingApart(random(*seed))
 		r := run(t, p)
 		if r.Err != nil {
 			t.Log(r.Log) // of the processes of a cluster
@@ -311,7 +310,7 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 			t.Run(fmt.Sprint(w), func(t *testing.T) {
 				t.Parallel()
 				for i := taken.Add(1) - 1; i < int64(n) && (*survey || !c.stop()); i = taken.Add(1) - 1 {
-					p := random(*from + uint64(i))
+					p := storingApart(random(*from + uint64(i)))
 					r := run(t, p)
 					switch c.add(r); {
 					case r.Err == nil:
@@ -328,12 +327,10 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 	return c
 }
 
-func withLargeValues(random func(uint64) *program.Program) func(uint64) *program.Program {
-	return func(seed uint64) *program.Program {
-		p := program.WithLargeValues(random(seed))
-		p.Apart = cmp.Or(program.Apart(*apart), p.Apart)
-		return p
-	}
+// storingApart is program.WithLargeValues, unless the flag apart says otherwise.
+func storingApart(p *program.Program) *program.Program {
+	p.Apart = cmp.Or(program.Apart(*apart), program.WithLargeValues(p).Apart)
+	return p
 }
 
 // enoughPrograms is the number of programs from which each thing that they are meant to exercise must have occurred.

@@ -30,13 +30,13 @@ func TestShards(t *testing.T) {
 		var r *program.Result
 		switch {
 		case s%4 == 1 || *workflows:
-			r = program.Record(t, program.WithShards(program.WithEvents(program.RandomWorkflowLeaders(s)), 3))
+			r = program.Record(t, storingApart(program.WithShards(program.WithEvents(program.RandomWorkflowLeaders(s)), 3)))
 		case s%4 == 2:
-			r = program.RunShardTwins(t, program.RandomShardTwin(s))
+			r = program.RunShardTwins(t, storingApart(program.RandomShardTwin(s)))
 		case s%4 == 3:
-			r = program.Record(t, program.RandomCauses(s))
+			r = program.Record(t, storingApart(program.RandomCauses(s)))
 		default:
-			r = program.Record(t, program.WithShards(program.RandomLeaders(s/4), 3))
+			r = program.Record(t, storingApart(program.WithShards(program.RandomLeaders(s/4), 3)))
 		}
 		if lives += r.Lives; r.Err != nil {
 			t.Errorf("seed %d fails: %v\n%s\n%sAgain: go test ./internal/test/sim/program -run TestShards -seed %[1]d", s, r.Err, strings.Join(r.Points, "\n"), r.Log)
