@@ -1,6 +1,7 @@
 package program_test
 
 import (
+	"cmp"
 	"flag"
 	"fmt"
 	"maps"
@@ -26,6 +27,7 @@ var (
 	survey   = flag.Bool("survey", false, "go on after a failure, and give each one line")
 
 	workflows = flag.Bool("workflows", false, "give workflows to the programs of all seeds")
+	apart     = flag.String("apart", "", "let \"all\" or \"some\" workers of each program store every value apart")
 )
 
 // progressEvery is how many programs are run between two lines of progress.
@@ -292,7 +294,7 @@ func withChildren(seed uint64) *program.Program {
 func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runner) *tally {
 	name, c := t.Name(), &tally{began: time.Now()} //nolint:forbidigo // see tally.String
 	if *seed != 0 {
-		p := random(*seed)
+		p := storingApart(random(*seed))
 		r := run(t, p)
 		if r.Err != nil {
 			t.Log(r.Log) // of the processes of a cluster
@@ -308,7 +310,7 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 			t.Run(fmt.Sprint(w), func(t *testing.T) {
 				t.Parallel()
 				for i := taken.Add(1) - 1; i < int64(n) && (*survey || !c.stop()); i = taken.Add(1) - 1 {
-					p := random(*from + uint64(i))
+					p := storingApart(random(*from + uint64(i)))
 					r := run(t, p)
 					switch c.add(r); {
 					case r.Err == nil:
@@ -323,6 +325,12 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 	})
 	fmt.Fprintln(os.Stderr, c.summary())
 	return c
+}
+
+// storingApart is program.WithLargeValues, unless the flag apart says otherwise.
+func storingApart(p *program.Program) *program.Program {
+	p.Apart = cmp.Or(program.Apart(*apart), program.WithLargeValues(p).Apart)
+	return p
 }
 
 // enoughPrograms is the number of programs from which each thing that they are meant to exercise must have occurred.
@@ -371,7 +379,7 @@ func report(t *testing.T, test string, p *program.Program, r *program.Result, ru
 // or a zombie sees the end of its wait, is left to chance.
 func TestRepeats(t *testing.T) {
 	for s := *from; s < *from+uint64(*programs)/3; s++ {
-		p := program.Random(s)
+		p := program.WithLargeValues(program.Random(s))
 		one, two := program.Record(t, p), program.Record(t, p)
 		for i := range max(len(one.Points), len(two.Points)) {
 			if i >= len(one.Points) || i >= len(two.Points) || one.Points[i] != two.Points[i] {
