@@ -1,6 +1,7 @@
 package local
 
 import (
+	"context"
 	"math"
 	"sync"
 	"sync/atomic"
@@ -21,6 +22,7 @@ type brake struct {
 	unsaved         atomic.Int64     // bytes of journal behind the mark on the shelf
 
 	mu       sync.Mutex
+	admitted int64         // bytes of the chunks that admit has let pass, and that are not recorded yet
 	owed     time.Duration // the sum of waits that were too short for a timer
 	released chan struct{} // closed by the next checkpoint; nil: nobody waits
 }
@@ -64,6 +66,38 @@ func (b *brake) wait(size int, quit <-chan struct{}) {
 		case <-time.After(d):
 		case <-released:
 		case <-quit:
+		}
+	}
+}
+
+// admit returns when a chunk fits below the threshold, or waiting does not help. Any number of chunks may come at once, so a wait in
+// proportion to their size would not bound them. The caller calls the result once the chunk is recorded or refused.
+func (b *brake) admit(ctx context.Context, size int) (done func(), _ error) {
+	if b == nil {
+		return func() {}, nil
+	}
+	add := func(n int) {
+		b.mu.Lock()
+		defer b.mu.Unlock()
+		b.admitted += int64(n)
+	}
+	for {
+		b.mu.Lock()
+		if b.unsaved.Load()+b.admitted <= b.threshold || time.Since(b.written()) > shelfSilence {
+			b.admitted += int64(size)
+			b.mu.Unlock()
+			return func() { add(-size) }, nil
+		}
+		if b.released == nil {
+			b.released = make(chan struct{})
+		}
+		released := b.released
+		b.mu.Unlock()
+		select {
+		case <-released:
+		case <-time.After(time.Second):
+		case <-ctx.Done():
+			return nil, context.Cause(ctx)
 		}
 	}
 }

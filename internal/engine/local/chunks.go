@@ -44,8 +44,12 @@ func (e *Engine) PutChunk(ctx context.Context, id large.ID, frame []byte) error 
 				return true, nil
 			}
 		}
-		if err := e.roomForChunk(ctx, len(frame)); err != nil {
-			return false, err
+		if e.packs == nil {
+			recorded, err := e.admitChunk(ctx, len(frame))
+			if err != nil {
+				return false, err
+			}
+			defer recorded()
 		}
 		return true, e.writeChunk(id, old, frame)
 	})
@@ -75,9 +79,25 @@ func (e *Engine) changeChunk(ctx context.Context, id large.ID, change func(old [
 	return err
 }
 
+// admitChunk waits until the journal may take a chunk, as brake.admit does.
+func (e *Engine) admitChunk(ctx context.Context, size int) (recorded func(), _ error) {
+	ctx, stop := context.WithCancelCause(ctx)
+	defer stop(nil)
+	defer context.AfterFunc(e.lease.patience, func() { stop(unavailable(errClosed)) })()
+	recorded, err := e.set.brake.admit(ctx, size)
+	if err != nil {
+		return nil, err
+	}
+	if err := e.roomForChunk(ctx, size); err != nil {
+		recorded()
+		return nil, err
+	}
+	return recorded, nil
+}
+
 // roomForChunk refuses a chunk that the journal would take, but that no checkpoint could save soon.
 func (e *Engine) roomForChunk(ctx context.Context, size int) error {
-	if e.set.shelfRoom == nil || e.packs != nil {
+	if e.set.shelfRoom == nil {
 		return nil
 	}
 	unsaved := e.set.brake.unsaved.Load() + int64(size)

@@ -277,7 +277,7 @@ func (e *Engine) recover(ctx context.Context) (err error) {
 	e.board = &e.mu.flow.Board
 	e.mu.flow.Now, e.mu.flow.Parts.From = e.set.Now, e.set.disk.SplitRowsFrom
 	e.mu.flow.Residents.Room, e.mu.flow.KeyLife = e.roomForRuns(), e.set.keyLife()
-	e.mu.flow.Residents.MostRequests = e.set.mostRequests()
+	e.mu.flow.Residents.MostRequests, e.mu.flow.Residents.HasWorker = e.set.mostRequests(), !e.set.budget.IsAlone
 	if j, ok := e.set.shared.(interface{ CommitTime() time.Duration }); ok {
 		e.mu.flow.CommitTime = j.CommitTime
 	}

@@ -142,7 +142,7 @@ const usualKeeps = 8
 // keep keeps the newest attempt of an entry. The entries stay in the order of their first attempts.
 func (f *Flow) keep(p *Pending, k Kept) {
 	f.Rows.touch(p)
-	f.growResident(p, k.residentBytes())
+	f.addToResident(p, &k)
 	if p.Lost+p.excused() > 0 && k.isProgress(p.keptAs(k.ID)) {
 		p.forgetDeaths()
 	}

@@ -1,6 +1,10 @@
 package flow
 
-import "time"
+import (
+	"time"
+
+	"github.com/pawl-go/pawl/internal/contract/large"
+)
 
 // An open run has its input and all its results in memory, in the engine and in its worker. So a process with a limit on its memory also holds
 // a start if the open runs would outgrow their room. Their results are still to come when runs begin, so each run counts with at least
@@ -15,6 +19,8 @@ const (
 	entryOverhead, joinOverhead = 256, 3 << 9
 	// inputWeight multiplies the size of an input, which is not compressed, and is copied by the start, the hold, the wake and the delivery.
 	inputWeight = 3
+	// largeWeight multiplies the size of a run's largest large value. Only the worker holds such values, and mostly one at a time.
+	largeWeight = 2
 	// guessedRunBytes is the expected size until a run of the workflow has left memory. The guess halves in each guessHalfLife, since
 	// thousands of small runs may wait for slow actions.
 	guessedRunBytes, guessHalfLife = 1 << 20, 4 * time.Second
@@ -28,6 +34,8 @@ type Residents struct {
 	Room func() int64
 	// MostRequests is the number of requests in the flow from which no further one is let in; 0 for no bound.
 	MostRequests int
+	// HasWorker is true if the runs may execute in the engine's process.
+	HasWorker bool
 
 	runs      map[*Pending]*resident
 	workflows map[string]*residents
@@ -36,6 +44,7 @@ type Residents struct {
 type resident struct {
 	of       *residents
 	bytes    int64
+	largest  int // the size of its largest large value
 	isParent bool
 }
 
@@ -80,18 +89,33 @@ func (f *Flow) reside(p *Pending) {
 	}
 	x.runs[p], w.count = &resident{of: w}, w.count+1
 	bytes := engineOverhead + workerOverhead/max(1, len(f.Placement.Hosts[p.Request.Actor.Type])) + inputWeight*len(p.Request.Payload)
-	for i := range p.Keeps {
-		bytes += p.Keeps[i].residentBytes()
-	}
 	f.growResident(p, bytes)
+	f.noteLargeValue(p, p.Request.Payload)
+	for i := range p.Keeps {
+		f.addToResident(p, &p.Keeps[i])
+	}
 	f.noteJoins(p, len(p.runJoins()))
 }
 
-func (k *Kept) residentBytes() int {
-	if k.Outcome == nil {
-		return entryOverhead
+// addToResident counts an entry of p, if p is a resident.
+func (f *Flow) addToResident(p *Pending, k *Kept) {
+	var value []byte
+	if k.Outcome != nil {
+		value = k.Outcome.Value
 	}
-	return entryOverhead + len(k.Outcome.Value)
+	f.growResident(p, entryOverhead+len(value))
+	f.noteLargeValue(p, value)
+}
+
+// noteLargeValue counts the value for which a reference of p stands, if that is the largest.
+func (f *Flow) noteLargeValue(p *Pending, value []byte) {
+	if !f.Residents.HasWorker || !large.Is(value) {
+		return
+	}
+	if r, size := f.Residents.runs[p], large.Size(value); r != nil && size > r.largest {
+		f.growResident(p, largeWeight*(size-r.largest))
+		r.largest = size
+	}
 }
 
 // noteJoins notes that p has opened some waits for children, if p is a resident.

@@ -24,7 +24,7 @@ type Entry struct {
 }
 
 // These bound the entries that are read at once.
-const pageEntries, pageBytes = 64, 8 << 20
+const pageEntries, pageBytes = 64, 2 << 20
 
 // scan yields the entries with a prefix as they are stored, and ends after an error. An entry is valid until the next entry.
 func scan(r pebble.Reader, prefix []byte) iter.Seq2[Entry, error] {
