@@ -19,6 +19,24 @@ func (e *Engine) Import(ctx context.Context, records iter.Seq2[[]byte, error]) e
 	return kept.Import(ctx, records)
 }
 
+// CheckChunks is local.Engine.CheckChunks if this process is the leader, for tests.
+func (e *Engine) CheckChunks() error {
+	e.mu.Lock()
+	kept := e.kept
+	e.mu.Unlock()
+	if kept == nil || kept.Err() != nil {
+		return nil
+	}
+	return kept.CheckChunks()
+}
+
+// CheckChunks is that of each shard.
+func (s *Shards) CheckChunks() error {
+	errs := make([]error, len(s.opened))
+	s.eachOpen(func(shard int, e *Engine) { errs[shard] = e.CheckChunks() })
+	return errors.Join(errs...)
+}
+
 func (e *Engine) setKept(kept *local.Shared) {
 	e.mu.Lock()
 	defer e.mu.Unlock()

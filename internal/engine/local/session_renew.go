@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
@@ -111,7 +112,12 @@ func (e *Engine) learnResumedCalls(ended *flow.Pending) (open []engine.ID, err e
 		if err != nil {
 			return nil, err
 		}
-		return l.Outcome, nil
+		if l.Outcome != nil && large.Is(l.Outcome.Value) { // the journal may outlast the chunks of its outcomes
+			if err = e.KeepChunks(e.lease.patience, large.ChunksIn(l.Outcome.Value)); errors.Is(err, engine.ErrNotFound) {
+				return nil, nil
+			}
+		}
+		return l.Outcome, err
 	})
 	return open, err
 }

@@ -65,6 +65,8 @@ func (d *checkoutDesk) Checkout(ctx context.Context, script string) (_ string, e
 			_, err = pawl.Call(ctx, pawl.Actor[*checkoutDesk]("below"), (*checkoutDesk).Checkout, "debit book", pawl.Once(step))
 		case "+vm":
 			_, err = pawl.ActOn(ctx, "vm", d.log.request, "vm", pawl.Undo(pawl.Actor[*outsideDesk]("d"), (*outsideDesk).TakeBack, "vm"))
+		case "document":
+			return strings.Repeat("page ", 20_000), nil
 		case "unready":
 			if d.calls < 3 {
 				err = errors.New("not ready")

@@ -51,35 +51,52 @@ func TestARepeatedMethodStopsBeforeAnUndeclaredCall(t *testing.T) {
 	}
 }
 
-// The child fails since its call is parked. An operator resumes that call, and then redoes the parent.
+// resumeCallOfChild lets a child fail since its call with a script is parked, and resumes that call.
+func resumeCallOfChild(w *pawltest.World, script string) *pawl.Future[string] {
+	o := &outsideLog{bug: true}
+	hostCheckout(w, o)
+	w.Host(func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, own string) (string, error) {
+			if own != "" {
+				if result, err := checkOut(ctx, own); err == nil {
+					return result, nil
+				}
+				return "", pawl.Final(errors.New("no checkout"))
+			}
+			return pawl.Delegate(ctx, "child", scripted.Ref("child"), scripted.Run, script).Wait(ctx)
+		})
+	})
+	run := scripted.Start(w.Context(), "a", "")
+	wantEnd(w, run, pawl.StatusFailed)
+	o.change(func() { o.bug = false })
+	for _, in := range parkedNow(w) {
+		if in.Method == "Checkout" {
+			wantNoError(w, w.Admin().Resume(w.Context(), in.ID))
+		}
+	}
+	return run
+}
+
 func TestARenewedChildGetsTheResultOfItsResumedCall(t *testing.T) {
 	t.Parallel()
 	pawltest.Run(t, func(w *pawltest.World) {
-		o := &outsideLog{bug: true}
-		hostCheckout(w, o)
-		w.Host(func(app *pawl.App) {
-			pawl.RegisterWorkflow(app, scripted, func(ctx context.Context, script string) (string, error) {
-				if script != "" {
-					if result, err := checkOut(ctx, script); err == nil {
-						return result, nil
-					}
-					return "", pawl.Final(errors.New("no checkout"))
-				}
-				return pawl.Delegate(ctx, "child", scripted.Ref("child"), scripted.Run, "bug tell").Wait(ctx)
-			})
-		})
-		run := scripted.Start(w.Context(), "a", "")
-		wantEnd(w, run, pawl.StatusFailed)
-		o.change(func() { o.bug = false })
-		for _, in := range parkedNow(w) {
-			if in.Method == "Checkout" {
-				wantNoError(w, w.Admin().Resume(w.Context(), in.ID))
-			}
-		}
+		run := resumeCallOfChild(w, "bug tell")
 		wantDebited(w, 1)
 		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{}))
 		wantScriptDone(w)
 		wantDebited(w, 1)
 		wantReports(w)
+	})
+}
+
+// An hour later only the journal has the call's outcome, and its chunks are gone. So the result counts as no longer kept.
+func TestARenewedChildGetsNoResultWithoutItsChunks(t *testing.T) {
+	t.Parallel()
+	pawltest.Run(t, func(w *pawltest.World) {
+		run := resumeCallOfChild(w, "bug tell document")
+		wantDebited(w, 1)
+		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{}))
+		wantParkedFor(w, run, "--repeat")
+		wantDebited(w, 1)
 	})
 }

@@ -13,7 +13,7 @@ import (
 
 // Disk holds the files. Each process opens a Shelf on it.
 type Disk struct {
-	// IsAsSafeAsLog is the answer of its shelves. Set it before Open, and only if FallBack is never called.
+	// IsAsSafeAsLog is the answer of its shelves. Set it before Open. FallBack may then lose large values.
 	IsAsSafeAsLog bool
 
 	mu      sync.Mutex

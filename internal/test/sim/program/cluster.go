@@ -56,10 +56,10 @@ type servers struct {
 	keys  *keyFile // nil: the data are plain
 }
 
-// newServers returns empty servers. The seed decides whether they are encrypted, and which frames the log appends twice.
+// newServers returns empty servers. The seed decides whether they are encrypted, whether the shelf has packs, and which frames the log appends twice.
 func newServers(seed uint64) *servers {
 	s := &servers{tape: memtape.NewDisk(), shelf: memshelf.NewDisk()}
-	s.tape.Together = 16
+	s.tape.Together, s.shelf.IsAsSafeAsLog = 16, seed%4 >= 2
 	if seed%2 == 1 {
 		s.keys = &keyFile{}
 	}
@@ -155,7 +155,7 @@ func (c *cluster) finish() error {
 	if err := w.probePlaces(func() error { return c.until(w.drained) }); err != nil {
 		return err
 	}
-	if err := errors.Join(c.checkBus(), w.undisturbed(), w.checkSecrecy(c.life), c.checkActs()); err != nil {
+	if err := errors.Join(c.checkBus(), w.undisturbed(), w.checkSecrecy(c.life), c.checkActs(), c.checkChunks()); err != nil {
 		return err
 	}
 	return w.check()

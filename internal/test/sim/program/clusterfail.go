@@ -199,7 +199,9 @@ func (c *cluster) failLeader(t Trouble, k *process) {
 		c.killStandbys()
 	case FallBack:
 		k.kill()
-		k.servers[c.drawShard()].shelf.FallBack(1 + c.draw(3))
+		if shelf, writes := k.servers[c.drawShard()].shelf, 1+c.draw(3); !shelf.IsAsSafeAsLog || c.w.p.Apart == "" { // a pack has the only copy
+			shelf.FallBack(writes)
+		}
 	default:
 		k.kill()
 	}

@@ -140,6 +140,20 @@ func (w *world) checkChunks() error {
 	return nil
 }
 
+// checkChunks requires of each leader that the owners have their chunks, and that the sweep will come to all others.
+func (c *cluster) checkChunks() (err error) {
+	for key := range c.processes.Range {
+		p := key.(*process)
+		if eng := p.joined.Load(); c.w.p.Apart != "" && eng != nil && !p.dead.Load() && p.life.Err() == nil {
+			err = errors.Join(err, (*eng).(interface{ CheckChunks() error }).CheckChunks())
+		}
+	}
+	if err != nil {
+		return fmt.Errorf("chunks: %w", err)
+	}
+	return nil
+}
+
 func (w *world) chunksAfterErasure() (left int, _ error) {
 	eng, err := sim.Open(w.disk, sim.Options{Options: programOptions, Durability: w.p.Durability, Settings: []string{"cycle=512KiB", "retain=0s"}})
 	if err != nil {
