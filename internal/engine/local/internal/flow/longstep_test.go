@@ -48,7 +48,7 @@ func TestIndexesOfALongStep(t *testing.T) {
 		if p.nextAttempt() != plain.nextAttempt() {
 			t.Fatalf("round %d: the next try differs", round)
 		}
-		tooLarge := &engine.Request{Payload: large}
+		tooLarge := &engine.Request{Payload: oversized}
 		if got, want := p.RoomForUndos(tooLarge), plain.RoomForUndos(tooLarge); !errors.Is(got, engine.ErrTooLarge) || got.Error() != want.Error() {
 			t.Fatalf("round %d: got %v, want %v", round, got, want)
 		}
@@ -58,5 +58,5 @@ func TestIndexesOfALongStep(t *testing.T) {
 	}
 }
 
-// large is a payload for which no list of undos has room, so that the error names the size of the list.
-var large = make([]byte, engine.UndoLimit)
+// oversized is a payload for which no list of undos has room, so that the error names the size of the list.
+var oversized = make([]byte, engine.UndoLimit)
