@@ -31,7 +31,8 @@ type database struct {
 	listener       listener
 	sharesSessions atomic.Bool // Examine has found a pooler in transaction mode
 
-	written atomic.Pointer[shelfHead] // nil unless this process writes the shelf
+	written     atomic.Pointer[shelfHead] // nil unless this process writes the shelf
+	shelfChecks atomic.Uint64             // counts the calls of checkShelf
 
 	schema    string
 	unsettled bool // the URL says public: see settle

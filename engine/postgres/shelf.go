@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -102,6 +103,8 @@ func (s *files) endUpkeep() {
 const (
 	save        = `SELECT pawl.save($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14)`
 	saveInRings = `SELECT pawl.save_in_rings($1, $2, $3, $4, $5, $6, $7, $8, $9, $10, $11, $12, $13, $14, $15, $16, $17, $18)`
+	// unflushed leaves the flush to the commit of the frame that refers to the data.
+	unflushed = `, set_config('synchronous_commit', 'off', true)`
 )
 
 func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
@@ -112,7 +115,11 @@ func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
 	if w.chunks != nil {
 		statement, args = saveInRings, append(args, w.targets, w.files, w.starts, w.chunks)
 	}
+	if !slices.ContainsFunc(changes, func(c shelf.Change) bool { return !c.IsOfPack }) {
+		statement += unflushed
+	}
 	var result string
+	checks := s.shelfChecks.Load()
 	err := commit(ctx, s.conns, func(conn *pgx.Conn) error {
 		saved := s.arguments.exec(ctx, conn, s.sql(statement), args...)
 		if saved.Err == nil {
@@ -128,8 +135,10 @@ func (s *files) Write(ctx context.Context, changes []shelf.Change) error {
 	case result == "fell back":
 		return shelf.ErrFellBack
 	}
+	if s.written.Store(&shelfHead{s.tenure, s.n + 1}); s.shelfChecks.Load() != checks { // that check has not known of this write, whose answer may be old
+		return fmt.Errorf("save the state in %s: %w: the log has a new connection", s.database, shelf.ErrAway)
+	}
 	s.n++
-	s.written.Store(&shelfHead{s.tenure, s.n})
 	s.changed.Add(s.places.noteSaved(w))
 	return nil
 }
@@ -176,9 +185,10 @@ func (s *files) Room(context.Context) int64 { return math.MaxInt64 }
 // shelfHead is the row of the table head after a write.
 type shelfHead struct{ tenure, n int64 }
 
-// checkShelf rejects a connection of the log to a server that lacks a write of this process to the shelf, as a promoted replica may.
-// The next frame could refer to a large value in that write.
+// checkShelf rejects a connection of the log to a server that lacks a write of this process to the shelf, as it may after a crash or a
+// failover. The next frame could refer to a large value in that write.
 func (d *database) checkShelf(ctx context.Context, conn *pgx.Conn) error {
+	d.shelfChecks.Add(1)
 	written := d.written.Load()
 	if written == nil {
 		return nil

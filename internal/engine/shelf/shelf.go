@@ -61,6 +61,8 @@ type Change struct {
 	Name, ID string
 	Data     []byte
 	Fields   *Fields
+	// IsOfPack is true for data that need not be flushed before the next frame of the log: see Shelf.IsAsSafeAsLog.
+	IsOfPack bool
 }
 
 // Fields updates the readable copy of the state, which the engine never reads. The deletions come first.

@@ -11,6 +11,7 @@ import (
 // file is the content that a name refers to. FS.mu guards it.
 type file struct {
 	id      string
+	isPack  bool
 	saved   int64    // bytes that are on the shelf
 	tail    []*piece // the bytes behind them
 	unsaved int64    // is the size of the tail
@@ -36,7 +37,7 @@ func (x *FS) extend(f *file, p []byte) (rest []byte) {
 	if n := len(f.tail); n == 0 || f.tail[n-1].isTaken || len(f.tail[n-1].data) == chunk {
 		next := pieces.Get().(*piece)
 		*next = piece{file: f, data: next.data[:0]}
-		f.tail, x.pending = append(f.tail, next), append(x.pending, step{shelf.Change{ID: f.id}, next})
+		f.tail, x.pending = append(f.tail, next), append(x.pending, step{shelf.Change{ID: f.id, IsOfPack: f.isPack}, next})
 	}
 	last := f.tail[len(f.tail)-1]
 	n := min(len(p), chunk-len(last.data))

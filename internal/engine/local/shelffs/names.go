@@ -35,7 +35,7 @@ func (x *FS) Create(name string, _ vfs.DiskWriteCategory) (vfs.File, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.ids++
-	f := &file{id: fmt.Sprintf("%x.%x", x.tenure, x.ids)}
+	f := &file{id: fmt.Sprintf("%x.%x", x.tenure, x.ids), isPack: isPack(name)}
 	x.give(clean(name), f)
 	return &handle{fs: x, file: f, name: name}, nil
 }

@@ -85,7 +85,7 @@ func New(files vfs.FS, draw func() Pack) *Packs {
 	return &Packs{files: files, draw: draw, appending: make(chan struct{}, 1), users: map[Pack]int{}}
 }
 
-// Append writes and flushes a frame, and then calls record with its place. Concurrent calls share a flush.
+// Append writes a frame to the shelf, and then calls record with its place. Concurrent calls share a write.
 func (x *Packs) Append(frame []byte, record func(Place) error) error {
 	x.appending <- struct{}{}
 	f, place, err := x.write(frame)
