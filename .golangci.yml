@@ -105,7 +105,7 @@ linters:
       - path: ^(internal/engine/(tape|leader|relay)|engine/(kafka|postgres))/[a-z_]+_test\.go$
         linters: [forbidigo]
       # These run on the virtual time of pawltest or synctest.
-      - path: ^(internal/test/gosdk/(backoff|cancel|due)|internal/test/sim/(unattended|wallets)/[a-z]+|internal/bench/large/large|internal/sys/backoff/backoff|internal/engine/remote/baddays|internal/engine/local/internal/board/board)_test\.go$
+      - path: ^(internal/test/gosdk/(backoff|cancel|due)|internal/test/sim/(unattended|wallets)/[a-z]+|internal/contract/large/large|internal/engine/local/chunks|internal/bench/large/large|internal/sys/backoff/backoff|internal/engine/remote/baddays|internal/engine/local/internal/board/board)_test\.go$
         linters: [forbidigo]
       # A runnable example prints; that is its output.
       - path: example(|s|_.*)_test\.go$

@@ -30,7 +30,7 @@ func (s Stored) FormOf(ctx context.Context, value []byte) (Form, error) {
 	case err != nil && !errors.Is(err, ErrInvalid):
 		return Form{}, err
 	case err != nil || x.End() != nil:
-		return Form{}, nil
+		return Form{}, nil //nolint:nilerr // the zero form says that it is not JSON
 	case args.AreMarks(x.blanksBegin, x.blanks):
 		return Form{large.Size(value) - x.blanks, x.deepest}, nil
 	}

@@ -25,7 +25,7 @@ func (e *Engine) CheckChunks() error {
 	kept := e.kept
 	e.mu.Unlock()
 	if kept == nil || kept.Err() != nil {
-		return nil
+		return nil //nolint:nilerr // an engine that has stopped no longer leads
 	}
 	return kept.CheckChunks()
 }

@@ -25,7 +25,7 @@ func (e *Engine) checkAnswer(a *engine.Ask, answer []byte) (whole []byte, misfit
 	case errors.Is(err, engine.ErrUnavailable) || err != nil && e.hurried():
 		return nil, nil, err
 	case err != nil:
-		return nil, nil, nil
+		return nil, nil, nil //nolint:nilerr // the value is damaged
 	}
 	return whole, a.Check(whole), nil
 }

@@ -73,14 +73,15 @@ func (e *Engine) reviewPack(ctx context.Context, p packs.Pack, purge bool) (isDo
 		return false, context.Cause(ctx)
 	}
 	size := e.packs.Size(p)
-	chunks, used, err := e.chunksIn(ctx, p)
+	_, used, err := e.chunksIn(ctx, p)
 	if isWorthIt := 2*used < size || purge && used < size || used == 0; err != nil || !isWorthIt {
 		return err == nil, err
 	}
 	if !e.packs.Seal(p) {
 		return false, nil
 	}
-	if chunks, _, err = e.chunksIn(ctx, p); err != nil { // the last writers have ended
+	chunks, _, err := e.chunksIn(ctx, p) // the last writers have ended
+	if err != nil {
 		return false, err
 	}
 	for _, c := range chunks {

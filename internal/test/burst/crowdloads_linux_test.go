@@ -68,7 +68,7 @@ func label(_ context.Context, how string) (string, error) {
 		_ = printPeak()
 		os.Exit(0)
 	}
-	time.Sleep(500 * time.Millisecond)
+	time.Sleep(500 * time.Millisecond) //nolint:forbidigo // the load is a slow provider
 	return how, nil
 }
 
@@ -132,7 +132,7 @@ func slowTells(opts ...pawl.TellOption) crowd {
 				if err := pawl.Tell(ctx, pawl.Actor[*Visitor](strconv.Itoa(i)), (*Visitor).Stay, pawl.None{}, opts...); !errors.Is(err, pawl.ErrOverloaded) {
 					return err
 				}
-				time.Sleep(100 * time.Millisecond)
+				time.Sleep(100 * time.Millisecond) //nolint:forbidigo // a refused client comes back later
 			}
 		})
 		if err == nil {

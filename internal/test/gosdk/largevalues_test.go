@@ -387,7 +387,7 @@ var cargoWays = map[string]cargoWay{
 	"step of a new release": func(h *harbor, c cargo) (cargo, error) { // dry passes judge the step
 		h.sail = func(ctx context.Context, c cargo) (cargo, error) {
 			paid, err := payFor(ctx, c)
-			if time.Now().Hour() > 0 {
+			if time.Now().Hour() > 0 { //nolint:forbidigo // the bubble's clock stands for a new release
 				_, _ = pawl.Act(ctx, "added", func(context.Context) (int, error) { return 1, nil }, pawl.ReadStep)
 			}
 			return paid, cmp.Or(err, sameCargo(paid, c), pawl.Sleep(ctx, "rest", time.Hour))

@@ -31,7 +31,7 @@ func inSmallContainer(t *testing.T, test func(t *testing.T, f *fake, l webtest.P
 		s := v1.Serve(l, v1.New(v1.Config{Runtime: f, Wait: time.Hour, MaxWait: time.Hour, Logger: quiet}), web.Config{Logger: quiet})
 		t.Cleanup(func() {
 			_ = s.Close()
-			<-time.After(time.Minute) //nolint:forbidigo // the bubble's: net/http lingers after a refusal
+			<-time.After(time.Minute) // net/http lingers after a refusal
 		})
 		test(t, f, l)
 	})
@@ -51,7 +51,7 @@ func announce(t *testing.T, l webtest.Pipes, verb string, size int) net.Conn {
 func answers(t *testing.T, c net.Conn, sent string, status int, at time.Duration) string {
 	t.Helper()
 	resp, text := webtest.Get(t, c, sent)
-	if took := time.Since(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)); resp.StatusCode != status || took != at { //nolint:forbidigo // the bubble's
+	if took := time.Since(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)); resp.StatusCode != status || took != at {
 		t.Fatalf("%s %s after %v, want %d after %v", resp.Status, text, took, status, at)
 	}
 	return text
@@ -85,7 +85,7 @@ func TestABodyMayTakeLongIfItKeepsComing(t *testing.T) {
 			if _, err := io.WriteString(slow, body[:piece]); err != nil {
 				t.Fatal(err)
 			}
-			<-time.After(pause) //nolint:forbidigo // the bubble's
+			<-time.After(pause)
 		}
 		answers(t, slow, body, 202, 15*pause)
 		answers(t, next, "", 100, 15*pause)

@@ -239,7 +239,7 @@ func (s *Store) HasChunks() bool { return s.hasChunks.Load() }
 
 // noteChunks sets that fact at the opening.
 func (s *Store) noteChunks() {
-	for range scan(s.DB, []byte{keys.Large}) { // an error counts as an entry
+	for range scan(s.DB, []byte{keys.Large}) { //nolint:errcheck // an error counts as an entry, which only costs reads
 		s.hasChunks.Store(true)
 		return
 	}
