@@ -11,7 +11,7 @@
 // # The files
 //
 // The connection:
-//   - The messages, and the fields of each op: message.go, ops.go.
+//   - The messages, and the fields of each op: message.go, ops.go. The bounds on their size: sizes.go.
 //   - Reading and writing messages, and the goroutines that handle them: conn.go, workers.go, unanswered.go.
 //   - One connection, and the types that it hosts: link.go, hello.go.
 //   - Errors, and the engine's warnings for the application's logger: problem.go, enginelog.go.

@@ -3,6 +3,7 @@ package gosdk
 import (
 	"context"
 	"errors"
+	"strings"
 	"testing"
 	"time"
 
@@ -95,8 +96,11 @@ func TestARenewedChildGetsNoResultWithoutItsChunks(t *testing.T) {
 	pawltest.Run(t, func(w *pawltest.World) {
 		run := resumeCallOfChild(w, "bug tell document")
 		wantDebited(w, 1)
-		wantNoError(w, redoWith(w, run, "", pawl.RedoChoices{}))
-		wantParkedFor(w, run, "--repeat")
+		for _, keep := range [][]string{nil, {"checkoutDesk.Checkout"}} {
+			if err := redoWith(w, run, "", pawl.RedoChoices{Keep: keep}); err == nil || !strings.Contains(err.Error(), "--repeat") {
+				w.Errorf("a redo that keeps %q does not ask about the call: %v", keep, err)
+			}
+		}
 		wantDebited(w, 1)
 	})
 }

@@ -31,14 +31,14 @@
 //   - Reminders and schedules: remind.go, redeclare.go, schedules.go, backfill.go.
 //
 // Actors and workers:
-//   - Loading and dropping an instance: actor.go, activate.go, deactivate.go, idle.go.
+//   - Loading and dropping an instance: actor.go, activate.go, deactivate.go, idle.go, idleroom.go.
 //   - Converting state to the version of the code: stateversion.go.
 //   - Avoiding a round trip when a method reads a new key of a map: newkeys.go, knownkeys.go, keyfilter.go.
 //   - Drains, and moving actors to other workers: drain.go, drainmove.go, move.go, giveback.go.
 //   - Reconnecting after a restart of the engine: listing.go, rejoin.go.
 //   - Keeping a tree of invocations in its shard: groups.go.
 //   - Traces: trace.go.
-//   - Large values, which bindings get whole and engines as references: store.go, storedrecord.go, fetch.go.
+//   - Large values, which bindings get whole and engines as references: store.go, storedrecord.go, fetch.go, keptresult.go.
 //   - The id of a request with an idempotency key: keyid.go.
 //
 // Actions and undos:
@@ -67,6 +67,7 @@
 //   - Finding a run and its result: workflow_client.go, workflow_handle.go, workflow_startresult.go, workflow_startinput.go, workflow_list.go.
 //   - The advice for a parked run: workflow_hints.go.
 //   - Giving the code one result at a time: workflow_handover.go, workflow_branches.go, workflow_upcoming.go.
+//   - The memory of runs with thousands of branches or children: workflow_wide.go.
 //   - Tells, calls, reads, requests and agents: workflow_notes.go, workflow_calls.go, parkedcalls.go, workflow_requeststep.go,
 //     workflow_agents.go.
 //   - Sleeps and waits: workflow_await.go, workflow_awaitany.go, workflow_awaitfirst.go.

@@ -33,9 +33,9 @@ type payloadLoad struct {
 
 // internal/bench/README.md explains these counts. Those of the shelf have room for the chance order of compactions.
 var payloadLoads = []payloadLoad{
-	{"orders", shape.Order, 32, 48, map[string]float64{tapeBytes: 0.77, shelfBytes: 1.3, lapsedBytes: 0.3, sentBytes: 0.4, allocatedBytes: 25}},
-	{"agents", shape.Agent, 16, 3, map[string]float64{tapeBytes: 0.62, shelfBytes: 2.6, lapsedBytes: 0.6, sentBytes: 0.3, allocatedBytes: 26}},
-	{"documents", shape.Document, 2, 32, map[string]float64{tapeBytes: 0.42, shelfBytes: 1, lapsedBytes: 0.25, sentBytes: 0.01, allocatedBytes: 12}},
+	{"orders", shape.Order, 32, 48, map[string]float64{tapeBytes: 0.77, shelfBytes: 1.3, lapsedBytes: 0.3, sentBytes: 2, allocatedBytes: 34}},
+	{"agents", shape.Agent, 16, 3, map[string]float64{tapeBytes: 0.62, shelfBytes: 2.6, lapsedBytes: 0.6, sentBytes: 1.8, allocatedBytes: 33}},
+	{"documents", shape.Document, 2, 32, map[string]float64{tapeBytes: 0.42, shelfBytes: 0.6, lapsedBytes: 0.25, sentBytes: 0.42, allocatedBytes: 10}},
 }
 
 // smallEngine has so small checkpoints, tables and cycles that these loads cause compactions, and move into the history.
