@@ -112,6 +112,7 @@ func compareReports(t *testing.T, one *site, same func(string, func(engine.Opera
 		{Subject: engine.SubjectStory, Invocation: run("t03:failed")},
 		{Subject: engine.SubjectStory, Query: main},
 		{Subject: engine.SubjectSteps, Invocation: run("t07:done")},
+		{Subject: engine.SubjectValue, Invocation: run("t07:done")},
 		{Subject: engine.SubjectUndos, Invocations: runs},
 		{Subject: engine.SubjectReach, Invocations: runs},
 		{Subject: engine.SubjectSearch, Query: engine.Query{Key: "t0"}},
