@@ -51,7 +51,7 @@ func announce(t *testing.T, l webtest.Pipes, verb string, size int) net.Conn {
 func answers(t *testing.T, c net.Conn, sent string, status int, at time.Duration) string {
 	t.Helper()
 	resp, text := webtest.Get(t, c, sent)
-	if took := time.Since(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)); resp.StatusCode != status || took != at {
+	if took := time.Since(time.Date(2000, 1, 1, 0, 0, 0, 0, time.UTC)); resp.StatusCode != status || took != at { //nolint:forbidigo // the bubble's clock
 		t.Fatalf("%s %s after %v, want %d after %v", resp.Status, text, took, status, at)
 	}
 	return text
