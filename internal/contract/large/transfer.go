@@ -35,9 +35,9 @@ const (
 )
 
 var (
-	// ErrDamaged is matched if a chunk differs from what was stored.
+	// ErrDamaged means that a chunk cannot be decompressed, or does not match its hash.
 	ErrDamaged = errors.New("a large value is damaged")
-	// ErrTooLarge is matched if the source of [Write] exceeds the limit.
+	// ErrTooLarge means that the source of [Write] exceeds the limit.
 	ErrTooLarge = errors.New("the value is too large")
 )
 

@@ -1,5 +1,5 @@
 // Package chunks is a model of the life of one chunk of a large value (decision 257). It explores every order of a writer, the
-// commits, the checkpoints, the sweep and a backup, with a crash of the leader at every point. The next leader has what was committed.
+// commits, the checkpoints, the sweep and a backup, with a crash of the leader at every point. A crash loses the uncommitted records.
 //
 // The chunk's data are in a pack, and its entry is in the ledger. A record makes an owner of the chunk, and a later one ends that owner.
 // Any time may pass between two steps, so no rule may rely on the time for which the sweep spares a chunk. The properties are:

@@ -17,7 +17,7 @@ type keptResult struct {
 	timer   *time.Timer
 }
 
-// fetchUnaskedAfter is the time after which such a result is fetched although nobody has asked for it.
+// fetchUnaskedAfter is how long the worker waits for the caller before it fetches the result itself, while the engine still keeps the chunks.
 const fetchUnaskedAfter = large.Lease / 4
 
 // keepResult is called when a wait with Wait.keepsResult gets a reference. Worker.mu is held.
