@@ -28,6 +28,8 @@ import (
 
 func main() {
 	spawn.Main(counter.Roles()) // pawl bench serve starts this command again, as its worker
+	// The launchers of the SDKs' packages set it to notice that PAWL_BIN leads back to them. One that this process starts is no loop.
+	_ = os.Unsetenv("PAWL_LAUNCHED")
 	kafka.LogClientsTo(slog.Default())
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	context.AfterFunc(ctx, stop) // a second signal ends the process at once

@@ -4,8 +4,13 @@
 import { spawn } from 'node:child_process'
 import { binary, noBinary } from './wire/transport.js'
 
+// The program removes PAWL_LAUNCHED. So if that is set, PAWL_BIN has led back to a launcher, perhaps through a shim.
+const isLoop = 'PAWL_LAUNCHED' in process.env
+if (isLoop) delete process.env['PAWL_BIN']
+process.env['PAWL_LAUNCHED'] = '1'
+
 function fail(): never {
-  console.error(`pawl: cannot start the engine: ${noBinary}`)
+  console.error(`pawl: cannot start the engine: ${isLoop ? 'PAWL_BIN names this launcher: ' : ''}${noBinary}`)
   process.exit(1)
 }
 

@@ -28,7 +28,11 @@ public final class Main {
 
   /** Runs the {@code pawl} command with these arguments, and exits with its status. */
   public static void main(String[] arguments) throws IOException, InterruptedException {
-    var builder = new ProcessBuilder(program().orElseThrow(() -> new PawlError("no_app", NO_PROGRAM))).inheritIO();
+    // The program removes PAWL_LAUNCHED. So if that is set, PAWL_BIN has led back to a launcher, as through a script.
+    boolean isLoop = System.getenv("PAWL_LAUNCHED") != null;
+    String missing = (isLoop ? "PAWL_BIN names this launcher: " : "") + NO_PROGRAM;
+    var builder = new ProcessBuilder((isLoop ? packaged() : program()).orElseThrow(() -> new PawlError("no_app", missing))).inheritIO();
+    builder.environment().put("PAWL_LAUNCHED", "1");
     builder.command().addAll(List.of(arguments));
     Process command = builder.start();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> Unchecked.call(() -> {
@@ -38,10 +42,14 @@ public final class Main {
     System.exit(command.waitFor());
   }
 
-  /** Returns the engine's program: that of PAWL_BIN, or the one in the jar, which it unpacks once. */
-  static synchronized Optional<String> program() throws IOException {
+  /** Returns the engine's program: that of PAWL_BIN, or the one in the jar. */
+  static Optional<String> program() throws IOException {
     String named = Options.variable("PAWL_BIN", null);
-    if (named != null) return Optional.of(named);
+    return named != null ? Optional.of(named) : packaged();
+  }
+
+  /** Returns the program in the jar, which it unpacks once. */
+  private static synchronized Optional<String> packaged() throws IOException {
     if (unpacked != null && Files.exists(unpacked)) return Optional.of(unpacked.toString());
     try (var sum = resource("sha256")) {
       if (sum == null) return Optional.empty();
