@@ -63,8 +63,8 @@ class Writer extends Actor {
 }
 
 const statuses = workflow('statuses', async () => {
-  const insert = async (tx, status) => void (await query(tx, `INSERT INTO entries (name) VALUES ('${status}')`))
-  for (const status of process.env.STATUSES.split(' ')) await db.transactOn('status', insert, status)
+  const insert = async (tx, table, status) => void (await query(tx, `INSERT INTO ${table} (name) VALUES ('${status}')`))
+  for (const status of process.env.STATUSES.split(' ')) await db.transactOn('status', insert, 'entries', status)
   return receive('go')
 })
 

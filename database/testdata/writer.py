@@ -227,11 +227,11 @@ class Async(pawl.Actor, type="Writer"):
 
 @pawl.workflow
 def statuses() -> bool:
-    def insert(tx, status: str) -> None:
-        executor(tx).execute(text(f"INSERT INTO entries (name) VALUES ('{status}')"))
+    def insert(tx, table: str, status: str) -> None:
+        executor(tx).execute(text(f"INSERT INTO {table} (name) VALUES ('{status}')"))
 
     for status in os.environ["STATUSES"].split():
-        db.transact_on("status", insert, status)
+        db.transact_on("status", insert, "entries", status)
     return pawl.receive("go", bool)
 
 

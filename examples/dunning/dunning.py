@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from partners import Entry, Letter, bank, mail
+from partners import bank, mail
 from pawl import Expired, act_on, receive, workflow
 
 
@@ -15,16 +15,16 @@ class Invoice:
 
 @workflow
 async def dunning(invoice: Invoice) -> str:
-    await act_on("invoice", mail, Letter(invoice.customer, "Invoice"))
+    await act_on("invoice", mail, invoice.customer, "Invoice")
     for reminder in range(5):
         if reminder > 0:
-            await act_on("fee", bank, Entry("fees", 500))
-            await act_on("remind", mail, Letter(invoice.customer, f"Reminder {reminder}"))
+            await act_on("fee", bank, "fees", 500)
+            await act_on("remind", mail, invoice.customer, f"Reminder {reminder}")
         try:
             payment = await receive("paid", str, within=invoice.term)
         except Expired:
             continue
-        await act_on("book", bank, Entry("payments", invoice.cents, payment))
+        await act_on("book", bank, "payments", invoice.cents, payment)
         return "paid"
-    await act_on("write off", bank, Entry("write-offs", invoice.cents))
+    await act_on("write off", bank, "write-offs", invoice.cents)
     return "written off"

@@ -3,31 +3,17 @@
 import asyncio
 import json
 import os
-from dataclasses import dataclass
 from urllib.request import Request, urlopen
 
 import pawl
 
 
-@dataclass
-class Letter:
-    to: str
-    subject: str
+async def mail(to: str, subject: str, key: str) -> None:
+    await post(key, "/mail", {"to": to, "subject": subject})
 
 
-@dataclass
-class Entry:
-    book: str
-    cents: int
-    payment: str = ""
-
-
-async def mail(letter: Letter, key: str) -> None:
-    await post(key, "/mail", {"to": letter.to, "subject": letter.subject})
-
-
-async def bank(entry: Entry, key: str) -> None:
-    await post(key, f"/bank/{entry.book}", {"cents": entry.cents, "payment": entry.payment})
+async def bank(book: str, cents: int, payment: str = "", *, key: str) -> None:
+    await post(key, f"/bank/{book}", {"cents": cents, "payment": payment})
 
 
 async def post(key: str, path: str, body: dict[str, object]) -> None:

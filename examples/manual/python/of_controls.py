@@ -112,8 +112,7 @@ def main() -> None:
     def summarizes() -> None:
         text = "a long text"
         # snippet: tenant
-        with pawl.with_label("tenant", "acme"):
-            run = pawl.start(summarize.ref("doc-7"), text)
+        run = pawl.start(summarize.ref("doc-7"), text, labels={"tenant": "acme"})
         # end of snippet
         print(run.result())
 
@@ -124,8 +123,7 @@ def main() -> None:
     @play("places", claim)
     def claims() -> None:
         for number in "1234":
-            with pawl.with_label("tenant", "acme"):
-                pawl.start(claim.ref(number), 2500)
+            pawl.start(claim.ref(number), 2500, labels={"tenant": "acme"})
             advance(0)
         for run in claim.runs(status="queued"):
             print(run.id)

@@ -1,7 +1,7 @@
 """Mistakes that mypy and pyright must refuse: both report a comment that ignores nothing. This file is never run."""
 
 from pawl import Actor, Answer, Map, Topic, act, ask, call, later, on_answer, once, schedule, start, tail, tell, undo
-from pawl import all_of, any_of, attach, delegate, offer, receive, sleep, timer, workflow
+from pawl import READ_STEP, act_on, all_of, any_of, attach, delegate, offer, receive, sleep, timer, workflow
 
 
 class Shop(Actor):
@@ -58,3 +58,20 @@ async def flow(n: int) -> str:
     n = (await any_of([paid])).value  # type: ignore
     n = attach(flow.ref("a")).result()  # type: ignore
     return start(flow.ref("a"), n).result()
+
+
+async def mail(to: str, copies: int, key: str) -> int:
+    return await act_on("a", mail, to, copies, READ_STEP) + act_on("a", total, 1, 2.5, [to]) + act_on("a", keyed, to, None)
+
+
+def total(a: int, b: float, c: list[str]) -> int:
+    act_on("a", total, a, "b", c)  # type: ignore
+    act_on("a", total, a, b)  # type: ignore
+    act_on("a", total, a, b, READ_STEP)  # type: ignore
+    act_on("a", keyed, "to", 1)  # type: ignore
+    start(flow.ref("a"), a, priority="urgent")  # type: ignore
+    return len(start(flow.ref("a"), a, labels={"tenant": "acme"}, priority="high").result())
+
+
+def keyed(to: str, note: str | None, *, key: str) -> int:
+    return act_on(Shop(), "a", keyed, to, note, undo=None)

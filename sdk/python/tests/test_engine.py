@@ -187,7 +187,7 @@ class Engine(unittest.TestCase):
             return lambda _: asyncio.run(inside("other", script, "arun"))
 
         for script, says in [
-            (on_loop(lambda _: b.push(1)), r"block the event loop: write await pawl.call\(Box.ref\(id\).push"),
+            (on_loop(lambda _: b.push(1)), r"block the event loop: write await Box.ref\(id\).push"),
             (on_loop(lambda box: box.seats[1]), "await self.seats.aget"),
             (on_loop(lambda _: b.arun("")), "does not await its call of Box.arun: add await"),
             (on_loop(lambda _: pawl.start(b.push, 1)), "does not await start"),

@@ -110,5 +110,5 @@ class Undos(unittest.TestCase):
             undo(lock)
         with self.assertRaisesRegex(pawl.PawlError, r"write undo\(refund\)"):
             undo(refund, 5)
-        with self.assertRaisesRegex(TypeError, "three positional parameters"):
+        with self.assertRaisesRegex(TypeError, "only these positional parameters"):
             undo_function(lambda a, b, c, d: None)

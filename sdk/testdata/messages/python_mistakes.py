@@ -89,6 +89,6 @@ SITUATIONS |= {
 }
 
 
-@situation("You call a plain method from async code")
+@situation("You call a plain method from async code without await")
 async def _() -> None:
     Cart.ref("ann").add(1)

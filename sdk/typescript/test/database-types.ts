@@ -16,6 +16,10 @@ export class Ledger extends Actor {
     }, undo(this.remove))
   }
 
+  async rename(name: string): Promise<number | null> {
+    return await db.transactOn(this, 'rename', async (tx, id, to) => (await tx.query('UPDATE entries SET name = $2 WHERE id = $1', [id.toFixed(), to.trim()])).rowCount, 7, name)
+  }
+
   remove(): Promise<void> {
     return db.revert(this, 'delete', (tx, id: number) => tx.query({ text: 'DELETE FROM entries WHERE id = $1', values: [id] }))
   }

@@ -1,6 +1,6 @@
 // Mistakes that the type checker must refuse. This file is checked, and never run.
 
-import { act, actOn, Actor, all, any, ask, defer, delegate, receive, serve, sleep, workflow, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, type Answer } from 'pawl'
+import { act, actOn, Actor, all, any, ask, defer, delegate, receive, serve, sleep, workflow, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, undoFunction, readStep, type Answer } from 'pawl'
 
 export class Shop extends Actor {
   seats = map<number>()
@@ -124,4 +124,27 @@ export function temporal(instant: { [Symbol.toStringTag]: 'Temporal.Instant' }, 
   // @ts-expect-error: a day is no point in time
   return [sleep('day', day),
     sleep('instant', instant), sleep('length', length), receive('paid', { within: length })]
+}
+
+declare function mail(to: string, urgency: 'low' | 'high', key: string): Promise<number>
+declare function pay(price: { currency: 'EUR' | 'USD' }, cents: number, lines: string[], note: string | undefined): string
+const recall = undoFunction('recall', (to: string, urgency: string, key: string, id: number | undefined) => [to, urgency, key, id])
+
+workflow('several', async (cents: number, _id, run) => {
+  ;(await actOn('mail', mail, 'ann', 'high')) satisfies number
+  ;(await actOn(run, 'mail', mail, 'ann', 'low', undo(recall), readStep)) satisfies number
+  ;(await actOn('pay', pay, { currency: 'EUR' }, cents, [], undefined, readStep)) satisfies string
+  ;(await actOn('repeat', (text, times, key) => text.repeat(times) + key.length, 'a', cents)) satisfies string
+  // @ts-expect-error
+  await actOn('mail', mail, 'ann', 'soon')
+  // @ts-expect-error
+  await actOn('mail', mail, 'ann', undo(recall))
+  // @ts-expect-error
+  await actOn('pay', pay, { currency: 'EUR' }, cents)
+  // @ts-expect-error
+  await actOn('price', (_item: string, _count: number) => ({ d: [1], e: 0, s: 1, toFixed: () => '1' }), 'vase', 2)
+})
+
+export async function twice<T>(code: (a: string, b: number) => Promise<T>): Promise<T> {
+  return await actOn('twice', code, 'a', 2)
 }

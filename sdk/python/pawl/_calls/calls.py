@@ -1,11 +1,12 @@
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from datetime import datetime
-from typing import Any, Generic, NamedTuple, ParamSpec, TypeVar, overload
+from typing import Any, Generic, Literal, NamedTuple, ParamSpec, TypeVar, get_args, overload
 
-from .._running.context import hooked, maybe_running, replay_here, running
+from .._running.callers import caller, may_await_result
+from .._running.context import hooked, maybe_running, replay_here, running, with_labels
 from .._running.placeholder import placeholder
 from .._running.recorded import decode_result
-from .._running.waiting import Done, Pending, Work, block, tracked
+from .._running.waiting import Done, Pending, Work, block, running_loop, tracked
 from .._values.data import Codec, at, codec
 from .._values.models import Adapter
 from .._wire.errors import PawlError
@@ -40,12 +41,12 @@ async def _call(target: Target, m: Message) -> Any:
         return await request(m, target.method.result)
 
 
-def _as_declared(target: Target, m: Message, options: str = "") -> Any:
-    """Makes a call that blocks if its method is plain, and that is awaited if it is async."""
-    if target.method.is_async:
+def _call_here(target: Target, m: Message, name: str = "") -> Any:
+    """Makes a call that is awaited in async code. In plain code it blocks, unless its method is async."""
+    if target.method.is_async or (running_loop() and may_await_result(caller())):
         return tracked(f"its call of {target.method.name}", _call(target, m))
-    method = "" if target.method.is_workflow else f".{target.name}"
-    return block(_call(target, m), f"await pawl.call({target.to[0]}.ref(id){method}, input{options})")
+    method = f"{target.to[0]}.ref(id)" + ("" if target.method.is_workflow else f".{target.name}")
+    return block(_call(target, m), f"await pawl.once({name}, {method}, input)" if name else f"await {method}(input)")
 
 
 class Remote(Target):
@@ -54,7 +55,7 @@ class Remote(Target):
     __slots__ = ()
 
     def __call__(self, *args: Any, **kwargs: Any) -> Any:
-        return _as_declared(self, self.members(args, kwargs))
+        return _call_here(self, self.members(args, kwargs))
 
 
 class WorkflowRef(Remote, Generic[P, R]):
@@ -112,7 +113,8 @@ def call(method: Callable[[I], R], input: I, /, *, once: str | None = None, undo
 def call(method: Any, /, *input: Any, once: str | None = None, undo: Undo | None = None, within: Duration | None = None, declared: Declaration | None = None) -> Any:
     """Calls a method or a workflow from async code, and returns its result: `await call(stock.reserve, 2)`.
 
-    You need it for a plain method, because `stock.reserve(2)` would block the event loop. It also takes options:
+    It does the same as `await stock.reserve(2)`, which a type checker accepts only if the method is async. It also
+    takes options:
 
     - once: names the call, so that a retry of the calling method finds its record by that name. See `once`.
     - undo: the compensation to run if the calling invocation later fails. See `undo`.
@@ -139,7 +141,7 @@ def once(name: str | None, method: Any, input: Any = ..., /, undo: Undo | None =
     """
     target = target_of(method)
     m = target.members(() if input is ... else (input,))
-    return _as_declared(target, m | _once(name, target, m, undo, declared), f", once={name!r}")
+    return _call_here(target, m | _once(name, target, m, undo, declared), repr(name))
 
 
 @overload
@@ -315,17 +317,32 @@ class Invocation(Done, Generic[R]):
 
 
 After = Duration | datetime | None
+Priority = Literal["high", "normal", "low"]
+
+
+def _labels_of(labels: Mapping[str, str] | None, priority: Priority | None) -> dict[str, str]:
+    if priority is None:
+        return dict(labels or {})
+    if priority not in get_args(Priority):
+        raise ValueError(f"the priority is {priority!r}: use one of {get_args(Priority)}")
+    return {**(labels or {}), "priority": priority}
+
+
+async def _request_with(labels: dict[str, str], m: Message, answer: Message) -> Any:
+    """On an event loop the request leaves when it is awaited, so the labels must be set at that time."""
+    with with_labels(labels):
+        return await request(m, answer=answer)
 
 
 @overload
-def start(method: Callable[[], Work[R]], /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
+def start(method: Callable[[], Work[R]], /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None, labels: Mapping[str, str] | None = None, priority: Priority | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[], R], /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
+def start(method: Callable[[], R], /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None, labels: Mapping[str, str] | None = None, priority: Priority | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[I], Work[R]], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
+def start(method: Callable[[I], Work[R]], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None, labels: Mapping[str, str] | None = None, priority: Priority | None = None) -> Invocation[R]: ...
 @overload
-def start(method: Callable[[I], R], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[R]: ...
-def start(method: Any, /, *input: Any, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None) -> Invocation[Any]:
+def start(method: Callable[[I], R], input: I, /, *, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None, labels: Mapping[str, str] | None = None, priority: Priority | None = None) -> Invocation[R]: ...
+def start(method: Any, /, *input: Any, key: str | None = None, after: After = None, within: Duration | None = None, new_run: str | None = None, labels: Mapping[str, str] | None = None, priority: Priority | None = None) -> Invocation[Any]:
     """Starts a workflow or a method in the background: `run = start(order.ref("17"), purchase)`.
 
     It returns an `Invocation` as soon as the request is recorded, so that no crash can lose it. In async code, await
@@ -341,6 +358,9 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
     - new_run: starts another run with the same id if the previous run has ended. Its value is an idempotency key for
       this start, so that repeating the start creates no further run. Outside of methods, the start first waits for a
       canceled run to end, and for the previous run's undos.
+    - labels: labels such as `{"tenant": "acme"}`, in addition to those of the caller. They are passed on, as by
+      `with_label`, and you can find a run by them.
+    - priority: decides which work goes first where it waits for a limit. It sets the label `priority`.
     """
     target = target_of(method)
     if key is not None and target.method.is_workflow:
@@ -359,7 +379,8 @@ def start(method: Any, /, *input: Any, key: str | None = None, after: After = No
             )
         m |= {"key": text("the key in new_run", new_run), "new_run": True}
     answer: Message = {}
-    work = sending("start", request(m, answer=answer), waits_for_code=new_run is not None)
+    added = _labels_of(labels, priority)
+    work = sending("start", _request_with(added, m, answer) if added else request(m, answer=answer), waits_for_code=new_run is not None)
     started: Invocation[Any] = Invocation(work, target.method.result)
     started._answer, started._undecided = answer, new_run is not None and maybe_running("start") is not None  # pyright: ignore[reportPrivateUsage]
     started._start = m if replay_here() else None  # pyright: ignore[reportPrivateUsage]

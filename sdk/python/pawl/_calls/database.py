@@ -24,7 +24,7 @@ from .._wire.marks import from_recorded, recorded
 from .._wire.messages import Message, dumps, text
 from .actor import Actor
 from .calls import WorkflowRef
-from .flow import TRANSACTION, Option, act, act_on, undone_id
+from .flow import TRANSACTION, AtLeastSix, GivenOption, Option, act, act_on_with, undone_id
 from .many import start_members
 from .sending import Unsent
 from .target import target_of
@@ -113,11 +113,116 @@ class Database(Generic[Tx]):
     def transact_on(
         self, name: str, code: Callable[[Tx, T], R], input: T, /, *options: Option, returns: object = None
     ) -> R: ...
+    @overload
+    def transact_on[A, B, R](
+        self,
+        actor: Actor,
+        name: str,
+        code: Callable[[Tx, A, B], R],
+        a: A,
+        b: B,
+        /,
+        *options: GivenOption,
+        returns: object = None,
+    ) -> R: ...
+    @overload
+    def transact_on[A, B, R](
+        self, name: str, code: Callable[[Tx, A, B], R], a: A, b: B, /, *options: GivenOption, returns: object = None
+    ) -> R: ...
+    @overload
+    def transact_on[A, B, C, R](
+        self,
+        actor: Actor,
+        name: str,
+        code: Callable[[Tx, A, B, C], R],
+        a: A,
+        b: B,
+        c: C,
+        /,
+        *options: GivenOption,
+        returns: object = None,
+    ) -> R: ...
+    @overload
+    def transact_on[A, B, C, R](
+        self,
+        name: str,
+        code: Callable[[Tx, A, B, C], R],
+        a: A,
+        b: B,
+        c: C,
+        /,
+        *options: GivenOption,
+        returns: object = None,
+    ) -> R: ...
+    @overload
+    def transact_on[A, B, C, D, R](
+        self,
+        actor: Actor,
+        name: str,
+        code: Callable[[Tx, A, B, C, D], R],
+        a: A,
+        b: B,
+        c: C,
+        d: D,
+        /,
+        *options: GivenOption,
+        returns: object = None,
+    ) -> R: ...
+    @overload
+    def transact_on[A, B, C, D, R](
+        self,
+        name: str,
+        code: Callable[[Tx, A, B, C, D], R],
+        a: A,
+        b: B,
+        c: C,
+        d: D,
+        /,
+        *options: GivenOption,
+        returns: object = None,
+    ) -> R: ...
+    @overload
+    def transact_on[A, B, C, D, E, R](
+        self,
+        actor: Actor,
+        name: str,
+        code: Callable[[Tx, A, B, C, D, E], R],
+        a: A,
+        b: B,
+        c: C,
+        d: D,
+        e: E,
+        /,
+        *options: GivenOption,
+        returns: object = None,
+    ) -> R: ...
+    @overload
+    def transact_on[A, B, C, D, E, R](
+        self,
+        name: str,
+        code: Callable[[Tx, A, B, C, D, E], R],
+        a: A,
+        b: B,
+        c: C,
+        d: D,
+        e: E,
+        /,
+        *options: GivenOption,
+        returns: object = None,
+    ) -> R: ...
+    @overload
+    def transact_on(
+        self, actor: Actor, name: str, code: Callable[..., R], /, *six_or_more: *AtLeastSix, returns: object = None
+    ) -> R: ...
+    @overload
+    def transact_on(
+        self, name: str, code: Callable[..., R], /, *six_or_more: *AtLeastSix, returns: object = None
+    ) -> R: ...
     def transact_on(self, *args: Any, returns: object = None) -> Any:
-        """Like `transact`, but passes an input: `db.transact_on("status", mark, "paid")` runs `mark(tx, "paid")`.
+        """Like `transact`, but passes arguments: `db.transact_on("status", mark, "paid")` runs `mark(tx, "paid")`.
 
-        Prefer it in a workflow, because a replay then matches the transaction by both its name and its input, as with
-        `act_on`. The input must be serializable.
+        Prefer it in a workflow, because a replay then matches the transaction by both its name and its arguments, as with
+        `act_on`. The arguments must be serializable.
         """
         actor, name, code, rest = _parts(args)
         if not rest:
@@ -125,12 +230,10 @@ class Database(Generic[Tx]):
         returns = _hint(code, "return") if returns is None else returns
         work = _committing(name, returns, code)
 
-        def try_once(input: object, key: str) -> Any:
-            return self._try(key, lambda tx: work(tx, input))
+        def try_once(*arguments: object, key: str) -> Any:
+            return self._try(key, lambda tx: work(tx, *arguments))
 
-        one_try = self._code(try_once, with_input=True)
-        one_try.__annotations__ = {"_input": _hint(code, _second_parameter(code))}  # act_on may need it to encode
-        return _act_on(*actor, name, one_try, *rest, TRANSACTION, returns=returns)
+        return act_on_with((*actor, name, code, *rest), None, None, returns, self._code(try_once, with_input=True))
 
     @overload
     def revert(self, actor: Actor, name: str, code: Callable[[Tx, Any], object], /, *options: Option) -> Any: ...
@@ -178,15 +281,12 @@ class Database(Generic[Tx]):
         async def awaited(key: str) -> Any:
             return await one_try(key)
 
-        async def awaited_on(_input: object, key: str) -> Any:
-            return await one_try(_input, key)
-
-        def plain_on(_input: object, key: str) -> Any:
-            return one_try(_input, key)
+        async def awaited_on(*arguments: object, key: str) -> Any:
+            return await one_try(*arguments, key=key)
 
         if running_loop():
             return awaited_on if with_input else awaited
-        return plain_on if with_input else one_try
+        return one_try
 
     def _try(self, key: str, work: Work) -> Any:
         if running_loop() and not self._driver.is_async:
@@ -198,7 +298,6 @@ class Database(Generic[Tx]):
 
 
 _act: Callable[..., Any] = act
-_act_on: Callable[..., Any] = act_on
 
 
 def _committing(name: str, returns: object, code: Callable[..., Any]) -> Callable[..., Awaitable[Any]]:

@@ -1,14 +1,17 @@
 """Actions, and waits for events."""
 
+import functools
+import inspect
 from collections.abc import Callable, Iterable
-from typing import Any, Generic, TypeVar, overload
+from typing import Any, Generic, Protocol, TypeVar, overload
 
 from .._running.action import Action
+from .._running.arguments import split
 from .._running.backoff import Backoff, merged
 from .._running.context import context, running, within
 from .._running.default_policy import Default
 from .._running.guard import context_of
-from .._running.key_parameter import caller_of
+from .._running.key_parameter import by_name, caller_of, check_arguments
 from .._running.limit import Limit, limit_members
 from .._running.losers import note_answer
 from .._running.method import UNDO, Answer, decode_answer
@@ -18,7 +21,6 @@ from .._running.readings import REJECTED, report_reading
 from .._running.recorded import decode_result
 from .._running.run import Run
 from .._running.timers import has_timer
-from .._running.try_input import TryInput
 from .._running.waiting import Done, Work, block, running_loop, tracked
 from .._values import stored_texts
 from .._values.data import Codec, at, codec, loose
@@ -27,14 +29,14 @@ from .._values.decoders import decoder_of
 from .._values.shape import shape_of
 from .._values.signature import encode_input, result_type
 from .._wire.errors import PawlError, RejectedEvents
-from .._wire.marks import restored
+from .._wire.marks import SEVERAL, restored
 from .._wire.messages import Duration, Message, seconds, text
 from .actor import Actor
 from .calls import WorkflowRef, request
 from .declaration import Declaration, Hint, declared_members_of_action
 from .process import link
 from .sending import sending
-from .target import Undo, described, target_of, undo_members
+from .target import Target, Undo, described, target_of, undo_members
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -68,7 +70,18 @@ def action_key() -> str:
 TRANSACTION: Any = object()
 """The option with which `transact` marks its action."""
 
-Option = Undo | Limit | Backoff | Declaration | Hint | None
+GivenOption = Undo | Limit | Backoff | Declaration | Hint
+Option = GivenOption | None
+
+
+class _TakesKeyByName[*Ts, R](Protocol):
+    def __call__(self, *arguments: *Ts, key: str) -> R: ...
+
+
+AtLeastSix = tuple[object, object, object, object, object, object, *tuple[object, ...]]
+"""A type checker cannot follow arguments of any number if options come after them, so it checks up to five."""
+
+type _Code[*Ts, R] = Callable[[*Ts], R] | _TakesKeyByName[*Ts, R]
 
 
 @overload
@@ -132,27 +145,53 @@ def act_on(
 def act_on(
     name: str, code: Callable[[T, str], R] | Callable[[T], R], input: T, /, *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None
 ) -> R: ...
+@overload
+def act_on[A, B, R](actor: Actor, name: str, code: _Code[A, B, R], a: A, b: B, /, *options: GivenOption, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on[A, B, R](name: str, code: _Code[A, B, R], a: A, b: B, /, *options: GivenOption, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on[A, B, C, R](actor: Actor, name: str, code: _Code[A, B, C, R], a: A, b: B, c: C, /, *options: GivenOption, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on[A, B, C, R](name: str, code: _Code[A, B, C, R], a: A, b: B, c: C, /, *options: GivenOption, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on[A, B, C, D, R](actor: Actor, name: str, code: _Code[A, B, C, D, R], a: A, b: B, c: C, d: D, /, *options: GivenOption, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on[A, B, C, D, R](name: str, code: _Code[A, B, C, D, R], a: A, b: B, c: C, d: D, /, *options: GivenOption, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on[A, B, C, D, E, R](actor: Actor, name: str, code: _Code[A, B, C, D, E, R], a: A, b: B, c: C, d: D, e: E, /, *options: GivenOption, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on[A, B, C, D, E, R](name: str, code: _Code[A, B, C, D, E, R], a: A, b: B, c: C, d: D, e: E, /, *options: GivenOption, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on(actor: Actor, name: str, code: Callable[..., R], /, *six_or_more: *AtLeastSix, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
+@overload
+def act_on(name: str, code: Callable[..., R], /, *six_or_more: *AtLeastSix, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> R: ...
 def act_on(*args: Any, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
-    """Runs `code(input, key)` as an action: a call to the outside world whose result Pawl records.
+    """Runs `code(*arguments, key)` as an action: a call to the outside world whose result Pawl records.
 
-        receipt = await act_on("charge", charge, order, undo(refund))
+        receipt = await act_on("charge", charge, card, cents, undo(refund))
 
     A replay of the workflow gets the recorded result, and does not charge again. After a crash or an error, Pawl
     retries `code` with the same `key`, so pass `key` to your provider as the idempotency key. To stop the retries,
     raise a `Failure`. In a method of an actor, pass `self` first. `act` describes the options, errors and cancellation.
 
-    The key goes to the parameter after the input if that has no default or begins with `_`, or else to a parameter
-    named `key` or `idempotency_key`. A function need not take it.
+    With several arguments, the key goes only to a parameter named `key`, and a missing argument is an error. With one,
+    it goes to the next parameter if that has no default or begins with `_`, or else to a parameter named `key` or
+    `idempotency_key`. A function need not take it.
 
-    The input must be serializable. A workflow matches the recorded action by its name and its input. If a replay passes
-    a different input, Pawl parks the run instead of returning the wrong result. Each attempt of the action gets
-    its own copy of the input.
+    The arguments must be serializable. A workflow matches the recorded action by its name and its arguments. If a
+    replay passes different ones, Pawl parks the run instead of returning the wrong result. Each attempt of the action
+    gets its own copy of them.
     """
+    return act_on_with(args, undo, limit, returns)
+
+
+def act_on_with(args: tuple[Any, ...], undo: Undo | None, limit: Limit | None, returns: object, transaction: Callable[..., Any] | None = None) -> Any:
+    """Is `act_on`. A transaction gives the function that gets the arguments and the key, and runs the code with them."""
     if args and isinstance(args[0], Actor):
         with within(context_of(args[0], "act_on", context.get())):
-            return _act_on(args[1:], undo, limit, returns)
+            return _act_on(args[1:], undo, limit, returns, transaction)
     _check_needs_no_actor()
-    return _act_on(args, undo, limit, returns)
+    return _act_on(args, undo, limit, returns, transaction)
 
 
 def _check_needs_no_actor() -> None:
@@ -166,30 +205,46 @@ def _check_needs_no_actor() -> None:
         )
 
 
-def _act_on(args: tuple[Any, ...], undo: Undo | None, limit: Limit | None, returns: object) -> Any:
+def _act_on(args: tuple[Any, ...], undo: Undo | None, limit: Limit | None, returns: object, transaction: Callable[..., Any] | None) -> Any:
     if len(args) < 3 or not callable(args[1]):
         raise TypeError('act_on needs a name, a function and its input: write act_on("charge", charge, order)')
-    return _act(args[0], args[1], args[2:3], *args[3:], undo=undo, limit=limit, returns=returns)
+    name, code, arguments, options = args[0], args[1], args[2:], ()
+    if len(arguments) > 1:
+        arguments, options = split(running("act"), f'the action "{name}"', code, arguments, _is_option, 1 if transaction else 0)
+    if not transaction:
+        return _act(name, code, arguments, *options, undo=undo, limit=limit, returns=returns)
+    if len(arguments) > 1:
+        check_arguments(running("act"), f'the transaction "{name}"', code, 1 + len(arguments))
+    return _act(name, transaction, arguments, *options, TRANSACTION, returns=returns, typed=functools.partial(code, None))
 
 
-def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None) -> Any:
+def _is_option(value: object) -> bool:
+    """A function is no data, so it counts as an option: an undo that lacks its `undo(...)`."""
+    is_function = inspect.isroutine(value) or isinstance(value, Target) or hasattr(type(value), "__pawl_class__")
+    return is_function or isinstance(value, GivenOption)
+
+
+def _act(name: str, code: Callable[..., Any], input: tuple[object, ...], *options: Option, undo: Undo | None = None, limit: Limit | None = None, returns: object = None, typed: Callable[..., Any] | None = None) -> Any:
+    """With `typed`, which has the annotations of the arguments, `code` only passes them on, and takes the key by name."""
     run, what = running("act"), f'the action "{text("the name of an action", name)}"'
     if not callable(code):
         raise TypeError(f"{what} needs a function: write act(self, name, lambda key: ...)")
-    caller = caller_of(run, what, code, len(input))
+    caller = by_name if typed else caller_of(run, what, code, len(input))
     if returns is None:
         returns = result_type(code)
     begin: Message = {"op": "act", "name": name}
-    each_try = None
-    if input:
-        begin["input"] = encode_input(f"the input of {what}", code, input[0])
+    if len(input) == 1:
+        begin["input"] = encode_input(f"the input of {what}", typed or code, input[0], 0)
         described(begin, input[0])
-        each_try = TryInput(input[0])
+    elif input:
+        begin["input"] = [encode_input(f"argument {i + 1} of {what}", typed or code, v, i) for i, v in enumerate(input)]
+        begin["marks"] = {"input": SEVERAL}
+        described(begin, list(input))
     policy = _add_options(run, what, begin, options, undo, limit, returns) if options or undo is not None or limit is not None else Default.policy
     begin["backoff"] = policy.members
     if run.loop and not run.is_workflow and has_timer(run.actor.__class__, run.message["method"]):
         begin["stay"] = True
-    work = Action(run, begin, code, caller, each_try, policy, at(f"the result of {what}", codec, returns)).perform()
+    work = Action(run, begin, code, caller, input, policy, at(f"the result of {what}", codec, returns)).perform()
     return tracked(what, work) if running_loop() else block(work)
 
 

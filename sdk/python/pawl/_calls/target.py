@@ -12,6 +12,7 @@ from .._running.misuse import misuse
 from .._running.run import Run
 from .._values.defaults import defaults_of
 from .._wire.errors import Mismatch
+from .._wire.marks import SEVERAL
 from .._wire.messages import Message
 
 
@@ -62,9 +63,8 @@ class Undo:
 
     members: Message
     actor: object = None  # if it was given as self.method
-    check_step: Callable[[Any, object], None] | None = (
-        None  # of an undo function: gets the step's input and result type
-    )
+    # Of an undo function: gets the step's input, the number of its arguments, and its result type.
+    check_step: Callable[[Any, int, object], None] | None = None
 
 
 def undo_of_method(method: object, args: tuple[Any, ...], kwargs: dict[str, Any]) -> Undo:
@@ -99,5 +99,6 @@ def undo_members(run: Run, option: object, step: Message, result_type: object) -
         text = f"an undo of another actor is used in the context of {run.name}, as happens behind a shared queue"
         raise misuse("bad_method", f"{text}: write act(self, name, ...)")
     if option.check_step and not run.replays:
-        option.check_step(step.get("input"), result_type)
+        count = len(step["input"]) if step.get("marks", {}).get("input") == SEVERAL else 1
+        option.check_step(step.get("input"), count, result_type)
     return {"undo": option.members}

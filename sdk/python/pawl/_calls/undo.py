@@ -4,6 +4,7 @@ import contextlib
 import functools
 import inspect
 from collections.abc import Callable
+from types import GenericAlias
 from typing import Any, ParamSpec, overload
 
 from .._running.backoff import Backoff
@@ -32,6 +33,7 @@ class UndoFunction:
 
     def __init__(self, function: Callable[..., object], name: str | None, options: tuple[Backoff | Limit, ...]) -> None:
         self._parameters = _parameter_names(function)
+        self._count = _count_of_arguments(self._parameters)
         functools.update_wrapper(self, function)
         self._function, self._options = function, options
         self.name = function.__name__ if name is None else text("the name of an undo function", name)
@@ -40,18 +42,25 @@ class UndoFunction:
     def _types(self) -> tuple[Any, Any]:
         """The types of the step's input and of its result."""
         hints = hints_of(self._function)
-        input_type, _, result_type, *_ = (*(hints.get(name, Any) for name in self._parameters), Any, Any, Any)
-        return input_type, result_type
+        types = (*(hints.get(name, Any) for name in self._parameters), Any, Any, Any)
+        return (types[0] if self._count == 1 else GenericAlias(tuple, types[: self._count])), types[self._count + 1]
 
     @functools.cached_property
     def _classes(self) -> tuple[set[Any], set[Any]]:
         return classes_with_fields(self._types[0]), classes_with_fields(self._types[1])
 
-    def _check_step(self, input: Any, result_type: object) -> None:
+    def _check_step(self, input: Any, count: int, result_type: object) -> None:
         """Refuses a step of which the function would read only a part.
 
         So a field that it loses later is due to a release.
         """
+        if self._parameters and count != self._count:
+            text = (
+                f"the undo function {self.name} must take the {count} arguments of its step, and then a parameter key"
+            )
+            if count == 1:
+                text = f"the undo function {self.name} takes {self._count} arguments, but its step has one input"
+            raise misuse("bad_method", f"{text}: give both the same arguments")
         of_input, of_result = self._classes
         if of_result and not of_result <= classes_with_fields(result_type):
             text = (
@@ -64,7 +73,7 @@ class UndoFunction:
                 for lost in lost_by("input", kind, input, at("input", kind.decode, input)):
                     text = (
                         f"the undo function {self.name} would lose {lost.path} of its step, because the type of its "
-                        "first parameter lacks that field"
+                        "parameter lacks that field"
                     )
                     raise misuse("bad_method", f"{text}: declare the type of the step's input")
 
@@ -74,14 +83,13 @@ class UndoFunction:
         input_type, result_type = self._types
         result = at(f"the result that {self.name} takes", codec, result_type)
 
-        def perform(input: object) -> Any:
+        def perform(input: Any) -> Any:
             run = running("undo")
             key, value = undone_id(), run.message.get("value")
             check_undo_argument(run, "result", result, value)
-            arguments = (input, key, None if value is None else at("the result", result.decode, value))[
-                : len(self._parameters)
-            ]
-            each_try = TryInput(arguments)
+            given = (input,) if self._count == 1 else input
+            arguments = (*given, key, None if value is None else at("the result", result.decode, value))
+            each_try = TryInput(arguments[: len(self._parameters)])
 
             def plain(_: str) -> None:
                 finish(self._function(*each_try.take()))
@@ -117,12 +125,19 @@ def _parameter_names(function: object) -> list[str]:
             '@undo_function(name="...")'
         )
     parameters = parameters_of(function)
-    if len(parameters) > 3 or any(p.kind > p.POSITIONAL_OR_KEYWORD or p.name in ("self", "cls") for p in parameters):
+    names = [p.name for p in parameters]
+    is_too_long = len(names) > _count_of_arguments(names) + 2
+    if is_too_long or any(p.kind > p.POSITIONAL_OR_KEYWORD or p.name in ("self", "cls") for p in parameters):
         raise TypeError(
-            f"the undo function {function.__name__} may have at most three positional parameters: the input of "
-            "the step, its key and its result"
+            f"the undo function {function.__name__} may have only these positional parameters: the arguments of "
+            "the step, a parameter named key, and the result"
         )
-    return [p.name for p in parameters]
+    return names
+
+
+def _count_of_arguments(names: list[str]) -> int:
+    """The parameter `key` marks the end of several arguments."""
+    return max(names.index("key"), 1) if "key" in names else 1
 
 
 @overload
@@ -137,9 +152,9 @@ def undo_function(*options: Any, name: str | None = None) -> Any:
         @undo_function
         def refund(cents: int, key: str, receipt: str | None) -> None: ...
 
-    Pass the function to `serve`, and attach it to a step with `undo(refund)`. It receives the step's input, idempotency
-    key and result; you may leave out trailing parameters. If a parameter is a dataclass or a model, use the same class
-    as the step does.
+    Pass the function to `serve`, and attach it to a step with `undo(refund)`. It receives the step's arguments,
+    idempotency key and result; you may leave out trailing parameters. After several arguments it needs the parameter
+    `key`, by that name. If a parameter is a dataclass or a model, use the same class as the step does.
 
     The result is None if the step is in doubt (it may or may not have taken effect). So cancel by the key if your
     provider allows that. For the idempotency key of the undo's own request, call `action_key()`.

@@ -45,12 +45,12 @@ class Action:
         begin: Message,
         code: Callable[..., Any],
         caller: Caller,
-        input: TryInput[Any] | None,
+        arguments: tuple[Any, ...],
         policy: Backoff,
         result: Codec,
     ):
         self._run, self._begin, self._code, self._policy, self._result = run, begin, code, policy, result
-        self._caller, self._input = caller, input
+        self._caller, self._arguments = caller, [TryInput(argument) for argument in arguments]
         self._name: str = begin["name"]
         self._about: Message = {"name": self._name} | run.link.where()
         self._begin |= self._about
@@ -277,7 +277,7 @@ class Action:
         run, (cause, described) = self._run, vars(e).pop(STANDS_FOR, None) or (e, describe(e, self._policy))
         described |= own.facts
         if "bug" in described and "key_unread" not in described:
-            described["key_unread"] = not (own.has_read_key or uses_key(self._code, 1 if self._input else 0))
+            described["key_unread"] = not (own.has_read_key or uses_key(self._code, len(self._arguments)))
         if described.get("place") == "model":
             described = with_wait_of_server(described)
         if is_unexplained(described):
@@ -391,7 +391,7 @@ class Action:
 
     async def _call(self, key: str) -> Any:
         self._watch = Watch(self._run, self._name)
-        code = self._caller(functools.partial(self._code, *([self._input.take()] if self._input else [])), key)
+        code = self._caller(functools.partial(self._code, *[argument.take() for argument in self._arguments]), key)
         if not self._loop or inspect.iscoroutinefunction(code):
             with self._watch:
                 value = code()

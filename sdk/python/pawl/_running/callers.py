@@ -38,6 +38,11 @@ def discards_result(frame: FrameType) -> bool:
     return _use_of_result(frame.f_code, frame.f_lasti) == "POP_TOP"
 
 
+def may_await_result(frame: FrameType) -> bool:
+    """Reports whether the result of a frame's call can still be awaited, as by `gather`."""
+    return (can_await(frame) and not discards_result(frame)) or returns_to_await(frame)
+
+
 def returns_to_await(frame: FrameType) -> bool:
     """Reports whether the result of a frame's call is returned to code that awaits it, directly or by its variable."""
     while (use := _use_of_result(frame.f_code, frame.f_lasti)) == "RETURN_VALUE" and frame.f_back:

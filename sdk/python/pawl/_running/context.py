@@ -197,8 +197,12 @@ def with_label(name: str, value: str) -> AbstractContextManager[None]:
 
     The label is passed on to everything that those requests cause. Read it with `label`, or share a `Limit` by it.
     """
-    c = context.get()
-    return within(c._replace(labels={**(c.labels or {}), text("the name of a label", name): str(value)}))
+    return with_labels({name: value})
+
+
+def with_labels(labels: dict[str, str]) -> AbstractContextManager[None]:
+    c, added = context.get(), {text("the name of a label", name): str(value) for name, value in labels.items()}
+    return within(c._replace(labels=(c.labels or {}) | added))
 
 
 class Clock:

@@ -14,9 +14,10 @@ from .key_parameter import key_among
 def uses_key(code: Callable[..., Any], inputs: int) -> bool:
     """Reports whether a parameter behind the inputs gets the key, and the function reads that parameter."""
     try:
-        key = key_among(parameters_of(code)[inputs:])
+        parameters = parameters_of(code)
     except ValueError:  # a compiled function may have no signature
-        return True
+        return inputs < 2
+    key = key_among(parameters[inputs:]) if inputs < 2 else next((p for p in parameters if p.name == "key"), None)
     body = getattr(inspect.unwrap(function_of(code)), "__code__", None)
     return key is not None and (not isinstance(body, CodeType) or _reads(body, key.name))
 

@@ -49,12 +49,12 @@ def _inferred_type(function: Any) -> object:
     return Any
 
 
-def encode_input(what: str, code: Any, value: object) -> Any:
-    """Encodes an input by its class, or else by the annotation of the first parameter, as a dict[int, str] needs."""
+def encode_input(what: str, code: Any, value: object, position: int) -> Any:
+    """Encodes an argument by its class, or else by the annotation of its parameter, as a dict[int, str] needs."""
     try:
         return loose(what, value)
     except Mismatch:
-        first = next((p.name for p in parameters_of(code)), "")
-        if (hint := hint_in(function_of(code), first)) is Any:
+        name = next((p.name for p in parameters_of(code)[position:]), "")
+        if (hint := hint_in(function_of(code), name)) is Any:
             raise
     return at(what, at(what, codec, hint).encode, value)

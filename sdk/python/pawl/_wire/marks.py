@@ -9,6 +9,8 @@ from typing import Any, ClassVar
 
 from .messages import Message, dumps
 
+SEVERAL = "0*"  # the mark of an input that is the list of several arguments, for an undo function in TypeScript
+
 
 class Marked(str):
     """A string of JSON with a note: `b` for bytes in base64, or `t` with the offset and the zone of a time."""
@@ -81,6 +83,8 @@ def with_marks(m: Message) -> Message:
     values: Message = {place: m[place] for place in ("input", "value") if place in m}
     values |= {place: m[place].get("input") for place in ("tail", "undo") if place in m}
     found = {place: marks for place, value in values.items() if (marks := marks_of(value))}
+    if "input" in found and m.get("marks", {}).get("input") == SEVERAL:
+        found["input"] = f"{SEVERAL},{found['input']}"
     return m | {"marks": m.get("marks", {}) | found} if found else m
 
 

@@ -3,6 +3,7 @@ import { act, undoneId } from '../calls/flow.js'
 import { nameOf } from '../calls/names.js'
 import { UndoFunction } from '../calls/undofunction.js'
 import { noFields, Workflow, WorkflowRun } from '../calls/workflow.js'
+import { argumentsOfStep } from '../running/arguments.js'
 import { backoffsOf, noteDefined } from '../running/backoff.js'
 import { context } from '../running/context.js'
 import { Conversions } from '../running/conversions.js'
@@ -36,8 +37,8 @@ function undoType({ name, code, options, input: schema }: UndoFunction): Hosted 
   if (!code) throw new TypeError(`the undo function ${name} is declared without its code, so this process cannot host it: write undoFunction(name, (input, key, result) => ...)`)
   const method = (input: unknown) => {
     const [key, result] = [undoneId(), received('the result', context.getStore()!.run!.message.value)]
-    const nextArguments = inputOfTries([input, key, result] as const)
-    return act(name, async () => finish(code(...nextArguments())), ...options)
+    const nextArguments = inputOfTries([...argumentsOfStep(context.getStore()!.run!.message, input), key, result])
+    return act(name, async () => finish((code as Fn)(...nextArguments())), ...options)
   }
   const of = { input: schema && { [undoMethod]: schema } }
   return { name, of, methods: new Map([[undoMethod, method]]), description: { methods: [undoMethod] }, make: () => new State(name, {}) }

@@ -2,7 +2,7 @@
 
 import { actorOf, targetOf } from './actor.js'
 import type { Args, Method } from './calls.js'
-import { act, actOnCopies, isOwner, transaction, undoneId, type ActOption as Option, type Owner, type WithDecimal } from './flow.js'
+import { act, actOnCopies, isOwner, transaction, undoneId, type ActOption as Option, type Around, type NameIfDecimal, type Owner, type Several, type WithDecimal } from './flow.js'
 import type { DecimalResult } from '../values/decimal.js'
 import { startOf } from './many.js'
 import { exploration } from './process.js'
@@ -62,18 +62,27 @@ export class Database<C> {
    * In a workflow: runs a database transaction that commits exactly once. `await db.transactOn('status', setStatus, 'paid')` calls
    * `setStatus(tx, 'paid')`.
    *
-   * The input must be data. As with `actOn`, a replay matches the step by its name and its input. The rules of `transact` apply: do not
+   * The arguments must be data. As with `actOn`, a replay matches the step by its name and its arguments. The rules of `transact` apply: do not
    * commit or roll back yourself, and have no side effects outside of the transaction.
    */
   transactOn<I, T>(name: string, code: (tx: C, input: I) => T, input: I, ...options: Option[]): Promise<Awaited<T>>
   /** `transactOn` for a method, which passes `this` first, or for a task in a shared queue, which passes its workflow's run. */
   transactOn<I, T>(owner: Owner, name: string, code: (tx: C, input: I) => T, input: I, ...options: Option[]): Promise<Awaited<T>>
+  /** Makes a result with a `Decimal` a compile error, as above. */
+  transactOn<R extends Several, T>(name: NameIfDecimal<T, R>, code: (...args: Around<[tx: C], R, []>) => T, ...rest: R): DecimalResult<T>
+  transactOn<R extends Several, T>(owner: Owner, name: NameIfDecimal<T, R>, code: (...args: Around<[tx: C], R, []>) => T, ...rest: R): DecimalResult<T>
+  /** Runs `code(tx, a, b)` in a transaction that commits exactly once. The options follow the arguments. */
+  transactOn<R extends Several, T>(name: string, code: (...args: Around<[tx: C], R, []>) => T, ...rest: R): Promise<Awaited<T>>
+  transactOn<R extends Several, T>(owner: Owner, name: string, code: (...args: Around<[tx: C], R, []>) => T, ...rest: R): Promise<Awaited<T>>
+  /** Takes the types of several arguments from the function, as a literal inside an object needs. */
+  transactOn<P extends unknown[], T>(name: string, code: (tx: C, ...args: P) => T, ...rest: NoInfer<[...P, ...Exclude<Option, undefined>[]] & Several>): Promise<Awaited<T>>
+  transactOn<P extends unknown[], T>(owner: Owner, name: string, code: (tx: C, ...args: P) => T, ...rest: NoInfer<[...P, ...Exclude<Option, undefined>[]] & Several>): Promise<Awaited<T>>
   transactOn(...args: unknown[]): Promise<unknown> {
     const owner = isOwner(args[0]) ? args[0] : undefined
     const [name, code, input, ...options] = args.slice(owner ? 1 : 0) as [string, Fn, unknown, ...Option[]]
     if (typeof code !== 'function') throw new TypeError(`the transaction "${name}" needs a function, and then its input: write db.transactOn(name, (tx, input) => ..., input)`)
     const marked = [name, code, input, ...options, transaction]
-    return actOnCopies(owner ? [owner, ...marked] : marked, (_, nextInput, key) => this.#commitOnce(name, (tx: C) => code(tx, nextInput()), key))
+    return actOnCopies(owner ? [owner, ...marked] : marked, (_, nextArguments, key) => this.#commitOnce(name, (tx: C) => code(tx, ...nextArguments()), key))
   }
 
   #commitOnce(name: string, code: Fn, key: string): Promise<unknown> {

@@ -3,13 +3,15 @@
 import * as stored from '../values/storedtexts.js'
 import { Actor, actorOf, targetOf } from './actor.js'
 import { link } from './process.js'
-import { undoOf, type Undo } from './calls.js'
+import { Undo, undoOf } from './calls.js'
 import { Declaration, declaredOfAction } from './declaration.js'
 import { parts, questionOf, type Answer, type Question } from './question.js'
 import { request } from './request.js'
+import { UndoFunction } from './undofunction.js'
 import { awaitOne, closeOne, replyTo } from './waits.js'
 import { WorkflowRun } from './workflow.js'
 import { Action } from '../running/action.js'
+import { asSeveral, checkUndoParameters, split } from '../running/arguments.js'
 import { context, inMethodOf, running } from '../running/context.js'
 import { inputOfTries } from '../running/inputs.js'
 import { checkKeyParameter, usesKeyParameter } from '../running/keyparameter.js'
@@ -43,6 +45,25 @@ export type ActOption = Undo | Limit | Backoff | Schema | Declaration | undefine
 
 /** The options of an action whose result has a Decimal. A schema may convert that. */
 export type WithDecimal<T> = IfDecimal<T, Exclude<ActOption, Schema>[]>
+
+type GivenOption = Exclude<ActOption, undefined>
+
+/** The constraint keeps the types of literals, such as 'EUR'. */
+type Value = string | number | boolean | bigint | null | undefined | object
+
+/** Two or more arguments of an action, and then its options. */
+export type Several = [Value, Value, ...Value[]]
+
+/** The arguments in such a list, between further parameters. A value of the type any counts as an argument. */
+export type Around<Before extends unknown[], R extends unknown[], After extends unknown[]> = R extends [...infer Front, infer Last]
+  ? (0 extends 1 & Last ? [...Before, ...R, ...After] : [Last] extends [GivenOption] ? Around<Before, Front, After> : [...Before, ...R, ...After])
+  : never
+
+/** The arguments for a function with these parameters, of which the last may be the key, and then the options. */
+export type ArgumentsFor<P extends unknown[]> = [...(P | (P extends [...infer Front, infer Last] ? (string extends Last ? Front : never) : never)), ...GivenOption[]] & Several
+
+/** The name of an action with several arguments, in the overloads that match only a result with a Decimal. */
+export type NameIfDecimal<T, R extends unknown[]> = [Extract<R[number], Schema>] extends [never] ? IfDecimal<T, [string]>[0] : never
 
 /** @internal The option with which `transact` marks its action. */
 export const transaction = {} as ActOption
@@ -113,35 +134,48 @@ export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: st
  * again.
  *
  * ```ts
- * const receipt = await actOn('charge', charge, order, undo(refund)) // calls charge(order, key)
+ * const receipt = await actOn('charge', charge, card, cents, undo(refund)) // calls charge(card, cents, key)
  * ```
  *
  * After a crash, a timeout or an unexpected exception, Pawl calls the function again with the same `key`. Send that idempotency key to your
  * provider, or the effect may happen twice. To stop the retries, throw a `Failure`: it says that nothing happened, and your workflow can
  * catch it. See `act` for cancellation and the other details.
  *
- * The input and the result must be data. A replay matches the step by its name and its input, and parks the run if the input has changed.
- * Each attempt gets its own copy of the input as it was at this call.
+ * The arguments and the result must be data. A replay matches the step by its name and its arguments, and parks the run if they have
+ * changed. Each attempt gets its own copy of them as they were at this call.
  *
  * @param options In any order: an `undo`, a `backoff`, a declaration such as `atMostOnce`, up to four limits, and a schema of the result.
  */
 export function actOn<I, T>(name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
 /** Runs `code(input, key)` as an action, as `act` does. A method passes `this` first. A task in a shared queue passes its workflow's run. */
 export function actOn<I, T>(owner: Owner, name: string, code: (input: I, key: string) => T, input: I, ...options: ActOption[]): Promise<Awaited<T>>
+/** Makes a result with a `Decimal` a compile error, as above. */
+export function actOn<R extends Several, T>(name: NameIfDecimal<T, R>, code: (...args: Around<[], R, [key: string]>) => T, ...rest: R): DecimalResult<T>
+export function actOn<R extends Several, T>(owner: Owner, name: NameIfDecimal<T, R>, code: (...args: Around<[], R, [key: string]>) => T, ...rest: R): DecimalResult<T>
+/** Runs `code(a, b, key)` as an action. The options follow the arguments. If an argument is missing, Pawl refuses the action. */
+export function actOn<R extends Several, T>(name: string, code: (...args: Around<[], R, [key: string]>) => T, ...rest: R): Promise<Awaited<T>>
+export function actOn<R extends Several, T>(owner: Owner, name: string, code: (...args: Around<[], R, [key: string]>) => T, ...rest: R): Promise<Awaited<T>>
+/** Takes the types of several arguments from the function, as a literal inside an object needs. */
+export function actOn<P extends unknown[], T>(name: string, code: (...args: P) => T, ...rest: NoInfer<ArgumentsFor<P>>): Promise<Awaited<T>>
+export function actOn<P extends unknown[], T>(owner: Owner, name: string, code: (...args: P) => T, ...rest: NoInfer<ArgumentsFor<P>>): Promise<Awaited<T>>
 export function actOn(...args: unknown[]): Promise<unknown> {
-  const [name, code] = isOwner(args[0]) ? args.slice(1) : args
-  if (typeof code === 'function') checkKeyParameter(name as string, code as Fn, 1)
-  return actOnCopies(args, (perform, nextInput, key) => perform(nextInput(), key))
+  return actOnCopies(args, (perform, nextArguments, key) => perform(...nextArguments(), key))
 }
 
 /** @internal Is `actOn` with its arguments, for an attempt that may call the code more than once. */
-export function actOnCopies(args: unknown[], oneTry: (code: Fn, nextInput: () => unknown, key: string) => unknown): Promise<unknown> {
-  return withOwner('actOn', args, (bound, [name, code, input, ...options]) => {
+export function actOnCopies(args: unknown[], oneTry: (code: Fn, nextArguments: () => unknown[], key: string) => unknown): Promise<unknown> {
+  return withOwner('actOn', args, (bound, [name, code, ...values]) => {
     running('actOn')
     if (typeof code !== 'function') throw new TypeError(`the action "${name}" needs a function, and then its input: write actOn(name, (input, key) => ..., input)`)
-    const recorded = comparable(`the input of the action "${name}"`, input)
-    const nextInput = inputOfTries(input)
-    return begin(bound, [name, (key: string) => oneTry(code as Fn, nextInput, key), ...options], recorded, () => usesKeyParameter(code as Fn, 1))
+    const inTransaction = values.includes(transaction)
+    const [given, options] = split(name as string, code as Fn, values, isOption, inTransaction)
+    if (given.length === 1 && !inTransaction) checkKeyParameter(name as string, code as Fn, 1)
+    const undo = options.find(o => o instanceof Undo)?.function
+    if (undo?.code) checkUndoParameters(name as string, undo.name, undo.code, given.length)
+    const what = `the input of the action "${name}"`
+    const recorded = given.length === 1 ? comparable(what, given[0]) : asSeveral(comparable(what, given))
+    const nextArguments = inputOfTries(given)
+    return begin(bound, [name, (key: string) => oneTry(code as Fn, nextArguments, key), ...options], recorded, () => usesKeyParameter(code as Fn, given.length))
   })
 }
 
@@ -163,6 +197,10 @@ function withoutOwner<T>(args: unknown[], use: (bound: boolean, rest: unknown[])
 }
 
 const isSchema = (option: ActOption): option is Schema => !!(option as Partial<Schema> | undefined)?.['~standard']
+
+/** A function is no data, so it counts as an option: an undo that lacks its `undo(...)`. */
+const isOption = (v: unknown): boolean =>
+  v === transaction || v === ofTool || typeof v === 'function' || isSchema(v as ActOption) || [Undo, UndoFunction, Limit, Backoff, Declaration].some(kind => v instanceof kind)
 
 function begin(bound: boolean, args: unknown[], input?: unknown, usesKey?: () => boolean): Promise<unknown> {
   const [name, code, ...options] = args as [string, (key: string) => unknown, ...ActOption[]]

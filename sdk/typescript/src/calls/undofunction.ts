@@ -38,7 +38,7 @@ export class UndoFunction<I = any, O = any> {
  *
  * Pass it to `serve` too, or no process can run it. Pawl records the name, so keep that name in later releases.
  *
- * The function gets the input, the idempotency key and the result of the step. The result is undefined if the step is in doubt (it may or
+ * The function gets the arguments, the idempotency key and the result of the step. The result is undefined if the step is in doubt (it may or
  * may not have taken effect), so cancel by key if your provider allows that. For the undo's own request, use `actionKey()` as the
  * idempotency key.
  *
@@ -48,6 +48,8 @@ export class UndoFunction<I = any, O = any> {
  * the function does not run, and the undo waits for a compatible release.
  */
 export function undoFunction<I = any, O = any>(name: string, code: UndoCode<I, O>, ...options: (Backoff | Limit | Schema)[]): UndoFunction<I, O>
+/** Declares the undo of an action with several arguments: `(card: string, cents: number, key: string) => ...`. A schema describes their list. */
+export function undoFunction(name: string, code: (first: any, second: any, ...rest: any[]) => unknown, ...options: (Backoff | Limit | Schema)[]): UndoFunction
 /** Refers to an undo function that another process serves, in any language, so that you can pass it to `undo`. */
 export function undoFunction<I = any, O = any>(name: string): UndoFunction<I, O>
 export function undoFunction(name: string, ...rest: unknown[]): UndoFunction {

@@ -2,6 +2,7 @@
 
 import type { Fn } from '../wire/messages.js'
 import { misuse } from './misuse.js'
+import { parametersOf } from './parameters.js'
 import { at } from './place.js'
 
 /** By the position of the key: the head of a function whose parameter there has a default. */
@@ -21,9 +22,9 @@ export function checkKeyParameter(action: string, code: Fn, position: 0 | 1): vo
 const names = [/^(?:async\s+)?([\w$]+)\s*=>|^[^(=]*\(\s*(?:\.\.\.)?([\w$]+)/, /^[^(=]*\(\s*(?:\.\.\.([\w$]+)|(?:[\w$]+(?:\s*=[^,()]*)?|\{[^()]*?\}|\[[^()]*?\])\s*,\s*(?:\.\.\.)?([\w$]+))/] as const
 
 /** Reports whether a function takes the key at a position, and mentions that parameter again. Without a source, its length decides. */
-export function usesKeyParameter(code: Fn, position: 0 | 1): boolean {
+export function usesKeyParameter(code: Fn, position: number): boolean {
   const source = Function.prototype.toString.call(code)
   if (/\barguments\b/.test(source)) return true
-  const name = names[position].exec(source)?.slice(1).find(Boolean)
+  const name = position > 1 ? parametersOf(code).find((p, i) => i === position || p[0] === '.')?.replace('...', '') : names[position]!.exec(source)?.slice(1).find(Boolean)
   return name ? source.split(/[^\w$]+/).filter(word => word === name).length > 1 : code.length > position
 }
