@@ -42,6 +42,8 @@ type registration struct {
 
 	conversions  []instance.Conversion
 	stateVersion int // 0 unless it is declared
+
+	indexes []IndexOption
 }
 
 // mistake stores a mistake, with the place of the call of Register.
@@ -124,6 +126,7 @@ func (g *registry) complete(r *registration, opts []TypeOption) {
 		}
 		r.t.state.Describe(&r.t.rt)
 	}
+	r.addDeclaredIndexes()
 	r.t.rt.Versions = r.t.state.Versions(r.stateVersion, r.conversions, r.mistake)
 	g.list = append(g.list, r.t)
 	g.errs = append(g.errs, r.errs...)

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -67,4 +68,65 @@ func TestFindAndCountOverFailures(t *testing.T) {
 			w.Errorf("found %q, and without an index %v", ids, err)
 		}
 	}, pawltest.Failures(1))
+}
+
+type lot struct {
+	seller pawl.Value[string]
+	ends   pawl.Value[int]
+	sold   pawl.Value[bool]
+	title  pawl.Value[string] `pawl:"title,was=name"`
+	bids   pawl.Value[[]int]
+}
+
+type offering struct {
+	Seller, Title string
+	Ends          int
+	Bids          []int
+}
+
+func (l *lot) Offer(ctx context.Context, o offering) (pawl.None, error) {
+	l.seller.Set(ctx, o.Seller)
+	l.title.Set(ctx, o.Title)
+	if o.Ends > 0 {
+		l.ends.Set(ctx, o.Ends)
+	}
+	if o.Bids != nil {
+		l.bids.Set(ctx, o.Bids)
+		l.sold.Set(ctx, len(o.Bids) > 1)
+	}
+	return pawl.None{}, nil
+}
+
+func TestCompoundIndex(t *testing.T) {
+	long := strings.Repeat("x", 5<<20) // it is stored apart
+	pawltest.Run(t, func(w *pawltest.World) {
+		ctx := w.Context()
+		w.Host(func(app *pawl.App) { pawl.Register[lot](app, pawl.Index("seller", "ends").Where("sold", false)) })
+		for i, o := range []offering{{"ann", "vase", 3, []int{5}}, {"ann", long, 2, nil}, {"ann", "lamp", 0, nil}, {"ann", "sofa", 1, []int{1, 2}}, {"bob", "desk", 1, nil}} {
+			pawl.Call(ctx, pawl.Actor[*lot](fmt.Sprint(i)), (*lot).Offer, o)
+		}
+		var got []string
+		var o offering
+		unsold := pawl.Where("sold", false)
+		for found, err := range pawl.Find[*lot](ctx, "ends", pawl.Range{}, pawl.Where("seller", "ann"), unsold, pawl.Descending(), pawl.Fields("title", "bids")) {
+			if err = errors.Join(err, found.Scan(&o.Title, &o.Bids)); err != nil {
+				w.Errorf("%v", err)
+			}
+			got = append(got, fmt.Sprintf("%s:%s:%.4s:%d:%v", found.Ref.ID, found.Value, o.Title, len(o.Title), o.Bids))
+			for _, into := range [][]any{{&o.Title}, {o.Title, &o.Bids}, {&o.Ends, &o.Bids}} {
+				if err := found.Scan(into...); !errors.Is(err, pawl.ErrBadPayload) {
+					w.Errorf("a wrong Scan returns %v", err)
+				}
+			}
+		}
+		if want := "[0:3:vase:4:[5] 1:2:xxxx:5242880:[] 2:0:lamp:4:[]]"; fmt.Sprint(got) != want {
+			w.Errorf("found %v, want %s", got, want)
+		}
+		if counts, err := pawl.Count[*lot](ctx, "seller", unsold); fmt.Sprint(counts) != "map[ann:3 bob:1]" {
+			w.Errorf("%v, %v", counts, err)
+		}
+		if _, err := pawl.Count[*lot](ctx, "seller"); !errors.Is(err, pawl.ErrNotFound) || !strings.Contains(err.Error(), "lot.seller,ends where sold=false") {
+			w.Errorf("without the condition: %v", err)
+		}
+	})
 }

@@ -191,7 +191,7 @@ func mergeRetention(_ *engine.Inquiry, parts []Retention) Retention {
 
 func mergeIndexes(_ *engine.Inquiry, parts []Indexes) Indexes {
 	all, built := []Index{}, map[[2]string]int{}
-	key := func(x Index) [2]string { return [2]string{x.Type, x.Field} }
+	key := func(x Index) [2]string { return [2]string{x.Type, x.Name} }
 	for _, p := range parts {
 		all = join(all, p.Items, key, func(sum *Index, x Index) { sum.Actors += x.Actors })
 		for _, x := range p.Items {
@@ -203,7 +203,7 @@ func mergeIndexes(_ *engine.Inquiry, parts []Indexes) Indexes {
 	for i, x := range all {
 		all[i].Building = built[key(x)] < len(parts)
 	}
-	slices.SortFunc(all, func(a, b Index) int { return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Field, b.Field)) })
+	slices.SortFunc(all, func(a, b Index) int { return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.Name, b.Name)) })
 	return Indexes{Items: all}
 }
 

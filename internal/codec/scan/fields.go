@@ -37,7 +37,7 @@ type FieldType struct {
 type Fields struct {
 	TypeOf  func(reflect.Type) *FieldType // returns nil for a type that is no durable field
 	IsJSON  bool                          // the codec is that of package exactjson
-	Index   func(c *Field, contents reflect.Type)
+	Index   func(c *Field)
 	Mistake func(format string, args ...any)
 
 	found []Field
@@ -136,7 +136,7 @@ func (r *Fields) addField(t reflect.Type, prefix string, tag fieldTag, path stri
 		}
 	}
 	if tag.index {
-		r.Index(&s, field.Contents[0])
+		r.Index(&s)
 	}
 	r.found = append(r.found, s)
 }

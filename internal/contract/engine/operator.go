@@ -105,8 +105,8 @@ type Operator interface {
 	// order of their ids, starting at from.
 	Actors(ctx context.Context, typ, from string, limit int) ([]Actor, error)
 	// Find reads a page of an index. The page shows the committed state of one moment after the
-	// call. Find returns ErrNotFound if there is no such index, ErrUnavailable while it is being
-	// built, and ErrBadPayload for a value that is no scalar or a foreign cursor.
+	// call. Find returns ErrNotFound if no index serves the search, ErrUnavailable while it is being
+	// built, and ErrBadPayload for a value that is no scalar, a foreign cursor or a field that the type lacks.
 	Find(ctx context.Context, s Search) (Hits, error)
 	// Maps lists the names of an actor's maps that have recorded entries, in byte
 	// order.

@@ -128,6 +128,7 @@ func (e *Engine) endChanges(part []unsaved, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	for _, u := range part {
+		e.mu.flow.Indexes.Moment.Keep(u.actor)
 		switch a := u.actor; {
 		case a.Changes == u.Changes && err != nil:
 			u.Saving = false

@@ -86,7 +86,7 @@
 //     session_renew.go.
 //   - Runs that wake, receive events, make requests or lose their id: workflow.go, workflow_events.go, request_senders.go,
 //     workflow_lapse.go.
-//   - Reading the state of actors and its indexes: state_read.go, state_walk.go, index.go, index_writer.go.
+//   - Reading the state of actors and its indexes: state_read.go, state_walk.go, index.go, index_writer.go, index_fields.go.
 //
 // An operator:
 //   - Commands, their conditions, and the audit trail: operator.go, operator_condition.go, operator_contained.go, audit.go.
@@ -135,7 +135,7 @@
 //	checkpoint: changed state and the rows of the flow into an LSM store   checkpoint.go
 //
 //	Load, Lookup, Scan: recorded changes laid over the store               state_read.go, state_walk.go
-//	Find: actors by the value of a durable field                                    index.go
+//	Find: actors by the values of durable fields                                    index.go
 //
 // The engine only ever waits for the journal (package queue). It appends a record, applies it and delivers its messages under one
 // mutex, so records take effect and are delivered in the order of the journal. A handler is called with the mutex held, so it must

@@ -11,6 +11,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"pgregory.net/rapid"
 
@@ -252,6 +253,47 @@ func BenchmarkFind(b *testing.B) {
 					b.Fatal(len(page.Items), err)
 				}
 			}
+			b.ReportMetric(built.Seconds(), "s/build")
+		})
+	}
+}
+
+// BenchmarkPageWithFields reads pages of 50 with three fields each, among a million actors of which half meet the condition.
+func BenchmarkPageWithFields(b *testing.B) {
+	const actors, sellers = 1_000_000, 1000
+	w := newWorld(b, "durability=process")
+	id := func(i int) string { return fmt.Sprint("auction-", i*7919%actors) }
+	for i := range actors {
+		w.writeTo(id(i), put("seller", fmt.Sprint(i%sellers)), put("ends", fmt.Sprint(i)), put("open", fmt.Sprint(i/sellers%2 == 0)),
+			put("title", fmt.Sprintf(`"the lot with the number %d"`, i)), put("price", fmt.Sprint(i%977)))
+	}
+	w.succeeds(w.e.checkpoint())
+	began := w.e.set.Now()
+	op := w.joinIndexed("c", engine.Index{Name: "seller", Fields: []string{"seller"}, More: []engine.Column{
+		{Name: "ends", Fields: []string{"ends"}}, {Name: "open", Fields: []string{"open"}, Equals: []byte("true")},
+	}}).Operator()
+	_, err := w.e.buildIndexes(math.MaxInt)
+	built := w.e.set.Now().Sub(began)
+	w.succeeds(errors.Join(err, w.e.checkpoint()))
+	for _, writes := range []int{0, 10} {
+		b.Run(fmt.Sprintf("after %d writes", writes), func(b *testing.B) {
+			var took []time.Duration
+			for i := 0; b.Loop(); i++ {
+				for k := range writes {
+					w.writeTo(id(i*writes+k), put("ends", fmt.Sprint(actors+i)))
+				}
+				began := w.e.set.Now()
+				page, err := op.Find(bg, engine.Search{
+					Type: "A", Index: "ends", Below: fmt.Append(nil, actors/4+i*7919%(actors/2)), Descending: true, Limit: 50, Fields: []string{"title", "price", "ends"},
+					Where: []engine.Equality{{Column: "seller", Value: fmt.Append(nil, i*37%sellers)}, {Column: "open", Value: []byte("true")}},
+				})
+				if took = append(took, w.e.set.Now().Sub(began)); len(page.Items) != 50 || len(page.Items[49].Fields[0]) == 0 {
+					b.Fatal(len(page.Items), err)
+				}
+			}
+			slices.Sort(took)
+			b.ReportMetric(took[len(took)/2].Seconds()*1000, "ms/median")
+			b.ReportMetric(took[len(took)*99/100].Seconds()*1000, "ms/p99")
 			b.ReportMetric(built.Seconds(), "s/build")
 		})
 	}

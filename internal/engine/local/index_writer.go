@@ -58,6 +58,11 @@ func (e *Engine) keepIndexing() {
 // withIndexes brings the rows up to the newest record, which it returns. It calls f before they
 // change again.
 func (e *Engine) withIndexes(ctx context.Context, f func(*indexer) error) (engine.Position, error) {
+	return e.withIndexesAnd(ctx, nil, f)
+}
+
+// withIndexesAnd is withIndexes, and has a reader open at that record. The reader may be nil.
+func (e *Engine) withIndexesAnd(ctx context.Context, fields *fieldReader, f func(*indexer) error) (engine.Position, error) {
 	r := &e.indexer
 	select {
 	case r.busy <- struct{}{}:
@@ -65,7 +70,8 @@ func (e *Engine) withIndexes(ctx context.Context, f func(*indexer) error) (engin
 	case <-ctx.Done():
 		return 0, context.Cause(ctx)
 	}
-	at, err := e.moveNotes()
+	defer fields.close()
+	at, err := e.moveNotes(fields)
 	if err != nil {
 		return 0, unavailable(fmt.Errorf("update indexes: %w", err))
 	}
@@ -90,10 +96,11 @@ func (e *Engine) buildIndexes(steps int) (more bool, err error) {
 	return more, err
 }
 
-// takeNotes takes the notes of all indexes, as of the record that it returns.
-func (e *Engine) takeNotes() engine.Position {
+// takeNotes takes the notes of all indexes, and opens a reader, as of the record that it returns.
+func (e *Engine) takeNotes(fields *fieldReader) engine.Position {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	fields.open()
 	r, f := &e.indexer, e.mu.flow
 	r.list, f.Indexes.Noted = f.Indexes.All(), 0
 	for _, x := range r.list {
@@ -106,10 +113,10 @@ func (e *Engine) takeNotes() engine.Position {
 }
 
 // moveNotes writes all notes, and removes the rows of indexes that are no longer declared.
-func (e *Engine) moveNotes() (at engine.Position, err error) {
+func (e *Engine) moveNotes(fields *fieldReader) (at engine.Position, err error) {
 	defer e.endOnPanic("the update of the indexes", &err)
 	r := &e.indexer
-	at = e.takeNotes()
+	at = e.takeNotes(fields)
 	if err := e.mu.errBroken(); err != nil {
 		return 0, err
 	}
@@ -152,7 +159,7 @@ func (e *Engine) buildSome(x *flow.Index) (err error) {
 	}
 	read := store.TakenNotes{Index: x}
 	for _, id := range ids {
-		for field, name := range x.Fields {
+		for field, name := range x.Reads {
 			value, _, err := e.lookup(engine.Actor{Type: x.Type, ID: id}, engine.Key{Field: name})
 			if err != nil {
 				return err

@@ -236,9 +236,17 @@ func (e *Engine) changedMaps(a engine.Actor) (layers []ordered.Map[*overlay.Map]
 func (e *Engine) indexedFields(typ string, ids [][]byte) ([][]report.Indexed, error) {
 	var indexes []*flow.Index
 	e.mu.read(func() { indexes = slices.Clone(e.mu.flow.Indexes.ByType[typ]) })
+	var columns []engine.Column
+	for _, x := range indexes {
+		for _, c := range x.Columns() {
+			if !slices.ContainsFunc(columns, func(other engine.Column) bool { return other.Name == c.Name }) {
+				columns = append(columns, c)
+			}
+		}
+	}
 	all := make([][]report.Indexed, len(ids))
 	for i, id := range ids {
-		for _, x := range indexes {
+		for _, x := range columns {
 			field := report.Indexed{Key: x.Name}
 			for _, name := range x.Fields { // the present name, and then former ones
 				value, found, err := e.lookup(engine.Actor{Type: typ, ID: string(id)}, engine.Key{Field: name})

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/base64"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -34,7 +35,7 @@ func compareActors(a, b engine.Actor) int {
 	return cmp.Or(cmp.Compare(a.Type, b.Type), cmp.Compare(a.ID, b.ID))
 }
 
-// Find passes one cursor to all shards. A cursor is the key of a hit in base 64, and the keys of all shards have one order.
+// Find passes one cursor to all shards. It has the key of a hit, and the keys of all shards have one order.
 func (o operator) Find(ctx context.Context, s engine.Search) (engine.Hits, error) {
 	pages, err := askAvailable(ctx, o, o.all(), func(ctx context.Context, shard int) (engine.Hits, error) { return o.at(shard).Find(ctx, s) })
 	if err != nil {
@@ -43,11 +44,16 @@ func (o operator) Find(ctx context.Context, s engine.Search) (engine.Hits, error
 	var all []keyedHit
 	for _, p := range pages {
 		for _, h := range p.Items {
-			key, _ := base64.RawURLEncoding.DecodeString(h.Cursor) // the engine has encoded it
-			all = append(all, keyedHit{h, key, h.Cursor == p.Next})
+			place, _ := engine.PlaceOf(h.Cursor) // the engine has encoded it
+			if all = append(all, keyedHit{h, place, h.Cursor == p.Next}); place.Order != all[0].place.Order {
+				return engine.Hits{}, &engine.Error{Code: engine.ErrUnavailable, Err: fmt.Errorf("the indexes of %s are changing in the shards: try again soon", s.Type)}
+			}
 		}
 	}
-	slices.SortStableFunc(all, func(a, b keyedHit) int { return bytes.Compare(a.key, b.key) })
+	slices.SortStableFunc(all, func(a, b keyedHit) int { return bytes.Compare(a.place.Key, b.place.Key) })
+	if s.Descending {
+		slices.Reverse(all)
+	}
 	page, size, unread := engine.Hits{Items: []engine.Hit{}}, 0, false
 	for _, h := range all {
 		n := len(page.Items)
@@ -58,7 +64,7 @@ func (o operator) Find(ctx context.Context, s engine.Search) (engine.Hits, error
 			page.Next = page.Items[n-1].Cursor
 			return page, nil
 		default:
-			page.Items, size = append(page.Items, h.Hit), size+len(h.Value)
+			page.Items, size = append(page.Items, h.Hit), size+h.Size()
 		}
 		unread = unread || h.beforeUnread
 	}
@@ -70,7 +76,7 @@ func (o operator) Find(ctx context.Context, s engine.Search) (engine.Hits, error
 
 type keyedHit struct {
 	engine.Hit
-	key          []byte
+	place        engine.Place
 	beforeUnread bool // it ends the page of its shard, which has more
 }
 

@@ -195,7 +195,14 @@ func compareLists(t *testing.T, one *site, same func(string, func(engine.Operato
 				return pages
 			})
 		}
-		for _, s := range []engine.Search{{}, {Count: true}, {Value: []byte("2")}, {From: []byte("1"), Below: []byte("3")}} {
+		for _, s := range []engine.Search{
+			{},
+			{Count: true},
+			{Value: []byte("2")},
+			{From: []byte("1"), Below: []byte("3")},
+			{Descending: true, Fields: []string{"level"}},
+			{Descending: true, Count: true},
+		} {
 			same(fmt.Sprintf("find %+v by %d", s, limit), func(op engine.Operator) any {
 				var pages []engine.Hits
 				for s := s; pages == nil || s.Cursor != ""; {

@@ -13,6 +13,8 @@ type badIndexes struct {
 	list    pawl.Value[[]int]     `pawl:",index"`
 	entries pawl.Map[string, int] `pawl:",index"`
 	plain   int                   `pawl:",index"`
+	size    pawl.Value[int]
+	owner   pawl.Value[string]
 }
 
 func TestIndexNeedsAScalarValue(t *testing.T) {
@@ -21,9 +23,13 @@ func TestIndexNeedsAScalarValue(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer app.Close()
-	pawl.Register[badIndexes](app)
+	pawl.Register[badIndexes](app, pawl.Index(), pawl.Index("size", "colour"), pawl.Index("size").Where("size", 1),
+		pawl.Index("owner").Where("size", "big"), pawl.Index("size").Where("owner", nil))
 	got := fmt.Sprint(app.Start(t.Context()))
-	for _, want := range []string{"list: an index needs", "entries: an index needs", "plain: only a pawl.Value"} {
+	for _, want := range []string{
+		"list: an index needs", "entries: an index needs", "plain: only a pawl.Value", "no field to sort by", `no durable field "colour"`,
+		"the field size twice", `size never has the value "big"`, "owner never has the value <nil>",
+	} {
 		if !strings.Contains(got, want) {
 			t.Errorf("%q is missing in: %s", want, got)
 		}

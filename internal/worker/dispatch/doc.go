@@ -38,7 +38,7 @@
 //   - Reconnecting after a restart of the engine: listing.go, rejoin.go.
 //   - Keeping a tree of invocations in its shard: groups.go.
 //   - Traces: trace.go.
-//   - Large values, which bindings get whole and engines as references: store.go, storedrecord.go, fetch.go, keptresult.go.
+//   - Large values, which bindings get whole and engines as references: store.go, storedrecord.go, fetch.go, find.go, keptresult.go.
 //   - The id of a request with an idempotency key: keyid.go.
 //
 // Actions and undos:

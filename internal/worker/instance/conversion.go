@@ -63,7 +63,7 @@ func (t *Type) fieldsOf(s reflect.Type, to int, mistake func(format string, args
 	_, isJSON := t.Codec.(exactjson.Codec)
 	fields, _ := (&scan.Fields{
 		TypeOf: func(of reflect.Type) *scan.FieldType { return &scan.FieldType{Contents: []reflect.Type{of}} },
-		IsJSON: isJSON, Mistake: mistake, Index: func(*scan.Field, reflect.Type) {},
+		IsJSON: isJSON, Mistake: mistake, Index: func(*scan.Field) {},
 	}).Scan(s, name)
 	return fields
 }

@@ -54,6 +54,7 @@ func Run(t *testing.T, newHarness func(t *testing.T) Harness) {
 		{"Operator", operators},
 		{"Audit", audits},
 		{"Indexes", indexes},
+		{"CompoundIndexes", compoundIndexes},
 		{"Fields", fields},
 		{"Views", views},
 		{"Windows", windows},

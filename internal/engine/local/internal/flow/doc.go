@@ -114,7 +114,8 @@
 //   - The tells that wait on disk, and how their order is kept: backlog.go, backlog_gates.go.
 //
 // Storage and shards:
-//   - The rows that a checkpoint writes: rows.go, rowtracker.go, snapshot.go, storedruns.go, indexes.go.
+//   - The rows that a checkpoint writes: rows.go, rowtracker.go, snapshot.go, storedruns.go.
+//   - Indexes, and the fields that a search returns: indexes.go, indexedop.go, moment.go.
 //   - The row of a long run, which is stored in parts: rowparts.go, rowlists.go.
 //   - Backups, formats, and the large results that the history omits: import.go, losttime.go, format.go, omitted.go.
 //   - The shard of the data, and the messages to and from other shards: shard.go, parcels.go.

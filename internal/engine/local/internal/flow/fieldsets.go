@@ -19,6 +19,8 @@ type FieldSets struct {
 	Sets [][]engine.FieldName `json:"sets"`
 	// Activated has the fields that the hook Activate has written.
 	Activated []string `json:"activated,omitempty"`
+	// OtherNames is engine.Type.OtherNames of the host that has joined last. A search needs it while no host lives.
+	OtherNames map[string][]string `json:"other_names,omitempty"`
 }
 
 // mostFieldSets bounds FieldSets.Sets. Beyond it the oldest two count as one.
@@ -63,6 +65,38 @@ func (s FieldSets) Foreign(t *engine.Type) (foreign []engine.ForeignField) {
 	return foreign
 }
 
+// Flat returns the sorted names of the fields in any set that are no maps.
+func (s FieldSets) Flat() []string {
+	names := map[string]bool{}
+	for _, set := range s.Sets {
+		for _, n := range set {
+			if !n.IsMap {
+				names[n.Name] = true
+			}
+		}
+	}
+	return slices.Sorted(maps.Keys(names))
+}
+
+// StoredNames returns the names under which an actor may have a field that some release calls name.
+func (s FieldSets) StoredNames(name string, hosts []*engine.Type) []string {
+	renames := []map[string][]string{s.OtherNames}
+	for _, t := range hosts {
+		renames = append(renames, t.OtherNames)
+	}
+	for _, others := range renames {
+		for _, own := range slices.Sorted(maps.Keys(others)) {
+			if slices.Contains(others[own], name) {
+				return append([]string{own}, others[own]...)
+			}
+		}
+		if others[name] != nil {
+			return append([]string{name}, others[name]...)
+		}
+	}
+	return []string{name}
+}
+
 // isNameOf reports whether the code of t reads its field own under the name n.
 func isNameOf(t *engine.Type, own, n engine.FieldName) bool {
 	return own.IsMap == n.IsMap && own.Member == n.Member && (own.Name == n.Name || slices.Contains(t.OtherNames[own.Name], n.Name))
@@ -93,11 +127,18 @@ func (s FieldSets) op(typ string) *record.ProgressOp {
 	return &record.ProgressOp{Name: typ, Body: body, Workflow: record.DescribesFields}
 }
 
-// WriteNewFieldSets adds to the record of a join the sets that have not appeared before. It returns false if there are none.
+// WriteNewFieldSets adds to the record of a join the sets that have not appeared before, and changed names. It returns false if there are none.
 func (f *Flow) WriteNewFieldSets(w *record.Encoder, m *Member) (written bool) {
 	for i := range m.Types {
-		if t := &m.Types[i]; t.StatesFields && f.FieldSets[t.Name].position(t.Fields) < 0 {
-			w.Progress(record.OpWorkflow, f.FieldSets[t.Name].with(t.Fields).op(t.Name))
+		t := &m.Types[i]
+		s := f.FieldSets[t.Name]
+		isNew := t.StatesFields && s.position(t.Fields) < 0
+		if isNew {
+			s = s.with(t.Fields)
+		}
+		if isNew || !maps.EqualFunc(s.OtherNames, t.OtherNames, slices.Equal) {
+			s.OtherNames = t.OtherNames
+			w.Progress(record.OpWorkflow, s.op(t.Name))
 			written = true
 		}
 	}

@@ -1,14 +1,12 @@
 package flow
 
 import (
+	"bytes"
 	"maps"
 	"slices"
 	"strings"
 
-	"google.golang.org/protobuf/encoding/protowire"
-
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
 // Indexes are the declared indexes, a part of the flow.
@@ -17,6 +15,7 @@ type Indexes struct {
 	newest uint64              // is the number of the newest index
 	Noted  int                 // counts the writes since the notes were taken
 	Wake   func()              // wakes the indexer; nil: there is none
+	Moment *Moment             // of the search that is being answered; nil: there is none
 }
 
 // Index is a declared index. Only its notes change.
@@ -25,9 +24,30 @@ type Index struct {
 	Type   string
 	Number uint64 // names its rows
 	Notes  Notes
+	Reads  []string // the durable fields of all columns, one after the other
+
+	columns []engine.Column
+	sorted  int // the columns that are no conditions
 }
 
-// Notes are the newest values of actors, by id: one for each durable field of the index. A nil value is
+// NewIndex returns the index of a declaration.
+func NewIndex(d engine.Index, typ string, number uint64) *Index {
+	x := &Index{Index: d, Type: typ, Number: number, columns: d.Columns()}
+	for i, c := range x.columns {
+		if x.Reads = append(x.Reads, c.Fields...); len(c.Equals) == 0 && x.sorted == i {
+			x.sorted++
+		}
+	}
+	return x
+}
+
+// Sorted returns the columns by which the index is sorted.
+func (x *Index) Sorted() []engine.Column { return x.columns[:x.sorted] }
+
+// Conditions returns the other columns.
+func (x *Index) Conditions() []engine.Column { return x.columns[x.sorted:] }
+
+// Notes are the newest values of actors, by id: one for each of Index.Reads. A nil value is
 // unchanged, and an empty one is deleted.
 type Notes map[string][][]byte
 
@@ -35,18 +55,26 @@ type Notes map[string][][]byte
 const ManyNotes = 64
 
 // Is reports whether the index is that of a declaration.
-func (x *Index) Is(d engine.Index) bool { return x.Name == d.Name && slices.Equal(x.Fields, d.Fields) }
+func (x *Index) Is(d engine.Index) bool { return x.compare(d, slices.Equal) }
 
-// Covers reports whether x reads all durable fields of d.
+// Covers reports whether the index is that of a declaration, or differs only by further names of durable fields.
 func (x *Index) Covers(d engine.Index) bool {
-	return !slices.ContainsFunc(d.Fields, func(field string) bool { return !slices.Contains(x.Fields, field) })
+	return x.compare(d, func(own, declared []string) bool {
+		return !slices.ContainsFunc(declared, func(field string) bool { return !slices.Contains(own, field) })
+	})
+}
+
+func (x *Index) compare(d engine.Index, fit func(own, declared []string) bool) bool {
+	return x.HasColumnsOf(d) &&
+		slices.EqualFunc(x.columns, d.Columns(), func(a, b engine.Column) bool { return bytes.Equal(a.Unset, b.Unset) && fit(a.Fields, b.Fields) })
 }
 
 // write notes the writes to indexed durable fields.
 func (xs *Indexes) write(a *ActorEntry, ws []engine.Write) {
+	xs.Moment.Keep(a)
 	for _, x := range xs.ByType[*a.Type] {
 		for i := range ws {
-			switch w, field := &ws[i], slices.Index(x.Fields, ws[i].Field); {
+			switch w, field := &ws[i], slices.Index(x.Reads, ws[i].Field); {
 			case field < 0 || w.InMap:
 			case w.Op == engine.Put:
 				xs.note(x, a, field, w.Value)
@@ -59,8 +87,9 @@ func (xs *Indexes) write(a *ActorEntry, ws []engine.Write) {
 
 // wipe notes that an actor has no state.
 func (xs *Indexes) wipe(a *ActorEntry) {
+	xs.Moment.Keep(a)
 	for _, x := range xs.ByType[*a.Type] {
-		for field := range x.Fields {
+		for field := range x.Reads {
 			xs.note(x, a, field, nil)
 		}
 	}
@@ -81,7 +110,7 @@ func (n *Notes) Set(x *Index, id string, field int, value []byte) {
 	}
 	values := (*n)[id]
 	if values == nil {
-		values = make([][]byte, len(x.Fields))
+		values = make([][]byte, len(x.Reads))
 		(*n)[id] = values
 	}
 	values[field] = value
@@ -114,7 +143,7 @@ func (xs *Indexes) Declare(op *IndexedOp) {
 	}
 	before := xs.All()
 	xs.ByType, xs.newest = map[string][]*Index{}, op.Newest
-	slices.SortFunc(op.List, func(a, b *Index) int { return strings.Compare(a.Name, b.Name) })
+	slices.SortFunc(op.List, func(a, b *Index) int { return strings.Compare(a.String(), b.String()) })
 	for _, x := range op.List {
 		if i := slices.IndexFunc(before, func(y *Index) bool { return y.Number == x.Number }); i >= 0 {
 			x = before[i]
@@ -124,59 +153,4 @@ func (xs *Indexes) Declare(op *IndexedOp) {
 	if xs.Wake != nil {
 		xs.Wake()
 	}
-}
-
-// WriteIndexed writes an op, unless it is nil or there has never been an index.
-func WriteIndexed(w *record.Encoder, n protowire.Number, op *IndexedOp) {
-	if op == nil || op.Newest == 0 {
-		return
-	}
-	at := w.Open(n)
-	w.Uint(1, op.Newest)
-	for _, x := range op.List {
-		from := w.Open(2)
-		w.Uint(1, x.Number)
-		w.Str(2, x.Type)
-		w.Str(3, x.Name)
-		for _, field := range x.Fields {
-			w.Bytes(4, []byte(field))
-		}
-		w.Shut(from)
-	}
-	w.Shut(at)
-}
-
-// Replay applies an encoded op.
-func (xs *Indexes) Replay(b []byte) error {
-	d, op := record.Decoder{Rest: b}, &IndexedOp{}
-	for d.Next() {
-		switch d.Field {
-		case 1:
-			op.Newest = d.Num
-		case 2:
-			x := &Index{}
-			op.List, d.Err = append(op.List, x), x.decode(d.Body)
-		}
-	}
-	if d.Err == nil {
-		xs.Declare(op)
-	}
-	return d.Err
-}
-
-func (x *Index) decode(b []byte) error {
-	d := record.Decoder{Rest: b}
-	for d.Next() {
-		switch d.Field {
-		case 1:
-			x.Number = d.Num
-		case 2:
-			x.Type = string(d.Body)
-		case 3:
-			x.Name = string(d.Body)
-		case 4:
-			x.Fields = append(x.Fields, string(d.Body))
-		}
-	}
-	return d.Err
 }

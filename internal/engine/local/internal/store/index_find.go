@@ -2,83 +2,112 @@ package store
 
 import (
 	"bytes"
-	"encoding/base64"
-	"fmt"
+	"cmp"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/keys"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 )
 
-// keysOf returns the range of keys that a search selects.
-func keysOf(s *engine.Search) (from, below string, err error) {
-	key := func(value []byte) string {
-		k, ok := ScalarKey(value)
-		if !ok {
-			err = fmt.Errorf("%.80s is not a string, a number, a bool or null", value)
-		}
-		return k
+// Find reads a page of the hits of a plan.
+func (s *Store) Find(p *Plan) (engine.Hits, error) {
+	prefix := indexPrefix(p.Index.Number)
+	it, err := s.DB.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: keys.After(prefix)})
+	if err != nil {
+		return engine.Hits{}, ReadFailed(err)
 	}
-	switch {
-	case len(s.Value) > 0:
-		from = key(s.Value)
-		below = string(keys.After([]byte(from)))
-	case len(s.From) > 0 && len(s.Below) > 0:
-		from, below = key(s.From), key(s.Below)
-	case len(s.From) > 0:
-		from = key(s.From)
-		below = string(keys.After([]byte(from[:min(1, len(from))])))
-	case len(s.Below) > 0:
-		below = key(s.Below)
-		from = below[:min(1, len(below))]
-	default:
-		below = "\xff"
+	f := finding{Plan: p, it: it}
+	page, err := f.find()
+	if err := cmp.Or(ReadFailed(f.err), ReadFailed(it.Close()), err); err != nil {
+		return engine.Hits{}, err
 	}
-	cursor, malformed := base64.RawURLEncoding.DecodeString(s.Cursor)
-	if _, _, ok := keys.CutPart(cursor); malformed != nil || !ok && s.Cursor != "" {
-		err = fmt.Errorf("the cursor %.80q does not come from an index", s.Cursor)
-	}
-	return max(from, string(cursor)+"\x00"), below, err
+	return page, nil
 }
 
-// Find reads a page of the hits of a search in an index.
-func (s *Store) Find(x *flow.Index, search *engine.Search) (engine.Hits, error) {
-	page, kind := engine.Hits{Items: []engine.Hit{}}, byte(rowsOfEntries)
-	if search.Count {
-		kind = rowsOfCounts
+// finding reads the rows for a plan.
+type finding struct {
+	*Plan
+	it  *pebble.Iterator
+	err error // the first one of the iterator, which forgets it at the next seek
+}
+
+func (f *finding) find() (engine.Hits, error) {
+	prefixes := []string{""} // for each column, the keys of those before it
+	for i, w := range f.fixed {
+		key, _ := ScalarKey(f.meant(prefixes[i], w))
+		prefixes = append(prefixes, prefixes[i]+key)
 	}
-	from, below, err := keysOf(search)
-	if err != nil {
-		return page, &engine.Error{Code: engine.ErrBadPayload, Err: err}
+	prefix := prefixes[len(f.fixed)]
+	page := f.page(prefix, f.meant(prefix, f.value))
+	if f.search.Cursor != "" || len(page.Items) > 0 && !mixesKinds(f.search) {
+		return page, nil
 	}
-	it, err := s.DB.NewIter(&pebble.IterOptions{LowerBound: indexRow(x, kind, from), UpperBound: indexRow(x, kind, max(from, below))})
-	if err != nil {
-		return page, ReadFailed(err)
+	return page, f.checkKinds(prefixes)
+}
+
+// page reads the rows behind a prefix. The value of the next column is empty for a range.
+func (f *finding) page(prefix string, value []byte) engine.Hits {
+	s, column, kind := f.search, len(f.fixed), byte(rowsOfEntries)
+	if s.Count {
+		kind = rowsOfCountsOf(column)
 	}
-	size, prefix := 0, len(indexRow(x, kind, ""))
-	for ok := it.First(); ok; ok = it.Next() {
-		if n := len(page.Items); n > 0 && (n == search.Limit || n == engine.PageLimit || size > ledger.PageBytes) {
+	from, below := f.bounds(value)
+	f.it.SetBounds(indexRow(f.Index, kind, prefix+from), indexRow(f.Index, kind, prefix+below))
+	first, next := f.it.First, f.it.Next
+	if s.Descending {
+		first, next = f.it.Last, f.it.Prev
+	}
+	page, size, skipped := engine.Hits{Items: []engine.Hit{}}, 0, len(indexRow(f.Index, kind, prefix))
+	for ok := first(); ok; ok = next() {
+		if n := len(page.Items); n > 0 && (n == s.Limit || n == engine.PageLimit || size > ledger.PageBytes) {
 			page.Next = page.Items[n-1].Cursor
 			break
 		}
-		key, found := it.Key()[prefix:], tally{value: bytes.Clone(it.Value())}
-		if search.Count {
-			found = decodeTally(found.value)
+		hit := f.hit(f.it.Key()[skipped:], f.it.Value())
+		page.Items, size = append(page.Items, hit), size+hit.Size()
+	}
+	f.err = cmp.Or(f.err, f.it.Error())
+	return page
+}
+
+// hit reads a row, whose key lacks the fixed columns.
+func (f *finding) hit(key, row []byte) engine.Hit {
+	hit := engine.Hit{Cursor: engine.Place{Order: f.Order, Key: key}.Cursor()}
+	if f.search.Count {
+		t := decodeTally(row)
+		hit.Value, hit.Count = bytes.Clone(t.value), t.n
+	} else {
+		for range f.sorted() {
+			_, key, _ = keys.CutPart(key)
 		}
-		_, id, _ := keys.CutPart(key)
-		size += len(found.value)
-		page.Items = append(page.Items, engine.Hit{ID: string(id), Value: found.value, Count: found.n, Cursor: base64.RawURLEncoding.EncodeToString(key)})
+		hit.ID, hit.Value = string(key), bytes.Clone(valueIn(row, len(f.fixed)))
 	}
-	if err := it.Close(); err != nil {
-		return page, ReadFailed(err)
+	if f.value.Column != f.search.Index { // that is a condition or a fixed column
+		hit.Value = slices.Clone(f.search.Value)
 	}
-	if search.Cursor == "" && (len(page.Items) == 0 || mixesKinds(search)) {
-		if err := s.checkKinds(x, search); err != nil {
-			return engine.Hits{}, err
+	return hit
+}
+
+// meant returns the value of an equality, or its text if it may stand for that and the index has only that.
+func (f *finding) meant(prefix string, w engine.Equality) []byte {
+	key, _ := ScalarKey(w.Value)
+	if text := asText(w); text != nil && f.first(prefix+key) == nil {
+		if textKey, _ := ScalarKey(text); f.first(prefix+textKey) != nil {
+			return text
 		}
 	}
-	return page, nil
+	return w.Value
+}
+
+// first returns the first entry whose key has a prefix, or nil.
+func (f *finding) first(prefix string) []byte {
+	row := indexRow(f.Index, rowsOfEntries, prefix)
+	if f.it.SetBounds(row, keys.After(row)); f.it.First() {
+		return bytes.Clone(f.it.Value())
+	}
+	f.err = cmp.Or(f.err, f.it.Error())
+	return nil
 }

@@ -4,11 +4,9 @@ import (
 	"bytes"
 	"encoding/json"
 	"fmt"
-
-	"github.com/cockroachdb/pebble/v2"
+	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 )
 
 // An index has no declared type, so only its values show that a search has the wrong one. A field may also hold several kinds, such as a number or
@@ -16,30 +14,22 @@ import (
 
 var kindNames = map[string]string{kindBool: "booleans", kindNumber: "numbers", kindString: "strings"}
 
-// checkKinds returns ErrBadPayload if a value or a bound of a search cannot be compared with the values of the index.
-func (s *Store) checkKinds(x *flow.Index, search *engine.Search) error {
-	it, err := s.DB.NewIter(&pebble.IterOptions{LowerBound: indexRow(x, rowsOfEntries, kindBool), UpperBound: indexRow(x, rowsOfEntries, "\xff")})
-	if err != nil {
-		return ReadFailed(err)
-	}
-	first := func(prefix string) []byte {
-		if row := indexRow(x, rowsOfEntries, prefix); it.SeekGE(row) && bytes.HasPrefix(it.Key(), row) {
-			return bytes.Clone(it.Value())
+// checkKinds returns ErrBadPayload if a value or a bound of the search cannot be compared with the values of its column. Prefixes has
+// the keys of the columns before each one.
+func (f *finding) checkKinds(prefixes []string) error {
+	for column, w := range slices.Concat(f.fixed, []engine.Equality{f.value}) {
+		first := func(prefix string) []byte { return valueIn(f.first(prefixes[column]+prefix), column) }
+		values := [][]byte{f.meant(prefixes[column], w)}
+		if len(w.Value) == 0 {
+			values = [][]byte{f.search.From, f.search.Below}
 		}
-		return nil
-	}
-	var refusal error
-	for _, value := range [][]byte{search.Value, search.From, search.Below} {
-		if kind := meantKind(value, len(search.Value) == 0, first); kind != "" {
-			refusal = &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf(
-				"%s.%s has %s, which cannot be compared with %.80s: search with a value of the field's type", x.Type, x.Name, kindNames[kind], value)}
-			break
+		for _, value := range values {
+			if kind := meantKind(value, len(w.Value) == 0, first); kind != "" {
+				return badSearch("%s.%s has %s, which cannot be compared with %.80s: search with a value of the field's type", f.Index.Type, w.Column, kindNames[kind], value)
+			}
 		}
 	}
-	if err := it.Close(); err != nil {
-		return ReadFailed(err)
-	}
-	return refusal
+	return nil
 }
 
 // meantKind returns the kind that a value should have had, or "". first returns the first value of the index whose key has a prefix.

@@ -18,12 +18,13 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
-// The rows of indexes in the store. A number is that of an index, and a key is a ScalarKey.
+// The rows of indexes in the store. A number is that of an index. Keys are the ScalarKeys of the sorted columns, one after the other.
 //
-//	'x'                     -> indexHead, as JSON
-//	'x' number 'a' id       -> the values of the actor's indexed durable fields
-//	'x' number 'c' key      -> the number of actors (uvarint), and the value
-//	'x' number 'e' key id   -> the value
+//	'x'                      -> indexHead, as JSON
+//	'x' number 'a' id        -> the values of the actor's indexed durable fields
+//	'x' number 'c' key       -> the number of actors (uvarint), and the value of the first column
+//	'x' number n   keys      -> the same for column n from 1 on, with the keys up to it
+//	'x' number 'e' keys id   -> the values, with a zero byte between two, which JSON never has
 const (
 	keyIndex = 'x'
 
@@ -31,6 +32,16 @@ const (
 	rowsOfCounts  = 'c'
 	rowsOfEntries = 'e'
 )
+
+func rowsOfCountsOf(column int) byte { return cmp.Or(byte(column), rowsOfCounts) }
+
+// valueIn returns the value of a column in an entry.
+func valueIn(entry []byte, column int) (value []byte) {
+	for range column + 1 {
+		value, entry, _ = bytes.Cut(entry, []byte{0})
+	}
+	return value
+}
 
 func indexPrefix(number uint64) []byte {
 	return binary.AppendUvarint([]byte{keyIndex}, number)
@@ -72,7 +83,8 @@ type indexWrite struct {
 	index  *flow.Index
 	stored *pebble.Iterator
 	b      *pebble.Batch
-	counts map[string]tally // the changes, by key
+	counts map[string]tally // the changes, by row
+	added  int              // the change of the number of entries
 	err    error
 }
 
@@ -92,10 +104,10 @@ func (s *Store) WriteNotes(t TakenNotes, b *pebble.Batch, ids []string, state *I
 	for _, id := range ids {
 		w.actor(id, t.Notes[id])
 	}
-	for _, key := range slices.Sorted(maps.Keys(w.counts)) {
-		state.Actors += w.counts[key].n
-		w.count(key, w.counts[key])
+	for _, row := range slices.Sorted(maps.Keys(w.counts)) {
+		w.count([]byte(row), w.counts[row])
 	}
+	state.Actors += w.added
 	return errors.Join(w.err, it.Close())
 }
 
@@ -124,7 +136,7 @@ func (w *indexWrite) actor(id string, changed [][]byte) {
 	for d := (record.Decoder{Rest: stored}); d.Next() && int(d.Field) <= len(values); {
 		values[d.Field-1] = d.Body
 	}
-	old := firstValue(values)
+	old := columnsOf(w.index, values)
 	var encoded []byte
 	for i := range values {
 		if changed[i] != nil {
@@ -137,36 +149,32 @@ func (w *indexWrite) actor(id string, changed [][]byte) {
 	if !bytes.Equal(encoded, stored) {
 		w.set(row, encoded)
 		w.entry(id, old, -1)
-		w.entry(id, firstValue(values), 1)
+		w.entry(id, columnsOf(w.index, values), 1)
 	}
-}
-
-func firstValue(values [][]byte) []byte {
-	for _, v := range values {
-		if len(v) > 0 {
-			return v
-		}
-	}
-	return nil
 }
 
 // entry adds or removes an entry. One is never set twice in a row, so a single deletion does: it
 // vanishes with the entry, and does not slow down the reads of a value that many actors pass through.
-func (w *indexWrite) entry(id string, value []byte, by int) {
-	key, ok := ScalarKey(value)
-	if !ok {
+func (w *indexWrite) entry(id string, columns [][]byte, by int) {
+	if columns == nil {
 		return
 	}
-	w.counts[key] = tally{w.counts[key].n + by, value}
-	if row := indexRow(w.index, rowsOfEntries, key+id); by > 0 {
-		w.set(row, value)
+	prefix := ""
+	for i, value := range columns {
+		key, _ := ScalarKey(value)
+		prefix += key
+		row := string(indexRow(w.index, rowsOfCountsOf(i), prefix))
+		w.counts[row] = tally{w.counts[row].n + by, value}
+	}
+	w.added += by
+	if row := indexRow(w.index, rowsOfEntries, prefix+id); by > 0 {
+		w.set(row, bytes.Join(columns, []byte{0}))
 	} else {
 		w.check(w.b.SingleDelete(row, nil))
 	}
 }
 
-func (w *indexWrite) count(key string, change tally) {
-	row := indexRow(w.index, rowsOfCounts, key)
+func (w *indexWrite) count(row []byte, change tally) {
 	var value []byte
 	if n := decodeTally(w.get(row)).n + change.n; n > 0 {
 		value = append(binary.AppendUvarint(nil, uint64(n)), change.value...)

@@ -12,7 +12,9 @@ func FuzzScalarKey(f *testing.F) {
 	f.Add("-1.25e3", "-1250.1")
 	f.Add(`{"a":1}`, "1e99999999999")
 	f.Fuzz(func(t *testing.T, a, b string) {
-		keysOf(&engine.Search{From: []byte(a), Cursor: b})
+		if s := (&engine.Search{Index: "v", From: []byte(a), Cursor: b}); CheckSearch(s) == nil {
+			PlanOf(flow.NewIndex(engine.Index{Name: "v"}, "", 1), s).bounds(nil)
+		}
 		flow.New(nil).Indexes.Replay([]byte(a))
 		ka, okA := ScalarKey([]byte(a))
 		kb, okB := ScalarKey([]byte(b))

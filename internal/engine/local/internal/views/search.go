@@ -143,7 +143,7 @@ func (s *search) actors(ctx context.Context) error {
 	return err
 }
 
-// indexes finds the actors of which an indexed durable field has the text, as a string or as a number.
+// indexes finds the actors of which the first durable field of an index has the text, as a string or as a number.
 func (s *search) indexes(ctx context.Context) error {
 	all, err := s.v.src.Indexes(ctx)
 	if err != nil {
@@ -151,8 +151,12 @@ func (s *search) indexes(ctx context.Context) error {
 	}
 	quoted, _ := json.Marshal(s.text) // a string always encodes
 	for _, x := range all.Items {
+		var where []engine.Equality
+		for _, c := range x.Where {
+			where = append(where, engine.Equality{Column: c.Field, Value: c.Value})
+		}
 		for _, value := range [][]byte{quoted, []byte(s.text)} {
-			hits, _ := s.v.src.Find(ctx, engine.Search{Type: x.Type, Index: x.Field, Value: value, Limit: report.MostMatches}) // the text is no scalar, or the index is being built
+			hits, _ := s.v.src.Find(ctx, engine.Search{Type: x.Type, Index: x.Field, Value: value, Where: where, Limit: report.MostMatches}) // the text is no scalar, or the index is being built
 			for _, hit := range hits.Items {
 				s.add(report.Match{Name: report.Name{Type: x.Type, Actor: hit.ID}, By: "index", Field: x.Field})
 			}
