@@ -17,11 +17,11 @@ import (
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/fit"
-	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
 // MisfitError is the error of [App.Check] if this build is not compatible with the stored data or the open runs.
@@ -176,7 +176,7 @@ func (t *actorType) judgeField(u *report.Use) string {
 	case i < 0:
 		return fit.Gone("durable field", t.rt.Name, u, fmt.Sprintf("`pawl:\"NEW_NAME,was=%s\"`", u.Name))
 	case t.state.Fields[i].Log && u.Kind == report.UseField:
-		return t.judgeValues(u, func(b []byte) error { _, err := live.ParseHead(b); return err })
+		return t.judgeValues(u, func(b []byte) error { _, err := loghead.Parse(b); return err })
 	case t.state.Fields[i].InMap != (u.Kind == report.UseMap):
 		return fmt.Sprintf("%s.%s has changed between Value and Map, and would not find %s", t.rt.Name, u.Name, u.Where)
 	}

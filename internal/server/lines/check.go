@@ -10,10 +10,10 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/args"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/report"
 	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/fit"
-	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
 // Findings is the answer to a check.
@@ -95,7 +95,7 @@ func (f *Findings) judge(typ string, t *Type, uses []*report.Use) (misfits []str
 		}
 		for _, v := range u.Samples {
 			if u.Kind == report.UseField && t.isLog(u.Name) {
-				if _, err := live.ParseHead(v.Value); err == nil {
+				if _, err := loghead.Parse(v.Value); err == nil {
 					continue
 				}
 			}

@@ -6,14 +6,14 @@ import (
 	"slices"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/contract/overlay"
-	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
 // logHead holds the bounds of a log. The application never has them.
 type logHead struct {
-	present, recorded live.Head
-	taken             live.Head // Writes has returned it
+	present, recorded loghead.Head
+	taken             loghead.Head // Writes has returned it
 }
 
 // isLog reports whether a durable field is that of a log.
@@ -35,7 +35,7 @@ func (i *instance) loadLogs(fields []engine.Field) ([]engine.Field, error) {
 			others = append(others, c)
 			continue
 		}
-		h, err := live.ParseHead(c.Value)
+		h, err := loghead.Parse(c.Value)
 		if err != nil {
 			return nil, errorf(engine.ErrBadState, "the field %s: %w", c.Field, err)
 		}
@@ -86,7 +86,7 @@ func (i *instance) clearState(m *Message) {
 	i.mu.Lock()
 	defer i.mu.Unlock()
 	for _, field := range slices.Sorted(maps.Keys(i.mu.logs)) {
-		i.mu.logs[field].present = live.Head{}
+		i.mu.logs[field].present = loghead.Head{}
 		w := engine.Write{Op: engine.Clear, Key: engine.Key{Field: field, InMap: true}}
 		i.mu.entries = append(i.mu.entries, w)
 		i.overlay(w)
@@ -118,7 +118,7 @@ type logPage struct {
 func (r *run) readLog(m *Message) waiter {
 	field := r.inst.typ.Field(m.Map)
 	var over overlay.Map
-	var h live.Head
+	var h loghead.Head
 	r.inst.mu.Lock()
 	log, err := r.inst.log(m)
 	if own := r.inst.mu.maps[field]; own != nil {
@@ -135,16 +135,16 @@ func (r *run) readLog(m *Message) waiter {
 		}
 		var found []engine.Field
 		if limit := min(int64(m.Limit), int64(h.Page(from)), h.Next-from); err == nil && limit > 0 {
-			found, err = r.scan(ctx, &over, field, live.Key(from), int(limit))
+			found, err = r.scan(ctx, &over, field, loghead.Key(from), int(limit))
 		}
 		if err != nil {
 			return nil, err
 		}
-		found = slices.DeleteFunc(found, func(c engine.Field) bool { p := live.Position(c.Entry); return p == 0 || p >= h.Next })
+		found = slices.DeleteFunc(found, func(c engine.Field) bool { p := loghead.Position(c.Entry); return p == 0 || p >= h.Next })
 		page := logPage{First: max(h.First, 1), Next: max(h.Next, 1)}
 		page.Entries, err = r.entryList(found)
 		for n, entry := range page.Entries {
-			entry[0] = live.Position(found[n].Entry)
+			entry[0] = loghead.Position(found[n].Entry)
 		}
 		return &engine.Outcome{Value: encodeUnescaped(page)}, err
 	}

@@ -16,6 +16,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1/client"
 	"github.com/pawl-go/pawl/internal/test/kit/login"
@@ -152,7 +153,7 @@ func TestTheBudgetOfFollowersCountsEscapedText(t *testing.T) {
 	url, note := boxConsole(t, login.Anyone)
 	note("a", strings.Repeat("x", size))
 	// Go would record the text escaped, unlike the other languages.
-	if put := begin(t, "PUT", url+"/v1/actors/Box/a/state/kept/"+live.Key(1), `"`+strings.Repeat("<", size)+`"`); put.StatusCode != http.StatusNoContent {
+	if put := begin(t, "PUT", url+"/v1/actors/Box/a/state/kept/"+loghead.Key(1), `"`+strings.Repeat("<", size)+`"`); put.StatusCode != http.StatusNoContent {
 		t.Fatal(put.Status)
 	}
 	statuses, held := make(chan int), 0

@@ -18,6 +18,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/engine/local/memdisk"
 	"github.com/pawl-go/pawl/internal/server/httpapi/web/webtest"
 	"github.com/pawl-go/pawl/internal/worker/live"
@@ -89,7 +90,7 @@ func (s *stuck) record(size int, text string) {
 		s.Fatal(err)
 	}
 	put := httptest.NewRecorder()
-	s.mux.ServeHTTP(put, httptest.NewRequestWithContext(s.Context(), "PUT", "/v1/actors/Scroll/a/state/lines/"+live.Key(1), strings.NewReader(`"`+text+`"`)))
+	s.mux.ServeHTTP(put, httptest.NewRequestWithContext(s.Context(), "PUT", "/v1/actors/Scroll/a/state/lines/"+loghead.Key(1), strings.NewReader(`"`+text+`"`)))
 	if put.Code != http.StatusNoContent {
 		s.Fatal(put.Code, put.Body)
 	}

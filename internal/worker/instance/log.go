@@ -8,7 +8,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/codec/valuecodec"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/worker/live"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/worker/misuse"
 	"github.com/pawl-go/pawl/pawltype"
 )
@@ -69,8 +69,8 @@ func (c *Log[T]) From(ctx context.Context, position int64) iter.Seq2[LogEntry[T]
 		if from >= end {
 			return
 		}
-		for field, err := range r.all(ctx, live.Key(from)) {
-			e := LogEntry[T]{Position: live.Position(field.Entry)}
+		for field, err := range r.all(ctx, loghead.Key(from)) {
+			e := LogEntry[T]{Position: loghead.Position(field.Entry)}
 			if err == nil && (e.Position >= end || e.Position == 0) {
 				return
 			}
@@ -99,14 +99,14 @@ func (c *Log[T]) Preview(ctx context.Context, text string) {
 // logField is the part of a Log that does not depend on its type: a map, and a flat durable field with its bounds.
 type logField struct {
 	mapField
-	head, recordedHead live.Head
+	head, recordedHead loghead.Head
 	headDirty          bool
 }
 
 var errNeedsAction = errors.New("the context is not that of an action of its actor: call Preview inside Act")
 
 func (c *logField) load(rec []byte, _ string) (err error) {
-	if c.head, err = live.ParseHead(rec); err != nil {
+	if c.head, err = loghead.Parse(rec); err != nil {
 		return c.inst.badState(c.spec, len(rec), err)
 	}
 	c.recordedHead = c.head
@@ -121,7 +121,7 @@ func (c *logField) presence(has map[string]bool) {
 }
 
 // changedHead returns the bounds to write to. They are dirty from then on.
-func (c *logField) changedHead() *live.Head {
+func (c *logField) changedHead() *loghead.Head {
 	if !c.headDirty {
 		c.headDirty = true
 		c.inst.dirty = append(c.inst.dirty, pendingHead{&c.mapField, c})
@@ -148,5 +148,5 @@ func (p pendingHead) discard()        { p.log.head, p.log.headDirty = p.log.reco
 // drop also removes the bounds, so that the next entry begins another log.
 func (c *logField) drop() {
 	c.mapField.drop()
-	*c.changedHead() = live.Head{}
+	*c.changedHead() = loghead.Head{}
 }

@@ -6,7 +6,6 @@
 //
 // # The files
 //
-//   - The recorded form of a log, which is a map with numbered keys and a durable field with its bounds: log.go.
 //   - The goroutine of each subject, which waits for the engine and publishes views: feed.go.
 //   - The feed of a log, its readers, and their updates and cursors: follow.go, update.go.
 //   - The feed of a method, and its readers: watch.go.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 )
 
 // A log with more than crowd readers in a process gets a new view at most every crowdPause, so that
@@ -20,7 +21,7 @@ const (
 
 // logView is a committed state of a log, and a preview that is not newer. It never changes.
 type logView struct {
-	head    Head
+	head    loghead.Head
 	tail    []engine.Field // the last entries, or none
 	writes  uint64
 	preview uint64
@@ -118,7 +119,7 @@ func reserve(ctx context.Context, room *claim, at *cursor, v *logView, least int
 	missing := at.missing(v)
 	size := func(entries int) (size int) {
 		if missing > len(v.tail) {
-			size = entries * v.head.largestFrom(at.next)
+			size = entries * v.head.LargestFrom(at.next)
 		} else {
 			size = sizeOf(v.tail[len(v.tail)-missing:][:entries])
 		}
@@ -130,7 +131,7 @@ func reserve(ctx context.Context, room *claim, at *cursor, v *logView, least int
 	if entries = min(missing, v.head.Page(at.next)); room.try(size(entries)) {
 		return entries, nil
 	}
-	entries = min(entries, max(freeBytes/(v.head.largestFrom(at.next)+updateBytes), 1))
+	entries = min(entries, max(freeBytes/(v.head.LargestFrom(at.next)+updateBytes), 1))
 	return entries, room.take(ctx, size(entries))
 }
 
@@ -170,7 +171,7 @@ func (l *log) updates(ctx context.Context, at *cursor, v *logView, room *claim, 
 	}
 	updates = slices.Grow(updates, len(entries))
 	for _, e := range entries {
-		position := Position(e.Entry)
+		position := loghead.Position(e.Entry)
 		if position > at.next { // an operator has removed some
 			at.next = position
 			updates = append(updates, at.update(Update{Kind: Gap, Position: position}))
@@ -189,7 +190,7 @@ func (l *log) updates(ctx context.Context, at *cursor, v *logView, room *claim, 
 }
 
 // intact reports whether the log of h still has a position.
-func (l *log) intact(ctx context.Context, h *Head, position int64) bool {
+func (l *log) intact(ctx context.Context, h *loghead.Head, position int64) bool {
 	now, err := l.head(ctx, l.src.Session())
 	return err == nil && now.ID == h.ID && now.First <= position
 }
@@ -222,8 +223,8 @@ func (l *log) read(ctx context.Context, s engine.Session, v *logView, room *clai
 	if err != nil || h == v.head {
 		return err
 	}
-	from := h.lastPage()
-	if !room.try(int(h.Next-from) * h.largestFrom(from)) {
+	from := h.LastPage()
+	if !room.try(int(h.Next-from) * h.LargestFrom(from)) {
 		v.tail, from = nil, h.Next
 	} else if kept := int(v.head.Next - from); h.ID == v.head.ID && kept >= 0 && v.head.Next <= h.Next {
 		v.tail, from = v.tail[max(len(v.tail)-kept, 0):], v.head.Next
@@ -243,15 +244,15 @@ func (l *log) read(ctx context.Context, s engine.Session, v *logView, room *clai
 	return s.Wait(ctx, s.Last())
 }
 
-func (l *log) head(ctx context.Context, s engine.Session) (Head, error) {
+func (l *log) head(ctx context.Context, s engine.Session) (loghead.Head, error) {
 	value, ok, err := s.Lookup(ctx, l.actor, engine.Key{Field: l.name})
 	if err == nil {
 		value, err = large.Fetch(ctx, engine.SessionOf(s, l.actor), value)
 	}
 	if err != nil || !ok {
-		return Head{}, err
+		return loghead.Head{}, err
 	}
-	h, err := ParseHead(value)
+	h, err := loghead.Parse(value)
 	if err != nil {
 		return h, &engine.Error{Code: engine.ErrBadState, Actor: l.actor.String(), Err: fmt.Errorf("follow %s: %w", l.name, err)}
 	}
@@ -259,8 +260,8 @@ func (l *log) head(ctx context.Context, s engine.Session) (Head, error) {
 }
 
 // entries reads up to limit of the entries that h has. It returns none if they were trimmed or purged meanwhile.
-func (l *log) entries(ctx context.Context, s engine.Session, h *Head, from int64, limit int) ([]engine.Field, error) {
-	fields, err := s.Scan(ctx, l.actor, l.name, Key(from), limit)
+func (l *log) entries(ctx context.Context, s engine.Session, h *loghead.Head, from int64, limit int) ([]engine.Field, error) {
+	fields, err := s.Scan(ctx, l.actor, l.name, loghead.Key(from), limit)
 	if err != nil {
 		return nil, err
 	}
@@ -268,6 +269,6 @@ func (l *log) entries(ctx context.Context, s engine.Session, h *Head, from int64
 	if err != nil || now.ID != h.ID || now.First > from {
 		return nil, err
 	}
-	fields = slices.DeleteFunc(fields, func(c engine.Field) bool { p := Position(c.Entry); return p < from || p >= h.Next })
+	fields = slices.DeleteFunc(fields, func(c engine.Field) bool { p := loghead.Position(c.Entry); return p < from || p >= h.Next })
 	return engine.FetchFrom(ctx, engine.SessionOf(s, l.actor)).Fields(fields)
 }

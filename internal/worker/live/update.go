@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
@@ -65,7 +66,7 @@ func parseCursor(text string) (c cursor, err error) {
 	case len(parts) == 2:
 		c.log = parts[0]
 		c.next, _ = strconv.ParseInt(parts[1], 10, 64)
-		ok = c.next > 0 && c.String() == text && (c.log == "" || isID(c.log))
+		ok = c.next > 0 && c.String() == text && (c.log == "" || loghead.IsID(c.log))
 	}
 	if !ok {
 		return cursor{}, &engine.Error{Code: engine.ErrBadPayload, Err: fmt.Errorf(
@@ -81,7 +82,7 @@ func (c *cursor) update(u Update) Update {
 }
 
 // place moves the cursor into a log. It reports whether the reader has missed entries.
-func (c *cursor) place(h *Head) (gap bool) {
+func (c *cursor) place(h *loghead.Head) (gap bool) {
 	first, end := max(h.First, 1), max(h.Next, 1)
 	switch {
 	case c.next == 0 && c.last >= 0:

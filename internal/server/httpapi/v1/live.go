@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/live"
@@ -49,7 +50,7 @@ func (h *Handler) follow(w http.ResponseWriter, r *http.Request) error {
 	patient(w)
 	placed := f.Placed()
 	first, err := f.Present(r.Context())
-	if errors.Is(err, live.ErrNoLog) {
+	if errors.Is(err, loghead.ErrNoLog) {
 		return problem(engine.ErrNotFound, "the field %s of %s is not a log", r.PathValue("log"), actorOf(r))
 	}
 	if err != nil {
@@ -142,7 +143,7 @@ func serveLive(w http.ResponseWriter, r *http.Request, events live.Events, next 
 
 // boundsOf returns nil unless the value of a flat durable field is that of a log.
 func boundsOf(value []byte) *LogBounds {
-	h, err := live.ParseHead(value)
+	h, err := loghead.Parse(value)
 	if err != nil {
 		return nil
 	}
@@ -158,13 +159,13 @@ func (b *LogBounds) from(key string) string {
 	if strings.HasSuffix(key, "\x00") { // behind a key
 		position++
 	}
-	return live.Key(max(position, b.First))
+	return loghead.Key(max(position, b.First))
 }
 
 // logField returns a log with its last entries.
 func (h *Handler) logField(r *http.Request, name string, bounds *LogBounds) (Field, error) {
 	from := max(bounds.First, bounds.Next-shownOfMap)
-	c, err := h.scan(r, actorOf(r), name, live.Key(from), int(bounds.Next-from))
+	c, err := h.scan(r, actorOf(r), name, loghead.Key(from), int(bounds.Next-from))
 	c.Log, c.More = bounds, from > bounds.First
 	return c, err
 }

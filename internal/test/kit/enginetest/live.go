@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/loghead"
 	"github.com/pawl-go/pawl/internal/contract/overlay"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/live"
@@ -17,8 +18,8 @@ const beforeEntry = "\x00"
 
 // Append appends to the actor's log.
 func (s *Scene) Append(v string) {
-	h, _ := live.ParseHead([]byte(s.Get("log"))) // zero before the first entry
-	s.Set("log"+beforeEntry+live.Key(h.Append(&overlay.Map{}, []byte(v))), v)
+	h, _ := loghead.Parse([]byte(s.Get("log"))) // zero before the first entry
+	s.Set("log"+beforeEntry+loghead.Key(h.Append(&overlay.Map{}, []byte(v))), v)
 	s.Set("log", string(h.Encode()))
 }
 

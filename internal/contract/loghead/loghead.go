@@ -1,4 +1,6 @@
-package live
+// Package loghead is the recorded form of a log: a map with numbered keys, and a flat durable field of the same name with its bounds.
+// The SDKs write it for actors, the dispatcher writes it for runs, and package live reads it.
+package loghead
 
 import (
 	"bytes"
@@ -34,12 +36,17 @@ type Head struct {
 	Later     int   `json:"later"`      // no entry behind LargestAt has more bytes
 }
 
+// OfRun returns the empty log of a run. The runs with one id differ in their engine.Request.Generation, and so do their logs.
+func OfRun(generation uint64) Head {
+	return Head{ID: strconv.FormatUint(generation, 36), First: 1, Next: 1, Stored: 1}
+}
+
 // ErrNoLog is the error for a value that is not a Head.
 var ErrNoLog = errors.New("the recorded value is not that of a log")
 
-// ParseHead is the reverse of Encode.
-func ParseHead(value []byte) (h Head, _ error) {
-	if !bytes.Contains(value, []byte(`"log"`)) || json.Unmarshal(value, &h) != nil || !isID(h.ID) || h.Stored < 1 || h.First < h.Stored || h.Next < h.First {
+// Parse is the reverse of Encode.
+func Parse(value []byte) (h Head, _ error) {
+	if !bytes.Contains(value, []byte(`"log"`)) || json.Unmarshal(value, &h) != nil || !IsID(h.ID) || h.Stored < 1 || h.First < h.Stored || h.Next < h.First {
 		return Head{}, ErrNoLog
 	}
 	if h.LargestAt < 1 || h.LargestAt >= h.Next { // a release without the field has written the head
@@ -48,7 +55,8 @@ func ParseHead(value []byte) (h Head, _ error) {
 	return h, nil
 }
 
-func isID(text string) bool {
+// IsID reports whether a text can be a Head.ID.
+func IsID(text string) bool {
 	return text != "" && strings.Trim(text, "0123456789abcdefghijklmnopqrstuvwxyz") == ""
 }
 
@@ -84,8 +92,8 @@ func (h *Head) Len() int { return int(h.Next - h.First) }
 // Last returns the position at which the last n entries begin.
 func (h *Head) Last(n int) int64 { return h.Next - int64(min(max(n, 0), h.Len())) }
 
-// largestFrom returns a size above 0 that no entry from a position on exceeds.
-func (h *Head) largestFrom(position int64) int {
+// LargestFrom returns a size above 0 that no entry from a position on exceeds.
+func (h *Head) LargestFrom(position int64) int {
 	if position > h.LargestAt {
 		return max(h.Later, 1)
 	}
@@ -93,10 +101,10 @@ func (h *Head) largestFrom(position int64) int {
 }
 
 // Page returns how many entries are read at once from a position on: at most 1 MiB, or one.
-func (h *Head) Page(from int64) int { return min(max(pageBytes/h.largestFrom(from), 1), pageEntries) }
+func (h *Head) Page(from int64) int { return min(max(pageBytes/h.LargestFrom(from), 1), pageEntries) }
 
-// lastPage returns the position from which one page reaches the end of the log.
-func (h *Head) lastPage() int64 {
+// LastPage returns the position from which one page reaches the end of the log.
+func (h *Head) LastPage() int64 {
 	return min(h.Last(h.Page(h.First)), max(h.Last(h.Page(h.Next)), h.LargestAt+1))
 }
 
