@@ -4,6 +4,9 @@ package engine
 // logs. An engine keeps it in memory, as opaque bytes that only grow, and never records it. It ends
 // when its session replaces it or ends.
 
+// RunLog is the name of the log of a run. That log is the only state of a workflow's actor, and the engine deletes it with the run.
+const RunLog = "@log"
+
 // Limits of previews, in bytes.
 const (
 	PreviewLimit  = 1 << 20   // of one log

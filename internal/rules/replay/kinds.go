@@ -21,6 +21,7 @@ const (
 	Read
 	AllDelegates // All for delegates only; it shares its names with All
 	DropUndos
+	Append // of an entry to the run's log
 )
 
 var kinds = [...]struct {
@@ -43,6 +44,7 @@ var kinds = [...]struct {
 	Read:            {word: "read", result: true},
 	AllDelegates:    {word: "all", wait: true},
 	DropUndos:       {word: "drop", effect: true},
+	Append:          {word: "append", effect: true},
 }
 
 // String returns the word for a kind. The ids of stored notes are derived from it.

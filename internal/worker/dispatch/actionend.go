@@ -174,12 +174,12 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 	a.failed, a.doubt = f.Counts, a.doubt || f.Doubt
 	c.mu.Lock()
 	g.size += weight(o.Value)
-	size := g.size
+	size, appended := g.size, a.takeEntries(o)
 	c.mu.Unlock()
 	if err := a.mayRecord(); err != nil {
 		return err
 	}
-	err := cmp.Or(
+	err := cmp.Or(appended.err,
 		engine.CheckValue("the result of the action "+a.name, large.Size(o.Value), c.cfg.PayloadLimit),
 		engine.CheckSize("the list of the step's results", size, c.cfg.OutcomeLimit))
 	if err != nil {
@@ -206,10 +206,10 @@ func (a *Action) end(f fate.Fate, o *engine.Outcome) error {
 		r.Compressed = compressed.Of(o.Value, from != 0)
 	}
 	results = append(results, r)
-	lazy := c.poster != nil && o.Failure == nil && !a.AtMostOnce
+	lazy := c.poster != nil && o.Failure == nil && !a.AtMostOnce && appended.entries == nil
 	if lazy {
 		attempt.sendLazily(results)
-	} else if err := attempt.note(engine.Progress{Results: results}); errors.Is(err, engine.ErrTooLarge) {
+	} else if err := a.noteResults(results, appended.entries); errors.Is(err, engine.ErrTooLarge) {
 		return a.LoseResult(err)
 	} else if err != nil {
 		return err

@@ -181,7 +181,7 @@ func (attempt *Attempt) close(why error) {
 	}
 	attempt.mu.err = why
 	attempt.over.Store(true)
-	attempt.endPreviews(resetBy(why))
+	attempt.endPreviews(attempt.resetBy(why))
 	if attempt.mu.done != nil {
 		close(attempt.mu.done)
 	}

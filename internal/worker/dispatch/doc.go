@@ -62,7 +62,7 @@
 //   - Events that get a reply: request.go, requestinaction.go, requestwait.go.
 //
 // Workflows:
-//   - The steps of a run, its labels and its end: workflow.go, workflow_labels.go.
+//   - The steps of a run, its labels, its log and its end: workflow.go, workflow_labels.go, workflow_log.go.
 //   - Starting a run: workflow_start.go, workflow_newrun.go, workflow_startanswer.go, workflow_startreply.go, heldstart.go.
 //   - Finding a run and its result: workflow_client.go, workflow_handle.go, workflow_startresult.go, workflow_startinput.go, workflow_list.go.
 //   - The advice for a parked run: workflow_hints.go.

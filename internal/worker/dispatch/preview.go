@@ -47,6 +47,10 @@ type showing struct {
 	attempt atomic.Int64 // the number of the present one, over all attempts
 	shown   atomic.Bool
 	begun   map[shownIn]string // the first bytes of a character with which a text has ended; guarded by previews.mu
+
+	// See workflow_log.go.
+	hasValue atomic.Bool // the action has ended with a value
+	appended appended    // by the present action attempt; guarded by Worker.mu
 }
 
 // shownIn is a log during one attempt of an action.
@@ -127,6 +131,7 @@ func (ps *previews) of(id engine.Actor, log string) *preview {
 func (a *Action) attemptChanged(begins bool) {
 	if begins {
 		a.showing.attempt.Store(int64(a.failed.Attempts) + 1)
+		a.showing.appended = appended{}
 		return
 	}
 	if a.showing.turn.Add(1); !a.showing.shown.Load() {
@@ -134,6 +139,8 @@ func (a *Action) attemptChanged(begins bool) {
 	}
 	if m := a.attempt.e.history.find(a.id); m == nil || m.Result == nil || m.Failed {
 		a.attempt.removePreviews(engine.ResetRetry, func(by *Action) bool { return by == a })
+	} else {
+		a.showing.hasValue.Store(true)
 	}
 }
 
@@ -174,8 +181,8 @@ func (attempt *Attempt) removePreviews(why engine.Reset, of func(*Action) bool) 
 }
 
 // resetBy returns the reason for the end of an attempt's previews.
-func resetBy(closed error) engine.Reset {
-	if closed != errEnded && closed != errCanceled { //nolint:errorlint // the values that close an attempt
+func (attempt *Attempt) resetBy(closed error) engine.Reset {
+	if closed != errEnded && closed != errCanceled && (closed != errRests || attempt.run == nil) { //nolint:errorlint // the values that close an attempt
 		return engine.ResetRetry
 	}
 	return engine.ResetEnded

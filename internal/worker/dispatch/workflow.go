@@ -32,6 +32,7 @@ type Run struct {
 	passes    int            // counts the steps that are passed over
 	tooMany   bool           // the code has been told of the limit of steps
 	labels    runLabels
+	log       runLog
 	lanes     map[string]*agentLanes // by the name of the adapter
 	starts    map[engine.ID]*Start   // see LastStart
 	watching  int                    // counts the waits for other runs, and for the answers to starts
@@ -88,7 +89,7 @@ func (c *Worker) prepareRun(attempt *Attempt) (err error) {
 	if !req.IsRun() || attempt.m.Name != engine.WorkflowMethod || req.ID != c.session.Origin().RunID(req.Actor) {
 		return nil
 	}
-	r := &Run{attempt: attempt, c: c, recording: make(chan struct{}, recordsAtOnce), handovers: handovers{active: 1}}
+	r := &Run{attempt: attempt, c: c, recording: make(chan struct{}, recordsAtOnce), log: runLog{turn: make(chan struct{}, 1)}, handovers: handovers{active: 1}}
 	if r.replay, err = r.loadTrail(); err != nil {
 		return &engine.Error{Code: engine.ErrBadState, Err: err}
 	}
