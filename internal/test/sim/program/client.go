@@ -54,6 +54,8 @@ func (a *asking) ask() bool {
 		return a.visit()
 	case SendNotes:
 		return a.sendNotes()
+	case Follow:
+		return a.follow()
 	case Subscribe:
 		return a.subscribe()
 	case ChargeFees:

@@ -28,6 +28,7 @@ type DigestCounts struct {
 	WithdrawnNotes int // that are reported as not received
 	ReplacedNotes  int // that are in the report of a failed run
 	StartCounts
+	StreamCounts
 }
 
 // digestWorld is the outside of the digests.
@@ -44,6 +45,7 @@ type digestWorld struct {
 
 	signups map[uint64]*signup // by the seed in their input
 	meddled map[string]bool    // the ids on whose runs the operator has acted
+	streams streamWorld
 }
 
 // job is work at a provider, which finds a running job by its idempotency key, but stops it only by its id.
@@ -85,6 +87,7 @@ var (
 
 func newDigestWorld() *digestWorld {
 	return &digestWorld{
+		streams: streamWorld{failed: map[string]bool{}, entries: map[string]string{}, done: map[uint64]bool{}},
 		holders: map[string]string{}, closed: map[string]bool{}, jobs: map[string]*job{}, notes: map[string]*note{},
 		signups: map[uint64]*signup{}, meddled: map[string]bool{},
 	}
@@ -217,6 +220,9 @@ func (c *checker) checkDigests() error {
 		return nil
 	}
 	unused, replaced, err := c.reportsOfDigests()
+	if err == nil && c.p.Streams {
+		err = c.checkStreams()
+	}
 	x.Lock()
 	defer x.Unlock()
 	for _, name := range slices.Sorted(maps.Keys(x.holders)) {

@@ -52,6 +52,7 @@
 // With [WithOrders] runs make requests to other runs, as steps and inside actions. Each request ends, and no undo overtakes its effect.
 //
 // With [WithDigests] runs that follow each other share a lock, and poll jobs that an undo stops or whose progress an operator clears.
+// With [WithStreams] clients follow the logs of such runs.
 //
 // With [WithTurns] and [WithLimitedRuns] runs wait for places, under limits on open runs and in schedules that do not overlap. The world never
 // sees more open runs than a limit allows, and at the end new runs can fill all places.
@@ -138,6 +139,7 @@ type Program struct {
 
 	RehearsesLess bool // it has so many open runs that the usual rehearsals would take most of its time
 	BriefKeep     bool // its digests keep their ids for less time than their undos take: see WithDigests
+	Streams       bool // its subscriptions write to their logs: see WithStreams
 
 	OpenRuns  map[string]*engine.Limit // by workflow; workflows that share their places have the same pointer. See WithTurns
 	Schedules []engine.Reminder        // whose runs take turns

@@ -32,6 +32,11 @@ func (d *digest) serve() error {
 	if d.attempt.Request().Step > 1 {
 		return d.sleep(stepWork, d.seconds(4))
 	}
+	if d.w.p.Streams {
+		if err := d.stream(); err != nil {
+			return err
+		}
+	}
 	err := d.act(d.attempt, stepEnrol, "", dispatch.KeepStep, func(key string) error {
 		d.w.enrols(d, key)
 		return nil

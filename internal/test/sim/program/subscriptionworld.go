@@ -84,7 +84,7 @@ func (w *world) enrols(d *digest, key string) {
 			w.fail("starts: %v enrols with the key %s, and %v has done so with %s", s, key, other, other.key)
 		}
 	}
-	s.key = key
+	s.key, x.streams.done[d.seed] = key, true
 }
 
 func (w *world) receivesPayment(run, payer uint64) {

@@ -34,7 +34,7 @@ func (p *Program) String() string {
 				b.WriteString("  visits the desks\n")
 				continue
 			}
-			if c.Verb == SendNotes || c.Verb == Subscribe || c.Verb == Attend {
+			if c.Verb == SendNotes || c.Verb == Subscribe || c.Verb == Follow || c.Verb == Attend {
 				fmt.Fprintf(&b, "  for the digests: %s%s\n", c.Verb, when(p.BriefKeep, ", with a brief Keep"))
 				continue
 			}
