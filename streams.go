@@ -28,16 +28,18 @@ type UpdateForm string
 const (
 	// UpdateEntry is a new entry of the log: append Value. Entries are committed, and arrive once and in order.
 	UpdateEntry UpdateForm = live.Entry
-	// UpdatePreview is text from [Log.Preview]: append Text to the text that you show for Action.
+	// UpdatePreview is text from [Log.Preview] or [Preview]: append Text to the text that you show for Action.
 	UpdatePreview UpdateForm = live.Preview
 	// UpdateReset tells you to clear the previews of all actions. Previews that are still valid are sent again in full.
 	UpdateReset UpdateForm = live.Reset
 	// UpdateGap says that you missed entries, because they were trimmed or the log was deleted. The next entry has
 	// Position.
 	UpdateGap UpdateForm = live.Gap
+	// UpdateEnd is the last update of a run's log: the run has ended.
+	UpdateEnd UpdateForm = live.End
 )
 
-// Update is a change of a [Log], or of its preview. Its JSON has "kind", which is the form, and
+// Update is a change of a [Log] or of a run's log, or of its preview. Its JSON has "kind", which is the form, and
 // the fields of that form in lower case.
 type Update[T any] struct {
 	Form   UpdateForm
@@ -323,7 +325,7 @@ func follow[T, A any](ctx context.Context, of Ref[A], log, after string, place b
 			for i := range updates {
 				u, err := typedUpdate[T](codec, &updates[i])
 				updates[i].Value = nil // yield may block
-				if err != nil || !yield(u) {
+				if err != nil || !yield(u) || u.Form == UpdateEnd {
 					return err
 				}
 			}
@@ -348,7 +350,7 @@ func typedUpdate[T any](c Codec, from *live.Update) (Update[T], error) {
 func (a *App) codecOfLog(typ, log string) (Codec, error) {
 	t := a.reg.byName[typ]
 	switch {
-	case t == nil:
+	case t == nil, log == engine.RunLog:
 		return a.cfg.Codec, nil
 	case !slices.ContainsFunc(t.state.Fields, func(c scan.Field) bool { return c.Log && c.Name == log }):
 		return nil, misuse.New(ErrBadMethod, fmt.Errorf("%s has no pawl.Log with the state key %q", typ, log))

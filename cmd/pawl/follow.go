@@ -23,7 +23,7 @@ func (c *commands) followCommand() *cobra.Command {
 	var after string
 	var last uint
 	cmd := &cobra.Command{
-		Use: "follow TYPE/ID LOG", Short: "Print the entries of an actor's log as they are appended", Args: cli.Args(2, 2),
+		Use: "follow TYPE/ID [LOG]", Short: "Print the entries of a log of an actor or a run as they are appended", Args: cli.Args(1, 2),
 		ValidArgsFunction: c.CompleteFlagActor,
 	}
 	cmd.Flags().StringVar(&after, "after", "", "start after the update with this cursor")
@@ -37,10 +37,13 @@ func (c *commands) followCommand() *cobra.Command {
 		if cmd.Flags().Changed("last") {
 			after = fmt.Sprint("-", last)
 		}
-		p := updatePrinter{commands: c}
+		p, log := updatePrinter{commands: c}, engine.RunLog
+		if len(args) > 1 {
+			log = args[1]
+		}
 		defer p.endLine()
 		return c.persist(cmd, a.Type, func(ctx context.Context, cl *client.Client, heard func()) error {
-			return cl.Follow(ctx, a, args[1], &after, func(u *v1.Update) error { heard(); return p.print(u) })
+			return cl.Follow(ctx, a, log, &after, func(u *v1.Update) error { heard(); return p.print(u) })
 		})
 	}
 	return cmd
@@ -71,7 +74,7 @@ func (c *commands) watchCommand() *cobra.Command {
 	}
 }
 
-// persist reads a stream until the command is interrupted, and opens it again whenever it breaks.
+// persist reads a stream until it ends or the command is interrupted, and opens it again whenever it breaks.
 func (c *commands) persist(cmd *cobra.Command, typ string, stream func(ctx context.Context, cl *client.Client, heard func()) error) error {
 	if c.Format != "" && c.Format != "json" && c.Format != "jsonl" {
 		return cli.BadFormat(c.Format)
@@ -82,7 +85,7 @@ func (c *commands) persist(cmd *cobra.Command, typ string, stream func(ctx conte
 			if err != nil {
 				return err
 			}
-			if err = stream(ctx, cl, func() { begun, away = true, false }); ctx.Err() != nil {
+			if err = stream(ctx, cl, func() { begun, away = true, false }); err == nil || ctx.Err() != nil {
 				break
 			}
 			if unhosted := errors.Is(err, engine.ErrNotFound) || errors.Is(err, engine.ErrNoHost); !broken(err) && (!begun || !unhosted) {
@@ -127,6 +130,7 @@ func (p *updatePrinter) print(u *v1.Update) (err error) {
 	switch p.endLine(); {
 	case u.Kind == live.Entry:
 		return p.Verbatim(strconv.FormatInt(u.Position, 10) + "  " + string(u.Value))
+	case u.Kind == live.End:
 	case u.Kind == live.Gap:
 		_, err = fmt.Fprintln(p.Out, p.Paint(cli.Yellow, fmt.Sprintf("(entries were trimmed or purged; the next one is %d)", u.Position)))
 	case u.Cut:

@@ -53,4 +53,13 @@ type Present struct {
 	Preview uint64
 	Reset   Reset  // why the preview before this one has ended
 	Data    []byte // read-only: from Seen.Offset on if the preview is the seen one, and otherwise all
+	// Run is set for a reader of RunLog, if Writes is not the seen number. That number also changes when the run ends.
+	Run *RunState
+}
+
+// RunState says which run has the id of a workflow's actor. It is zero if there is none.
+type RunState struct {
+	Exists     bool
+	HasEnded   bool
+	Generation uint64 // see Request.Generation
 }

@@ -84,8 +84,8 @@
 //     releaseattempts.go.
 //   - Starts of runs, events and children: session_starts.go, session_startreplies.go, session_backfill.go, session_match.go,
 //     session_renew.go.
-//   - Runs that wake, receive events, make requests or lose their id: workflow.go, workflow_events.go, request_senders.go,
-//     workflow_lapse.go.
+//   - Runs that wake, receive events, make requests or lose their id, and their logs: workflow.go, workflow_events.go,
+//     request_senders.go, workflow_lapse.go, workflow_log.go.
 //   - Reading the state of actors and its indexes: state_read.go, state_walk.go, index.go, index_writer.go, index_fields.go.
 //
 // An operator:

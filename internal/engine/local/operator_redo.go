@@ -167,8 +167,12 @@ func (o operator) Redo(ctx context.Context, id engine.ID, from, digest string) e
 		if run == x {
 			by = o
 		}
+		logs, err := o.e.logsOf(run.Decided.FreedChildren)
+		if err != nil {
+			return err
+		}
 		o.e.awaitRoom(2 * len(run.Row))
-		if err := o.act(ctx, func(*flow.Flow) (engine.Position, error) { return o.e.recordRedo(by.as(ctx).call, run) }); err != nil {
+		if err := o.act(ctx, func(*flow.Flow) (engine.Position, error) { return o.e.recordRedo(by.as(ctx).call, run, logs) }); err != nil {
 			return err
 		}
 	}
@@ -237,8 +241,8 @@ func atWorker(p *flow.Pending) bool {
 	return p != nil && p.Status == flow.InFlow && (p.Worker != nil || p.Child != nil)
 }
 
-// recordRedo records the redo of one run, unless its row has changed. mu is held, and released meanwhile.
-func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Position, error) {
+// recordRedo records the redo of one run, unless its row has changed. Logs are those of its freed children. mu is held, and released meanwhile.
+func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo, logs flow.EndedLogs) (engine.Position, error) {
 	f, now := e.mu.flow, e.set.Now()
 	p, row, err := e.findRow(x.Request.ID)
 	switch {
@@ -261,6 +265,7 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 	defer w.Free()
 	w.Call = call
 	x.Write(w, now)
+	logs.Write(w)
 	sent, resumes, stay := e.sendable(x.Requests, now), p != nil && x.Stopped(), x.Decided.Stay
 	f.OrderRedo(x, sent)
 	for _, r := range sent {
@@ -275,6 +280,7 @@ func (e *Engine) recordRedo(call *record.SessionOp, x *flow.Redo) (engine.Positi
 	}
 	return e.recordOp(w, func(at engine.Position) {
 		f.ApplyProgress(w, at)
+		logs.Apply(f, at)
 		if f.SendUndos(&record.Ending{Undos: sent}, at); resumes {
 			p.Timing = flow.Timing{Entered: record.Nanos(now)}
 			f.Resume(p, stay, at)

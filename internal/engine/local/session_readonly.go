@@ -191,7 +191,13 @@ func (s *session) Preview(p *engine.Preview) { s.e.board.Show(s.m.Fenced, p) }
 
 // Changes implements engine.Session.
 func (s *session) Changes(ctx context.Context, seen *engine.Seen) (*engine.Present, error) {
-	return query(s.e, "Changes", func() (*engine.Present, error) { return s.e.board.Wait(ctx, s.m.Fenced, seen) })
+	return query(s.e, "Changes", func() (*engine.Present, error) {
+		c, err := s.e.board.Wait(ctx, s.m.Fenced, seen)
+		if err == nil && seen.Log == engine.RunLog && c.Writes != seen.Writes {
+			c.Run, err = s.e.runState(seen.Actor)
+		}
+		return c, err
+	})
 }
 
 // Attach implements engine.Session.

@@ -112,6 +112,10 @@ func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, ended *ledger.En
 	if err != nil {
 		return err
 	}
+	log, err := s.e.logOf(ended)
+	if err != nil {
+		return err
+	}
 	x, w, ef := &ledger.Changes{}, record.NewEncoder(), s.e.effectsOf(engine.Attempt{}, &engine.Effects{Requests: []*engine.Request{start}})
 	defer w.Free()
 	s.e.awaitRoom(len(o.Value) + len(start.Payload))
@@ -120,13 +124,14 @@ func (s sweeper) startNextRun(c *ledger.Chore, o *ledger.Offer, ended *ledger.En
 		spend(x, &ef)
 		x.RemoveEndedRun(start.ID)
 		w.Booked(&x.BookedOp)
-		if report != nil {
+		if log.Write(w); report != nil {
 			w.Request(report, engine.ID{}, false)
 			s.e.again.Warn("the next run replaces a run that failed", "actor", o.Actor.String(), "report", report.ID.String())
 		}
 		flow.WriteEffects(w, engine.ID{}, &ef)
 		return s.e.recordOp(w, func(at engine.Position) {
-			if f.ApplyBooked(&x.BookedOp); report != nil {
+			f.ApplyBooked(&x.BookedOp)
+			if log.Apply(f, at); report != nil {
 				f.ApplyRequest(report, 0, engine.ID{}, false, at)
 			}
 			f.Ledger.Stored.Touch(start.ID)

@@ -7,6 +7,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
+	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
 )
 
 // readRun is the entry of an ended run, which is nil after a purge, with the count of ledger.Stored.Moves from before the read.
@@ -40,7 +41,7 @@ func (e *Engine) readRemains(due *ledger.DueEntry, run readRun) (ended *ledger.E
 	return run.ended, awaited, x, err
 }
 
-// lapseRun frees the id of an ended run after its Keep. It deletes the run's steps and result, and keeps the counter that its next
+// lapseRun frees the id of an ended run after its Keep. It deletes the run's steps, log and result, and keeps the counter that its next
 // idempotency keys need. The result stays too while a run that has started this run is open. After a purge the id may belong to a later run.
 func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	if err := s.e.doChores(); err != nil { // the chores report the unused events of this run, which a later run must not get
@@ -59,22 +60,34 @@ func (s sweeper) lapseRun(due *ledger.DueEntry) error {
 	if postponed, err := s.postponeLapse(due, run.ended); postponed || err != nil {
 		return err
 	}
-	_, err := s.locked(func(f *flow.Flow) (engine.Position, error) {
+	log, err := s.e.logOf(run.ended)
+	if err != nil {
+		return err
+	}
+	_, err = s.locked(func(f *flow.Flow) (engine.Position, error) {
 		ended, awaited, x, err := s.e.readRemains(due, run)
 		if err != nil {
 			return 0, err
 		}
-		if x.RemoveRunEntry(due); ended != nil && !ended.Lapses().After(due.When) {
-			if x.RemoveEndedRun(due.ID); awaited {
-				x.HoldResult(ended)
-			}
-			s.e.planToForget(x, ended)
-			f.Ledger.Stored.Touch(due.ID)
-			if f.Ledger.Chores.Any() { // an offer for the next run may have found the id taken
-				x.LookAfterRun(ended.Request.Actor, f.Ledger.Stored.Moves(due.ID))
-			}
+		if x.RemoveRunEntry(due); ended == nil || ended.Lapses().After(due.When) {
+			return s.e.recordBooked(x)
 		}
-		return s.e.recordBooked(x)
+		if x.RemoveEndedRun(due.ID); awaited {
+			x.HoldResult(ended)
+		}
+		s.e.planToForget(x, ended)
+		f.Ledger.Stored.Touch(due.ID)
+		if f.Ledger.Chores.Any() { // an offer for the next run may have found the id taken
+			x.LookAfterRun(ended.Request.Actor, f.Ledger.Stored.Moves(due.ID))
+		}
+		w := record.NewEncoder()
+		defer w.Free()
+		w.Booked(&x.BookedOp)
+		log.Write(w)
+		return s.e.recordOp(w, func(at engine.Position) {
+			f.ApplyBooked(&x.BookedOp)
+			log.Apply(f, at)
+		})
 	})
 	return err
 }

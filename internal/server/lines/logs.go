@@ -163,3 +163,18 @@ func (r *run) preview(m *Message) error {
 	}
 	return nil
 }
+
+// writeLogInAction takes an entry or a text of an action of a run. Nothing counts of an action attempt that is over, and an entry
+// that cannot be recorded stops the action at its end.
+func (w *workflowRun) writeLogInAction(m *Message) {
+	w.mu.Lock()
+	a := w.mu.actions[m.Key]
+	w.mu.Unlock()
+	switch {
+	case a == nil:
+	case m.Op == "preview":
+		_ = a.PreviewInRun(m.Turn, m.Text)
+	default:
+		_ = a.AppendToLog(m.Turn, m.Value)
+	}
+}

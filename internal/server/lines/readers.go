@@ -1,6 +1,7 @@
 package lines
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -158,8 +159,9 @@ func outcomeOfUpdates(list []update) (*engine.Outcome, error) {
 	return &engine.Outcome{Value: value}, nil
 }
 
+// follow opens the reader of a log. Without a name, it is that of a run.
 func (l *link) follow(m *Message) (*reader, error) {
-	f, err := l.readers.hub.Follow(l.client, m.actor(), m.Map, m.Cursor)
+	f, err := l.readers.hub.Follow(l.client, m.actor(), cmp.Or(m.Map, engine.RunLog), m.Cursor)
 	if err != nil {
 		return nil, err
 	}

@@ -60,6 +60,11 @@ func (w *workflowRun) take(m *Message) bool {
 	case "ask", "close", "reply", "sleep", "patched", "note", "answer", "find", "holders", "stop", "select", "count", "status":
 	case "label", "operate", "took", "agent_run", "waive", "uses_placeholder", "needs_result", "event", "members":
 	case "refuse", "reject":
+	case "append", "preview":
+		if m.Key != "" || m.Op == "preview" { // the code of an action sends it, so it is no step
+			w.writeLogInAction(m)
+			return true
+		}
 	case "end":
 		if w.ahead.isOpen() {
 			w.recordInOrder(func() error { w.closeAhead(); return nil })
@@ -128,6 +133,8 @@ func (w *workflowRun) takeUnanswered(m *Message) error {
 			wait.Abandon()
 			wait.stop()
 		}
+	case "append":
+		return w.attempt.AppendToLog(m.labelled(w.attempt), m.Value)
 	case "label":
 		return w.steps.SetLabel(m.Name, m.Text)
 	case "uses_placeholder":

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"io"
 	"slices"
 	"time"
 
@@ -27,6 +28,7 @@ type logView struct {
 	preview uint64
 	shown   []byte
 	reset   engine.Reset
+	run     engine.RunState // zero unless the log is that of a run
 }
 
 // Follower reads a log. It is for one goroutine at a time, and must be closed.
@@ -44,7 +46,7 @@ type log struct {
 	scans chan struct{} // of the hub
 }
 
-// Follow returns a reader of a log. After is the cursor of an update, "" for all entries, or "-N" for
+// Follow returns a reader of a log, which may be engine.RunLog. After is the cursor of an update, "" for all entries, or "-N" for
 // the last N.
 func (h *Hub) Follow(src Source, a engine.Actor, name, after string) (*Follower, error) {
 	at, err := parseCursor(after)
@@ -81,13 +83,16 @@ func (f *Follower) Placed() bool { return f.at.next != 0 }
 // Cursor returns the cursor with which another follower continues where this one, which is placed, is.
 func (f *Follower) Cursor() string { return f.at.String() }
 
-// Next waits for updates. Their entries have at most 1 MiB, or are one.
+// Next waits for updates. Their entries have at most 1 MiB, or are one. After the update End it returns io.EOF.
 func (f *Follower) Next(ctx context.Context) ([]Update, error) { return f.next(ctx, true) }
 
 // Present is Next, but returns none instead of waiting for a change.
 func (f *Follower) Present(ctx context.Context) ([]Update, error) { return f.next(ctx, false) }
 
 func (f *Follower) next(ctx context.Context, wait bool) (updates []Update, _ error) {
+	if f.at.hasEnded {
+		return nil, io.EOF
+	}
 	err := f.await(ctx, func(view any) (_ bool, err error) {
 		v := view.(*logView)
 		updates, err = f.advance(ctx, v)
@@ -144,6 +149,9 @@ func sizeOf(entries []engine.Field) (size int) {
 
 // updates moves a cursor towards a view. Previews follow once the reader has all entries.
 func (l *log) updates(ctx context.Context, at *cursor, v *logView, room *claim, least int) (updates []Update, err error) {
+	if l.isOfRun() && (!v.run.Exists || at.next != 0 && at.log != v.head.ID) {
+		return l.withoutRun(at)
+	}
 	if at.place(&v.head) {
 		updates = append(updates, at.update(Update{Kind: Gap, Position: at.next}))
 	}
@@ -206,6 +214,9 @@ func (l *log) after(ctx, wait context.Context, v logView, kept *claim) (*logView
 		v.shown = nil
 	}
 	written := c.Writes != v.writes
+	if c.Run != nil && *c.Run != v.run { // the start of a run does not count as a write
+		v.run, written = *c.Run, true
+	}
 	v.writes, v.preview, v.reset = c.Writes, c.Preview, c.Reset
 	if written {
 		err = l.read(ctx, s, &v, kept)
@@ -219,8 +230,14 @@ func (l *log) after(ctx, wait context.Context, v logView, kept *claim) (*logView
 // read brings the head and the tail of a view up to date, and waits until they are committed. Without
 // room the view has no tail, and its readers read the entries themselves.
 func (l *log) read(ctx context.Context, s engine.Session, v *logView, room *claim) error {
-	h, err := l.head(ctx, s)
-	if err != nil || h == v.head {
+	var h loghead.Head
+	var err error
+	if l.isOfRun() {
+		h, err = l.headOfRun(ctx, s, v)
+	} else {
+		h, err = l.head(ctx, s)
+	}
+	if err != nil || h == v.head && !l.isOfRun() { // the end of a run has to be committed too
 		return err
 	}
 	from := h.LastPage()

@@ -18,6 +18,7 @@ const (
 	Preview = "preview"
 	Reset   = "reset"
 	Gap     = "gap"
+	End     = "end" // of the log of a run
 )
 
 // Update is what a reader of a log gets, in the form of /v1 and of the protocol.
@@ -40,6 +41,8 @@ type cursor struct {
 	preview uint64
 	offset  int
 	last    int // until it is placed: so many entries are wanted; negative for all
+
+	hasEnded bool // the reader has got End
 }
 
 func (c *cursor) String() string {
@@ -110,8 +113,11 @@ func (c *cursor) unseen(v *logView) int {
 // pagePreviews bounds the previews that a reader gets at once. Actions that take turns make an update of each piece.
 const pagePreviews = freeBytes / updateBytes
 
-// previews appends the updates that bring a reader towards the end of a view's preview.
+// previews appends the updates that bring a reader towards the end of a view's preview, or to the end of its run.
 func (c *cursor) previews(updates []Update, v *logView) []Update {
+	if v.run.HasEnded {
+		return c.end(updates)
+	}
 	if c.offset > 0 && (c.preview != v.preview || c.offset > len(v.shown) || v.shown[c.offset-1] != dispatch.AfterPiece[0]) {
 		c.offset = 0
 		updates = append(updates, c.update(Update{Kind: Reset, Reason: v.reset}))

@@ -22,4 +22,11 @@ func present(c *coder, m *engine.Present) {
 	number(c, 2, &m.Preview)
 	c.text(3, (*string)(&m.Reset))
 	c.bytes(4, &m.Data)
+	optional(c, 5, &m.Run, runState)
+}
+
+func runState(c *coder, m *engine.RunState) {
+	c.flag(1, &m.Exists)
+	c.flag(2, &m.HasEnded)
+	number(c, 3, &m.Generation)
 }

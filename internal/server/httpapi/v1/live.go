@@ -17,7 +17,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
-// Update is a message of GET /v1/actors/{type}/{id}/follow/{log}.
+// Update is a message of GET /v1/actors/{type}/{id}/follow/{log}, and of GET /v1/workflows/{type}/{id}/follow.
 type Update = live.Update
 
 // updateStream stands for a stream of Updates in the table of routes, and resultStream for one of results.
@@ -30,6 +30,12 @@ type (
 type LogBounds struct {
 	First int64 `json:"first"`
 	Next  int64 `json:"next"`
+}
+
+// followRun serves GET /v1/workflows/{type}/{id}/follow.
+func (h *Handler) followRun(w http.ResponseWriter, r *http.Request) error {
+	r.SetPathValue("log", engine.RunLog)
+	return h.follow(w, r)
 }
 
 // follow serves GET /v1/actors/{type}/{id}/follow/{log}.

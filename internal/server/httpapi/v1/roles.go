@@ -42,6 +42,7 @@ var sights = map[string]sight{
 
 	"/v1/audit":                           rawPayload, // it has the names of people, and their reasons
 	"/v1/actors/{type}/{id}/follow/{log}": rawPayload,
+	"/v1/workflows/{type}/{id}/follow":    rawPayload,
 	"/v1/invocations/{inv}/outcome":       rawPayload,
 	"/v1/invocations/{inv}/input":         rawPayload, "/v1/invocations/{inv}/steps/{name}": rawPayload, "/v1/actors/{type}/{id}/offers/{name}/value": rawPayload,
 	"/v1/actors/{type}/{id}/questions/{name}/subject": rawPayload, "/v1/actors/{type}/{id}/reminders/{name}/input": rawPayload,

@@ -20,7 +20,7 @@ const (
 // answersAtOnce reports whether a route only reads, and is neither a stream nor a long poll.
 func (r *described) answersAtOnce() bool {
 	return r.method == http.MethodGet && sights[r.path] != closed && r.path != "/v1/events" && !strings.HasSuffix(r.path, "/outcome") &&
-		!strings.HasSuffix(r.path, "/follow/{log}")
+		!strings.Contains(r.path, "/follow")
 }
 
 // unlessStalled returns a handler that ends a read when the engine has stopped answering. A read

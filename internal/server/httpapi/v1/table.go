@@ -49,6 +49,7 @@ func (h *Handler) table() []described {
 		{"GET", inv + "/history", h.report(engine.SubjectHistory), "All steps from the outermost caller on, with attempts and times", "", nil, report.History{}, 0},
 		{"POST", "/v1/invocations:cancel", h.many("cancel"), "Cancel invocations by ids or by a filter, or list which would be canceled", "", Many{}, Acted{}, 0},
 		{"POST", "/v1/invocations:resume", h.many("resume"), "Resume many parked invocations", "", Many{}, Acted{}, 0},
+		{"GET", "/v1/workflows/{type}/{id}/follow", h.followRun, "The entries and previews of a run's log, as Server-Sent Events, up to its end; resumable", "after follow Last-Event-ID:", nil, updateStream{}, 0},
 		{"POST", "/v1/invocations:redo", h.redo, "Rewind runs to a step and run them again from there, or return the plan for that", "", Redo{}, Redone{}, 0},
 		{"POST", "/v1/invocations:retry", h.many("retry"), "Retry many failing invocations now", "", Many{}, Acted{}, 0},
 		{"POST", "/v1/invocations:settle", h.settleMany, "List the keys of many actions in doubt, or settle them by a filter or from a CSV file", "", SettleMany{}, SettledMany{}, 0},

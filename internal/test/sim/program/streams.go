@@ -193,7 +193,7 @@ func (w *world) shows(x *reading, u *live.Update) {
 	case live.Gap:
 		x.hasMissed = true
 		w.res.ReplacedLogs++
-	case "end":
+	case live.End:
 		w.showsEnd(x)
 	}
 }

@@ -70,7 +70,7 @@
 // # The files
 //
 // The data, and how a record changes it:
-//   - The flow, its invocations, its actors and their unsaved writes: flow.go, pending.go, actor.go, state.go.
+//   - The flow, its invocations, its actors and their unsaved writes: flow.go, pending.go, actor.go, state.go, endedlogs.go.
 //   - From a record to its ops, and the ops for requests and outcomes: replay.go, apply.go, effects.go, drafts.go.
 //   - Calls, their callers, and cycles among them: callees.go, deadlock.go.
 //   - Keeping each hold of the mutex short: batches.go, late.go, lateline.go, latetells.go, walk.go.

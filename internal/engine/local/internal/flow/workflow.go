@@ -335,6 +335,9 @@ func (f *Flow) KeepOfHosts(workflow string) (keep time.Duration) {
 
 // keepRun stores the outcome of a run that has ended for good, so that a later start finds it. See also reopen.go.
 func (f *Flow) keepRun(p *Pending, x *record.Ending, at engine.Position) {
+	if p.Request.IsRun() {
+		f.Board.Written(p.Request.Actor) // its log ends
+	}
 	reopens := p.mayReopenAfter(x)
 	if !p.Request.IsRun() && !reopens || x.Flags&record.FlagKept != 0 || f.Importing != nil { // a backup has the ledger, and also outdated outcomes
 		return

@@ -9,22 +9,30 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/internal/worker/live"
 )
 
 // Follow passes the updates of a log to take, behind the cursor in after, which it keeps up to date. It
-// returns the error of take or of the stream; one that breaks ends with [Unreachable].
+// returns the error of take or of the stream, or nil at the end of a run's log; a stream that breaks ends with [Unreachable].
 func (c *Client) Follow(ctx context.Context, a engine.Actor, log string, after *string, take func(*v1.Update) error) error {
 	q := url.Values{}
 	if *after != "" {
 		q.Set("after", *after)
 	}
-	return c.live(ctx, v1.ActorPath(a)+"/follow/"+v1.Segment(log), q, after, func(data []byte) error {
+	hasEnded := false
+	err := c.live(ctx, v1.ActorPath(a)+"/follow/"+v1.Segment(log), q, after, func(data []byte) error {
 		var u v1.Update
 		if err := decode(data, &u); err != nil {
 			return err
 		}
-		return take(&u)
+		err := take(&u)
+		hasEnded = err == nil && u.Kind == live.End
+		return err
 	})
+	if hasEnded {
+		return nil
+	}
+	return err
 }
 
 // Watch passes the results of a read-only method to take, and ends as Follow does.
