@@ -56,14 +56,14 @@ func Preview(ctx context.Context, text string) {
 //
 //	for u, err := range Report.Follow[Line](ctx, "17", "") { ... }
 //
-// The last update is [UpdateEnd]. If the run is deleted, or the next run takes its id, the log is deleted too, and a
-// reader that has begun gets [UpdateGap] and [UpdateEnd]. Otherwise the error is [ErrNotFound] if there is no such run.
+// The iteration ends when the run has ended. If the run is deleted, or the next run takes its id, the log is deleted too,
+// and a reader that has begun ends with [UpdateGap]. Otherwise the error is [ErrNotFound] if there is no such run.
 func (w Workflow[In, Out]) Follow[T any](ctx context.Context, id, after string) iter.Seq2[Update[T], error] {
 	return Follow[T](ctx, w.Ref(id), engine.RunLog, after)
 }
 
-// FollowSSE is the function [FollowSSE] for the log of the run with an id. The page has to close its EventSource at the
-// update "end", or the browser connects again.
+// FollowSSE is the function [FollowSSE] for the log of the run with an id. The last update has the kind "end". The page
+// has to close its EventSource then, or the browser connects again.
 func (w Workflow[In, Out]) FollowSSE[T any](to http.ResponseWriter, r *http.Request, id, after string) error {
 	return FollowSSE[T](to, r, w.Ref(id), engine.RunLog, after)
 }

@@ -35,8 +35,6 @@ const (
 	// UpdateGap says that you missed entries, because they were trimmed or the log was deleted. The next entry has
 	// Position.
 	UpdateGap UpdateForm = live.Gap
-	// UpdateEnd is the last update of a run's log: the run has ended.
-	UpdateEnd UpdateForm = live.End
 )
 
 // Update is a change of a [Log] or of a run's log, or of its preview. Its JSON has "kind", which is the form, and
@@ -292,8 +290,8 @@ func (u Update[T]) event(v any) (live.Events, error) {
 // updatePlace is the form of an update that has only a cursor. Applications do not see it.
 const updatePlace UpdateForm = "place"
 
-// follow is Follow. With place, a reader that has no cursor and no update gets an updatePlace at once.
-func follow[T, A any](ctx context.Context, of Ref[A], log, after string, place bool) iter.Seq2[Update[T], error] {
+// follow is Follow. A browser that has no cursor and no update gets an updatePlace at once, and it gets an update for the end of a run.
+func follow[T, A any](ctx context.Context, of Ref[A], log, after string, forBrowser bool) iter.Seq2[Update[T], error] {
 	return endingWithError(func(yield func(Update[T]) bool) error {
 		o, err := readerOrigin(ctx, "Follow")
 		if err != nil {
@@ -312,7 +310,7 @@ func follow[T, A any](ctx context.Context, of Ref[A], log, after string, place b
 		defer stop()
 		for {
 			next := f.Next
-			if place && !f.Placed() {
+			if forBrowser && !f.Placed() {
 				next = f.Present
 			}
 			updates, err := next(ctx)
@@ -323,9 +321,12 @@ func follow[T, A any](ctx context.Context, of Ref[A], log, after string, place b
 				updates = []live.Update{{Kind: string(updatePlace), Cursor: f.Cursor()}}
 			}
 			for i := range updates {
+				if updates[i].Kind == live.End && !forBrowser {
+					return nil
+				}
 				u, err := typedUpdate[T](codec, &updates[i])
 				updates[i].Value = nil // yield may block
-				if err != nil || !yield(u) || u.Form == UpdateEnd {
+				if err != nil || !yield(u) || u.Form == live.End {
 					return err
 				}
 			}

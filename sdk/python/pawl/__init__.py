@@ -30,6 +30,7 @@ from ._calls.redo import RedoPlan, RedoStep
 from ._calls.replay import patched, replaying, silent_in_replay
 from ._calls.replay import random as random  # not in __all__, like uuid: `import *` would hide the standard modules
 from ._calls.replay import uuid as uuid
+from ._calls.run_log import append, preview
 from ._calls.run_pages import ListedRun, RunPage
 from ._calls.runs import RunInfo, StepInfo, set_label
 from ._calls.schedule import Months, Topic, months, schedule, unschedule
@@ -121,6 +122,7 @@ __all__ = [
     "all_of",
     "answer",
     "any_of",
+    "append",
     "arequest",
     "around",
     "arrived",
@@ -168,6 +170,7 @@ __all__ = [
     "outside",
     "patched",
     "pause_schedule",
+    "preview",
     "read_only",
     "ready",
     "receive",

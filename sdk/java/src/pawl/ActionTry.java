@@ -2,6 +2,8 @@ package pawl;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 
@@ -22,6 +24,7 @@ final class ActionTry {
   boolean rolledBack; // the database has rejected the work of that transaction, which has certainly not committed
   boolean foundKeyClosed;
   boolean hasClosedKey;
+  final Map<String, Character> halves = new HashMap<>(); // by log: the first half of the character with which its preview ends. Guarded by the link
   final String closesUnless; // if a declared error closes the key of that transaction: the classes of SQLSTATE that are no declared errors
 
   /** The permit is the answer that allows the attempt. */

@@ -51,9 +51,19 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
         .orElseThrow(() -> new PawlError("bad_method", of.type().getSimpleName() + " has no PawlLog " + name));
     if (!entries.isAssignableFrom(log.entry().type)) throw new PawlError("bad_method", "the entries of " + name + " are " + log.entry().type.getName());
     var was = log.field().getAnnotation(Was.class);
-    var request = Message.of("follow").with("to", of.to()).with("map", was == null ? name : was.value()).with("cursor", after).with("place", true);
-    return new Feed<>(request, u -> switch (u.text("kind")) {
-      case "entry" -> new Update.Entry<>(u.text("cursor"), u.number("position"), log.entry().<V>read("the entry " + u.number("position"), value(u)));
+    return follow(Message.of("follow").with("to", of.to()).with("map", was == null ? name : was.value()), log.entry(), after);
+  }
+
+  static <V> Feed<Update<V>> followRun(Ref<?> of, Class<V> entries, String after) {
+    if (!Workflow.class.isAssignableFrom(of.type())) {
+      throw new PawlError("bad_method", of.type().getSimpleName() + " is not a workflow: pass the name of its PawlLog to follow");
+    }
+    return follow(Message.of("follow").with("to", of.to()), Codec.of(entries), after);
+  }
+
+  private static <V> Feed<Update<V>> follow(Message request, Codec entry, String after) {
+    return new Feed<>(request.with("cursor", after).with("place", true), u -> switch (u.text("kind")) {
+      case "entry" -> new Update.Entry<>(u.text("cursor"), u.number("position"), entry.<V>read("the entry " + u.number("position"), value(u)));
       case "preview" -> new Update.Preview<>(u.text("cursor"), u.text("action"), u.number("try"), u.text("text"), u.has("cut"));
       case "reset" -> new Update.Reset<>(u.text("cursor"), u.text("reason"));
       default -> new Update.Gap<>(u.text("cursor"), u.number("position"));
@@ -63,6 +73,11 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
   /** Reports whether an item only gives the reader its cursor. */
   private static boolean isPlace(Message sent) {
     return sent.text("kind").equals("place");
+  }
+
+  /** Reports whether an item is the last one of a run. */
+  private static boolean isEnd(Message sent) {
+    return sent.text("kind").equals("end");
   }
 
   /** Returns the value of an update or a result, with its marks. */
@@ -76,12 +91,13 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
       @Override
       public boolean hasNext() {
         while (!closed && unread.isEmpty()) fetch().stream().filter(sent -> !isPlace(sent)).forEach(unread::add);
+        if (!closed && isEnd(unread.element())) close();
         return !closed;
       }
 
       @Override
       public T next() {
-        if (unread.isEmpty() && !hasNext()) throw new NoSuchElementException();
+        if ((unread.isEmpty() || isEnd(unread.element())) && !hasNext()) throw new NoSuchElementException();
         return convert.apply(unread.remove());
       }
     };
@@ -93,6 +109,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
    *
    * <p>Each event has the JSON of an update or a result. The id of an update is its cursor, which a browser's EventSource sends as
    * {@code Last-Event-ID} when it reconnects. If the feed fails, Pawl logs the error and sends its code in an event named {@code end}.
+   * The last update of a run has the kind {@code end}, at which the page closes its EventSource.
    */
   public void sse(OutputStream body) {
     request.with("within", HEARTBEAT);
@@ -125,6 +142,7 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
         boolean result = sent.text("kind").equals("result");
         Json.write(text.append(result ? "" : "id: " + sent.text("cursor") + "\n").append("data: "), result ? sent.get("value") : sent, 0);
         text.append("\n\n");
+        if (isEnd(sent)) close();
       }
     } catch (PawlException e) {
       Log.warn("a stream of events ends: " + e.getMessage());

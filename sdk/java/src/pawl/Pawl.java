@@ -239,6 +239,26 @@ public final class Pawl {
   }
 
   /**
+   * Adds an entry to the log of the current run of a {@link Workflow}, which clients read with {@link Ref#follow(Class, String)}. Each entry is
+   * stored once, also after a crash. It replaces the text that finished actions have shown with {@link #preview}.
+   *
+   * <p>In the workflow's own code, this is a step like a tell, and the entry is stored at once. Inside an action it is no step: the entry is
+   * stored together with the action's result, and dropped if the attempt fails.
+   */
+  public static void append(Object entry) {
+    RunLog.append(entry);
+  }
+
+  /**
+   * Streams temporary text, such as a model's tokens, to the clients that follow the current run. Call it inside an action of a
+   * {@link Workflow}. The text is never stored. It disappears if the attempt fails, and otherwise when the run appends an entry, ends, or leaves
+   * memory for a wait. Pawl drops the text beyond 1 MiB, and tells clients with {@link Update.Preview#cut}.
+   */
+  public static void preview(String text) {
+    RunLog.preview(text);
+  }
+
+  /**
    * Returns the index of an actor's field, with which you can find and count actors by that field's value. Mark the field with
    * {@link Indexed}.
    */

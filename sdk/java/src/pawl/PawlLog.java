@@ -1,6 +1,5 @@
 package pawl;
 
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +15,6 @@ import java.util.stream.Stream;
  */
 public final class PawlLog<V> implements Iterable<V> {
   private static final int PAGE = 256;
-  private static final int PREVIEW_LIMIT = 1 << 20; // the engine cuts a longer text
-
-  /** For each attempt whose text ends inside a character, the first half of that character. Guarded by the link. */
-  private final Map<String, Character> halves = new HashMap<>();
 
   /** An entry is its position, its value, and perhaps its marks. */
   private record Page(long first, long next, List<List<Json>> entries) {
@@ -83,16 +78,7 @@ public final class PawlLog<V> implements Iterable<V> {
     if (c.action() == null || c.run().instance.actor != owner) {
       throw new PawlError("not_in_method", "preview works only in an action of the log's actor, on its thread: call it inside act");
     }
-    if (text.isEmpty()) return;
-    Link link = c.run().link;
-    var m = message("preview").with("run", c.run().number).with("name", c.action()).with("turn", c.own().turn);
-    String key = c.run().number + " " + c.own().turn + " " + c.action();
-    synchronized (link) { // so that it cannot reach the next connection
-      String whole = Objects.toString(halves.remove(key), "") + text.substring(0, Math.min(text.length(), PREVIEW_LIMIT));
-      int end = whole.length();
-      if (Character.isHighSurrogate(whole.charAt(end - 1))) halves.put(key, whole.charAt(--end));
-      if (end > 0 && !c.run().over) link.send(m.with("text", whole.substring(0, end)));
-    }
+    Previews.show(c, message("preview").with("name", c.action()), text);
   }
 
   /** A negative position counts from the end. */

@@ -375,6 +375,14 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   }
 
   /**
+   * Streams the log of this run of a {@link Workflow}, as {@link #follow(String, Class, String)} does for an actor. The feed ends with the run.
+   * It throws the error {@code not_found} if there is no such run.
+   */
+  public <V> Feed<Update<V>> follow(Class<V> entries, String after) {
+    return Feed.followRun(this, entries, after);
+  }
+
+  /**
    * Streams the result of a {@link ReadOnly} method to a client: now, and whenever it changes. Close the feed when you are done. See
    * {@link Target#watch}.
    */

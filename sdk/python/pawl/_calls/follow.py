@@ -12,10 +12,12 @@ from .._running.context import maybe_running
 from .._running.log import Log
 from .._running.waiting import Work, block
 from .._values.codec import at
+from .._values.data import codec
 from .._wire.errors import PawlError, PawlException
 from .._wire.marks import restore
 from .._wire.messages import Message, dumps
 from .actor import RemoteLog
+from .calls import WorkflowRef
 from .link import Link
 from .process import link
 from .shutdown import Ending, ShutDown, watch_signals
@@ -52,7 +54,7 @@ class Update(Generic[T]):
 
 
 class Stream(Generic[T]):
-    """An endless stream from `follow` or `watch`. Iterate over it with `for` or `async for`.
+    """A stream from `follow` or `watch`. Iterate over it with `for` or `async for`.
 
     Pawl fetches values as you read, so nothing piles up for a slow reader.
     """
@@ -66,12 +68,14 @@ class Stream(Generic[T]):
     async def _next(self, own: Link, m: Message) -> list[T]:
         if updates := (await own.request(dict(m)))["value"]:
             m["cursor"] = updates[-1]["cursor"]
+            if updates[-1]["kind"] == "end":
+                m["ended"] = True
         return self._values(updates)
 
     def __iter__(self) -> Generator[T]:
         own, m = self._open()
         try:
-            while True:
+            while "ended" not in m:
                 yield from block(self._next(own, m), "async for")
         finally:
             own.send({"op": "forget", "reader": m["reader"]})
@@ -79,7 +83,7 @@ class Stream(Generic[T]):
     async def __aiter__(self) -> AsyncGenerator[T]:
         own, m = self._open()
         try:
-            while True:
+            while "ended" not in m:
                 for value in await self._next(own, m):
                     yield value
         finally:
@@ -99,25 +103,37 @@ def _value(update: Message) -> Any:
     return restore(update.get("value"), update.get("marks", ""))
 
 
-def follow(log: Log[T], after: str | None = None) -> Stream[Update[T]]:
-    """Streams the entries of an actor's `Log`, and then each new change: `for update in follow(Chat.ref(id).messages)`.
+@overload
+def follow(log: Log[T], after: str | None = None) -> Stream[Update[T]]: ...
+@overload
+def follow(log: WorkflowRef[..., Any], after: str | None = None, *, of: type[T]) -> Stream[Update[T]]: ...
+@overload
+def follow(log: WorkflowRef[..., Any], after: str | None = None) -> Stream[Update[Any]]: ...
+def follow(log: object, after: str | None = None, *, of: Any = Any) -> Stream[Update[Any]]:
+    """Streams the entries of a log, and then each new change: `for update in follow(Chat.ref(id).messages)`.
+
+    For the log of a run, pass its reference, and the type of its entries as `of`: `follow(report.ref(id), of=Line)`.
+    That stream ends with the run. It raises the error `not_found` if there is no such run.
 
     To resume, pass the `cursor` of the last update that you have as `after`. A cursor is valid in every process and
     after any crash. `after="-20"` starts with the last 20 entries. While the engine is unreachable, the stream waits.
     Use it in clients, not in methods or workflows.
     """
     _outside("follow")
-    remote: object = log
-    if not isinstance(remote, RemoteLog):
-        raise TypeError("follow needs a log of a reference: write follow(Type.ref(id).field)")
+    if isinstance(log, RemoteLog):
+        entry, named = log.entry, {"to": log.to, "map": log.cell}
+    elif isinstance(log, WorkflowRef):
+        entry, named = at("the type of the entries", codec, of), {"to": log.to}
+    else:
+        raise TypeError("follow needs a log of a reference: write follow(Type.ref(id).field) or follow(workflow.ref(id))")
 
     def typed(u: Message) -> Update[Any]:
-        value = at(f"the entry {u['position']}", remote.entry.decode, _value(u)) if u["kind"] == "entry" else None
+        value = at(f"the entry {u['position']}", entry.decode, _value(u)) if u["kind"] == "entry" else None
         members = {name: u[name] for name in ("position", "action", "text", "cut", "reason") if name in u}
         return Update(u["kind"], u["cursor"], value, try_=u.get("try", 0), **members)
 
-    request = {"op": "follow", "to": remote.to, "map": remote.cell, "cursor": str(after or ""), "place": True}
-    return Stream(request, lambda updates: [typed(u) for u in updates if u["kind"] != "place"])
+    request = {"op": "follow", **named, "cursor": str(after or ""), "place": True}
+    return Stream(request, lambda updates: [typed(u) for u in updates if u["kind"] not in ("place", "end")])
 
 
 @overload
@@ -165,12 +181,14 @@ def _end(e: PawlException) -> str:
 
 
 async def _merged(streams: list[Stream[str]]) -> AsyncGenerator[str]:
-    """Yields the texts of all streams as they come. Each stream is at most one text ahead of the reader."""
+    """Yields the texts of all streams as they come, until one ends. Each stream is at most one text ahead of the reader."""
     waits = {asyncio.ensure_future(anext(texts)): texts for texts in (s.__aiter__() for s in streams)}
     try:
         while True:
             done, _ = await asyncio.wait(waits, return_when=asyncio.FIRST_COMPLETED)
             for wait in done:
+                if isinstance(wait.exception(), StopAsyncIteration):
+                    return
                 yield wait.result()
                 texts = waits.pop(wait)
                 waits[asyncio.ensure_future(anext(texts))] = texts
@@ -223,6 +241,7 @@ def sse(stream: Stream[Any], **watches: Stream[Any]) -> Events:
     Return the result as the body of a streaming response, with the headers `Events.HEADERS`. Each message holds one
     update or result as JSON. The id of an update is its cursor, which the browser's EventSource sends as Last-Event-ID
     when it reconnects. If the stream fails, Pawl logs the error, and sends its code in an event named `end`.
+    The last update of a run has the kind `end`, at which the page closes its EventSource.
     On SIGTERM or Ctrl-C the response ends, so that your web server can shut down. The browser then connects again.
 
     To serve a whole page over one connection, pass further `watch` streams as keywords. Their results arrive as events

@@ -7,7 +7,7 @@ from typing import Generic, TypeVar
 from .._values.codec import Codec, Mismatch, at, to_record, uncompared
 from .._wire.marks import restore
 from .._wire.messages import Message
-from .context import acting_context, running
+from .context import Try, acting_context, running
 from .misuse import misuse
 from .run import Run, line_of
 from .unreadable import check_entry
@@ -61,16 +61,7 @@ class Log(Generic[T]):
         c = acting_context()
         if not c.run or not c.own or c.run.actor is not self._owner:
             raise misuse("not_in_method", "preview works only in an action of the log's actor: call it inside act")
-        if not isinstance(text, str):  # pyright: ignore[reportUnnecessaryIsInstance]
-            raise TypeError(f"a preview must be a str; it is {text!r}")
-        text = c.own.halves.pop(self._name, "") + text[:_PREVIEW_LIMIT]
-        if "\ud800" <= text[-1:] <= "\udbff":  # json.loads gives half a character for a chunk that ends inside it
-            text, c.own.halves[self._name] = text[:-1], text[-1]
-        text = text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "replace")
-        if text and not c.run.over:
-            m = {"op": "preview", "run": c.run.message["run"], "map": self._name, "name": c.action, "turn": c.own.turn}
-            c.run.writer.add(line_of(m | {"text": text}))
-            c.run.writer.flush_soon(alone=False)
+        show(c.run, c.own, self._name, {"map": self._name, "name": c.action}, text)
 
     async def _read(self, position: int, limit: int) -> Message:
         m = {"op": "entries", "map": self._name, "position": position, "limit": limit}
@@ -151,3 +142,16 @@ def _count(what: str, n: object) -> int:
     if type(n) is not int or not 0 <= n < 2**53:
         raise TypeError(f"{what} needs an int that is not negative; it is {n!r}")
     return n
+
+
+def show(run: Run, own: Try, log: str, names: Message, text: str) -> None:
+    """Sends a preview of an action's attempt. `names` are the members that name the log and the action."""
+    if not isinstance(text, str):  # pyright: ignore[reportUnnecessaryIsInstance]
+        raise TypeError(f"a preview must be a str; it is {text!r}")
+    text = own.halves.pop(log, "") + text[:_PREVIEW_LIMIT]
+    if "\ud800" <= text[-1:] <= "\udbff":  # json.loads gives half a character for a chunk that ends inside it
+        text, own.halves[log] = text[:-1], text[-1]
+    text = text.encode("utf-16-le", "surrogatepass").decode("utf-16-le", "replace")
+    if text and not run.over:
+        run.writer.add(line_of({"op": "preview", "run": run.message["run"], **names, "turn": own.turn, "text": text}))
+        run.writer.flush_soon(alone=False)

@@ -15,6 +15,7 @@ from .._running.context import cancelled, context, within
 from .._running.default_policy import Default
 from .._running.endings import STANDS_FOR, describe, kind_of
 from .._running.limit import Limit
+from .._running.log import Log
 from .._running.misuse import misuse
 from .._running.placeholder import Placeholder, needs_result
 from .._running.run import Run
@@ -143,8 +144,8 @@ class AgentActions:
 
             def show(text: str) -> None:
                 pieces.append(text)
-                if self.streams and self.adapter.preview is not None:
-                    self.adapter.preview.preview(text)
+                if self.streams and (to := self.adapter.preview) is not None:
+                    (to.preview if isinstance(to, Log) else to)(text)
 
             try:
                 return {"answer": await request(show), "prompt": self._prompt}

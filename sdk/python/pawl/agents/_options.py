@@ -1,6 +1,6 @@
 """The options that all adapters take."""
 
-from collections.abc import Collection, Sequence
+from collections.abc import Callable, Collection, Sequence
 from dataclasses import dataclass, field
 from typing import Any
 
@@ -10,12 +10,14 @@ from .._running.limit import Limit
 from .._running.log import Log
 from ._tool_names import ToolNames
 
+type Preview = Log[Any] | Callable[[str], None]
+
 
 @dataclass
 class Options:
     actor: Actor | None
     name: str
-    preview: Log[Any] | None
+    preview: Preview | None
     plain_tools: Collection[str]
     model_policy: Backoff
     tool_policy: Backoff

@@ -21,13 +21,13 @@ from agents.run import AgentRunner, get_default_agent_runner, set_default_agent_
 from .._calls.actor import Actor
 from .._running.backoff import Backoff
 from .._running.limit import Limit
-from .._running.log import Log
 from ._actions import DEFAULT_POLICY, AgentActions, in_plain_code
 from ._adapter import Adapter, enclosing_step
 from ._identity import Identity
 from ._openai_callbacks import ORIGINAL, Running, guardrails, hooks, running, session
 from ._openai_copies import Copies, with_original_agent
 from ._openai_model import DurableProvider, durable_model
+from ._options import Preview
 from ._steps import Step, setting
 from ._versions import warn_if_untested
 
@@ -48,7 +48,7 @@ class DurableRunner:
     run uses copies that compare equal to them.
 
     - name: the prefix of the names of the agent's steps.
-    - preview: a `Log`. Clients that follow it see the model's text as it streams.
+    - preview: `pawl.preview` in a workflow, or a `Log` in an actor. Clients that follow see the model's text stream.
     - plain_tools: the names of tools and callbacks that run as ordinary code of the method or workflow, and not as
       actions. They can call actors and make their own actions, but run again in each replay.
     - at_most_once: the names of tools that must not be retried (see `AT_MOST_ONCE`). After a crash or a lost response,
@@ -62,7 +62,7 @@ class DurableRunner:
         actor: Actor | None = None,
         *,
         name: str = "agent",
-        preview: Log[Any] | None = None,
+        preview: Preview | None = None,
         plain_tools: Collection[str] = (),
         at_most_once: Collection[str] = (),
         model_policy: Backoff = DEFAULT_POLICY,

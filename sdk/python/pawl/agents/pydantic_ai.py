@@ -27,13 +27,13 @@ from .._calls.actor import Actor
 from .._running.backoff import Backoff
 from .._running.context import context
 from .._running.limit import Limit
-from .._running.log import Log
 from .._running.try_input import TryInput
 from .._wire.errors import PawlError
 from ._actions import DEFAULT_POLICY, STOPPED_TOOL, AgentActions, in_plain_code
 from ._adapter import Adapter, enclosing_step
 from ._errors import Stopped
 from ._identity import Identity
+from ._options import Preview
 from ._pydantic_callbacks import Recording, record_functions, record_methods, shared_in
 from ._pydantic_model import DurableModel
 from ._steps import Step, setting
@@ -56,7 +56,7 @@ class Durable(Recording):
     `Stopped`.
 
     - name: the prefix of the names of the agent's steps.
-    - preview: a `Log`. Clients that follow it see the model's text as it streams.
+    - preview: `pawl.preview` in a workflow, or a `Log` in an actor. Clients that follow see the model's text stream.
     - plain_tools: the names of tools and callbacks that run as ordinary code of the method or workflow, and not as
       actions. They can call actors and make their own actions, but run again in each replay.
     - at_most_once: the names of tools that must not be retried (see `AT_MOST_ONCE`). After a crash or a lost response,
@@ -70,7 +70,7 @@ class Durable(Recording):
         actor: Actor | None = None,
         *,
         name: str = "agent",
-        preview: Log[Any] | None = None,
+        preview: Preview | None = None,
         plain_tools: Collection[str] = (),
         at_most_once: Collection[str] = (),
         model_policy: Backoff = DEFAULT_POLICY,

@@ -31,8 +31,8 @@ import { counted, runningStep, Step } from './steps.js'
 export interface DurableOptions {
   /** The prefix of the names of the agent's steps. Give agents that run at the same time in one method different names. Default: `agent`. */
   name?: string
-  /** A `log` of the actor. The model's text is streamed to the clients that `follow` this log, as previews that are never stored. */
-  preview?: Pick<Log<unknown>, 'preview'>
+  /** Pawl's function `preview` in a workflow, or a `log` of the actor. The model's text is streamed to the clients that `follow` the run or the log, as previews that are never stored. */
+  preview?: ((text: string) => void) | Pick<Log<unknown>, 'preview'>
   /**
    * The names of the tools and callbacks that run as ordinary code of the method or workflow, and not as actions. List a tool here if it
    * calls actors or runs its own actions, because an action can do neither.
@@ -203,7 +203,8 @@ export class AgentActions {
       let text = ''
       const show = (piece: string) => {
         text += piece
-        preview?.preview(piece)
+        if (typeof preview === 'function') preview(piece)
+        else preview?.preview(piece)
       }
       try {
         return { ...recorded(await request(takeSignal(), show)), prompt, seed: randomUUID() }

@@ -52,6 +52,7 @@ class Reader {
       if (reply.error) valueOf(reply)
       const batch = reply.value as Sent[]
       this.#request['cursor'] = batch.at(-1)?.cursor ?? this.#request['cursor']
+      if (batch.at(-1)?.kind === 'end') this.close()
       return batch
     } catch (e) {
       if (this.#closed) return undefined
@@ -68,7 +69,7 @@ class Reader {
 }
 
 /**
- * An endless stream from `follow` or `watch`. Read it with `for await`, or pass it to `sse`. Nothing is buffered for a slow reader. Calling
+ * A stream from `follow` or `watch`. Read it with `for await`, or pass it to `sse`. Nothing is buffered for a slow reader. Calling
  * `return` on the iterator ends the stream, even while it waits.
  */
 export class Stream<T> implements AsyncIterable<T> {
@@ -83,7 +84,7 @@ export class Stream<T> implements AsyncIterable<T> {
     const convert = this.convert
     const values = (async function* () {
       try {
-        for (let batch; (batch = await reader.next()); ) for (const sent of batch) if (sent.kind !== 'place') yield convert(sent)
+        for (let batch; (batch = await reader.next()); ) for (const sent of batch) if (sent.kind !== 'place' && sent.kind !== 'end') yield convert(sent)
         return undefined
       } finally {
         reader.close()
@@ -104,7 +105,13 @@ export class Stream<T> implements AsyncIterable<T> {
  * crash. Pass `'-20'` to start with the last 20 entries. If the engine is unreachable, the stream waits. It throws inside a method or a
  * workflow.
  */
-export function follow<V>(log: LogRef<V>, after?: string | null): Stream<Update<V>> {
+export function follow<V>(log: LogRef<V>, after?: string | null): Stream<Update<V>>
+/**
+ * Streams the log of a workflow's run in the same way: `follow<Line>(report.ref(id))`. The stream ends with the run. It throws the error
+ * `not_found` if there is no such run.
+ */
+export function follow<V = unknown>(run: (input: never) => Promise<unknown>, after?: string | null): Stream<Update<V>>
+export function follow<V>(log: object, after?: string | null): Stream<Update<V>> {
   const { names, ...named } = logOf(log)
   return new Stream({ op: 'follow', ...named, cursor: String(after ?? ''), place: true }, ({ marks, ...sent }) => {
     if (sent.kind === 'entry') sent.value = received('the entry', restore(sent.value, marks))
@@ -162,6 +169,7 @@ async function* events(reader: Reader): AsyncGenerator<string> {
  *
  * Each message has the JSON of one update or result. For `follow`, the message id is the cursor. The browser sends it as `Last-Event-ID`
  * when it reconnects, so pass that header to `follow`. If the stream fails, Pawl logs the error and sends its code as the event `end`.
+ * The last update of a run has the kind `end`, at which the page closes its `EventSource`.
  *
  * On SIGTERM or Ctrl-C the response ends, so that your web server can shut down. The browser then connects again.
  */

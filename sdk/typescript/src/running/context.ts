@@ -21,6 +21,7 @@ export interface Try {
   listens?: boolean // its code has taken the signal
   closesUnless?: string // see Message
   inTransaction?: boolean // its code runs in an open transaction
+  halves?: Map<string | undefined, string> // by log: the first half of the character with which its preview ends
   facts?: Partial<Description> // that a transaction or an agent adds to its ending
   // The adapter for agents sets these two.
   leave?: () => void // ends the action, whose code continues as code of the method

@@ -3,7 +3,7 @@
 import { present, received } from '../values/data.js'
 import type { FormerNames } from '../values/former.js'
 import { restore } from '../wire/marks.js'
-import { context, running } from './context.js'
+import { context, running, type Try } from './context.js'
 import { misuse } from './misuse.js'
 import type { Run } from './run.js'
 import { entryOf } from './unreadable.js'
@@ -52,6 +52,19 @@ function count(what: string, n: number): number {
   return n
 }
 
+/** @internal Sends a preview of an action's attempt. `names` are the fields that name the log and the action. */
+export function show(run: Run, own: Try, names: { map?: string; name?: string; key?: string }, text: string): void {
+  if (typeof text !== 'string') throw new TypeError(`a preview must be a string; it is ${String(text)}`)
+  if (!text || run.over) return
+  let whole = (own.halves?.get(names.map) ?? '') + text.slice(0, previewLimit)
+  own.halves?.delete(names.map)
+  if (/[\ud800-\udbff]/.test(whole.slice(-1))) {
+    own.halves = (own.halves ?? new Map<string | undefined, string>()).set(names.map, whole.slice(-1))
+    whole = whole.slice(0, -1)
+  }
+  if (whole) run.link.send({ op: 'preview', run: run.message.run, ...names, turn: own.turn, text: whole })
+}
+
 /** @internal */
 export class LogField<V> implements Log<V> {
   #owner?: object
@@ -83,22 +96,10 @@ export class LogField<V> implements Log<V> {
     this.trim(0)
   }
 
-  /** For each attempt whose text ends inside a character, the first half of that character. */
-  readonly #halves = new Map<string, string>()
-
   preview(text: string): void {
     const { run, action, try: own } = context.getStore()?.try?.continued ?? context.getStore() ?? {}
-    if (!run || !action || run.actor !== this.#owner) throw misuse('not_in_method', "preview works only in an action of the log's actor: call it inside act")
-    if (typeof text !== 'string') throw new TypeError(`a preview must be a string; it is ${String(text)}`)
-    if (!text || run.over) return
-    const key = `${String(run.message.run)} ${own?.turn} ${action}`
-    let whole = (this.#halves.get(key) ?? '') + text.slice(0, previewLimit)
-    this.#halves.delete(key)
-    if (/[\ud800-\udbff]/.test(whole.slice(-1))) {
-      this.#halves.set(key, whole.slice(-1))
-      whole = whole.slice(0, -1)
-    }
-    if (whole) run.link.send({ op: 'preview', run: run.message.run, map: this.#name, name: action, turn: own?.turn, text: whole })
+    if (!run || !action || !own || run.actor !== this.#owner) throw misuse('not_in_method', "preview works only in an action of the log's actor: call it inside act")
+    show(run, own, { map: this.#name, name: action }, text)
   }
 
   #read(position: number, limit: number): Promise<Page> {
