@@ -3,17 +3,17 @@
 from collections.abc import AsyncGenerator
 from contextlib import asynccontextmanager
 from pathlib import Path
-from typing import Annotated
+from typing import Annotated, Any
 
 import pawl
-from chat import Budget, Chat
-from fastapi import Body, FastAPI, Header, Request
+from chat import Budget, Chat, Prompt, turn
+from fastapi import Body, FastAPI, Header, HTTPException, Request
 from fastapi.responses import FileResponse, JSONResponse, StreamingResponse
 
 
 @asynccontextmanager
 async def lifespan(_: FastAPI) -> AsyncGenerator[None]:
-    pawl.serve(Chat, Budget)
+    pawl.serve(turn, Chat, Budget)
     yield
     await pawl.close()
 
@@ -28,13 +28,15 @@ async def page() -> FileResponse:
 
 @app.put("/chats/{tenant}/{chat}/turns/{key}", status_code=202)
 async def send(tenant: str, chat: str, key: str, prompt: Annotated[str, Body(embed=True)]) -> None:
-    with pawl.with_label("tenant", tenant):
-        await pawl.start(Chat.ref(f"{tenant}/{chat}").send, prompt, key=key)
+    id = f"{tenant}/{chat}"
+    run = await pawl.start(turn.ref(id), Prompt(id, prompt), new_run=key, labels={"tenant": tenant})
+    if not run.began:
+        raise HTTPException(409, "the last turn has not ended")
 
 
 @app.delete("/chats/{tenant}/{chat}/turn", status_code=202)
 async def stop(tenant: str, chat: str) -> None:
-    await pawl.cancel(Chat.ref(f"{tenant}/{chat}"), "stopped by the user")
+    await pawl.cancel(turn.ref(f"{tenant}/{chat}"), "stopped by the user")
 
 
 @app.put("/approvals/{question}", status_code=204)
@@ -42,17 +44,20 @@ async def approve(question: str, approved: Annotated[bool, Body(embed=True)]) ->
     await pawl.answer(question, approved)
 
 
-@app.get("/chats/{tenant}/{chat}/events")
-async def events(
+@app.get("/chats/{tenant}/{chat}/history")
+async def history(tenant: str, chat: str) -> StreamingResponse:
+    return events(tenant, pawl.watch(Chat.ref(f"{tenant}/{chat}").history))
+
+
+@app.get("/chats/{tenant}/{chat}/turn")
+async def follow(
     tenant: str, chat: str, after: str = "", last_event_id: Annotated[str, Header()] = ""
 ) -> StreamingResponse:
-    actor = Chat.ref(f"{tenant}/{chat}")
-    body = pawl.sse(
-        pawl.follow(actor.messages, last_event_id or after),
-        state=pawl.watch(actor.state),
-        budget=pawl.watch(Budget.ref(tenant).left),
-    )
-    return StreamingResponse(body, headers=pawl.Events.HEADERS)
+    return events(tenant, pawl.follow(turn.ref(f"{tenant}/{chat}"), last_event_id or after))
+
+
+def events(tenant: str, stream: pawl.Stream[Any]) -> StreamingResponse:
+    return StreamingResponse(pawl.sse(stream, budget=pawl.watch(Budget.ref(tenant).left)), headers=pawl.Events.HEADERS)
 
 
 @app.exception_handler(pawl.PawlException)

@@ -1,6 +1,7 @@
 """The agent: a conversation whose turns survive the death of any process."""
 
 import asyncio
+from dataclasses import dataclass
 from functools import partial
 
 import model
@@ -30,68 +31,83 @@ class Budget(pawl.Actor):
 
 
 class Chat(pawl.Actor):
+    """The messages of the finished turns, and the prompt of the open one."""
+
     messages: pawl.Log[Message]
-    working: bool = False
-    round: int = 0  # counts the calls of the model in this turn
-    calls: tuple[Call, ...] = ()  # of the model's last message, until they have their results
-    approval: str = ""  # the id of the approval that the turn waits for
 
-    async def send(self, prompt: str) -> None:
-        if self.working:
-            raise pawl.Failure("the last turn still waits for an approval")
-        pawl.defer(self.ended)
-        self.working, self.round = True, 0
-        self.messages.append(Message("user", prompt))
-        return pawl.tail(self.think)
-
-    async def think(self) -> None:
-        self.round += 1
-        budget = Budget.ref(self.id.partition("/")[0])
-        if self.round > MOST_ROUNDS or await budget.left() <= 0:
-            raise pawl.Failure("the budget is used up")
-        history = model.without_rejected_turns(await self.messages.alast(40))
-        cost = TOKENS.cost(min(model.estimate(history), TOKENS_PER_MINUTE))
-        complete = partial(model.complete, history, OFFERED, self.messages.preview)
-        reply = await pawl.act(self, "model", complete, BOUNDED, cost, returns=Message)
-        self.messages.append(reply)
-        if reply.cut_off:
-            self.messages.append(Message("note", "The answer was cut off."))
-        pawl.tell(budget.spend, reply.tokens)
-        self.calls = tuple(reply.calls)
-        if dangerous := [call for call in reply.calls if call.name in DANGEROUS]:
-            question = await pawl.ask("approval", bool, dangerous, within="24h")
-            self.approval = question.id
-            return pawl.on_answer(question, self.decided)
-        if reply.calls:
-            return pawl.tail(self.use_tools, True)
-
-    async def decided(self, approved: pawl.Answer[bool]) -> None:
-        self.approval = ""
-        return pawl.tail(self.use_tools, approved.value)
-
-    async def use_tools(self, approved: bool) -> None:
-        async def use(n: int, call: Call) -> str:
-            if call.name in DANGEROUS and not approved:
-                return "the user has refused this"
-            return await pawl.act(self, f"tool {n}", partial(run, call), BOUNDED, returns=str)
-
-        results = await asyncio.gather(*(use(n, call) for n, call in enumerate(self.calls)), return_exceptions=True)
-        self._answer_calls([r if isinstance(r, str) else f"failed: {r}" for r in results])
-        return pawl.tail(self.think)
-
-    async def ended(self, end: pawl.Answer[None]) -> None:
-        """Runs once after each turn, no matter how the turn ended."""
-        self._answer_calls(["not run"] * len(self.calls))
-        if end.error:
-            text = "Stopped." if end.error.code == "canceled" else f"Failed: {end.error}"
-            self.messages.append(Message("note", text, rejected=isinstance(end.error, model.Rejected)))
-        self.working, self.approval = False, ""
+    async def add(self, messages: list[Message]) -> None:
+        for message in messages:
+            self.messages.append(message)
 
     @pawl.read_only
-    async def state(self) -> tuple[bool, str]:
-        return self.working, self.approval
+    async def history(self) -> list[Message]:
+        return await self.messages.alast(40)
 
-    def _answer_calls(self, results: list[str]) -> None:
-        for call, result in zip(self.calls, results, strict=True):
-            self.messages.append(Message("tool", result, call=call.id))
-        self.calls = ()
+
+@dataclass
+class Prompt:
+    chat: str
+    text: str
+
+
+@pawl.workflow
+async def turn(prompt: Prompt) -> None:
+    """Answers one prompt. Its runs have the id of their chat, so a chat has one turn at a time."""
+    chat, said = Chat.ref(prompt.chat), list[Message]()
+    with pawl.clean_up():  # a stopped turn keeps its prompt
+        await chat.add([Message("user", prompt.text)])
+    try:
+        history = model.without_rejected_turns(await chat.history())
+        await converse(Budget.ref(prompt.chat.partition("/")[0]), history, said)
+    except pawl.PawlException as e:
+        for call in said[-1].calls if said else ():  # providers reject a call without a result
+            say(said, Message("tool", "not run", call=call.id))
+        text = "Stopped." if e.code == "canceled" else f"Failed: {e}"
+        say(said, Message("note", text, rejected=isinstance(e, model.Rejected)))
+    with pawl.clean_up():
+        await chat.add(said)
+
+
+async def converse(budget: Budget, history: list[Message], said: list[Message]) -> None:
+    for _ in range(MOST_ROUNDS):
+        if await budget.left() <= 0:
+            break
+        cost = TOKENS.cost(min(model.estimate(history + said), TOKENS_PER_MINUTE))
+        complete = partial(model.complete, history + said, OFFERED, pawl.preview)
+        reply = await pawl.act("model", complete, pawl.READ_STEP, BOUNDED, cost, returns=Message)
+        say(said, reply)
+        pawl.tell(budget.spend, reply.tokens)
+        if reply.cut_off:
+            say(said, Message("note", "The answer was cut off."))
+        if not reply.calls:
+            return
+        approved = await approval([call for call in reply.calls if call.name in DANGEROUS])
+        results = await asyncio.gather(*(use(call, approved) for call in reply.calls))
+        for call, result in zip(reply.calls, results, strict=True):
+            say(said, Message("tool", result, call=call.id))
+    raise pawl.Failure("the budget is used up")
+
+
+async def approval(calls: list[Call]) -> bool:
+    if not calls:
+        return True
+    question = await pawl.ask("approval", bool, calls, within="24h")
+    pawl.append({"approval": question.id})
+    approved = await question.aresult()
+    pawl.append({"approval": ""})
+    return approved
+
+
+async def use(call: Call, approved: bool) -> str:
+    if call.name in DANGEROUS and not approved:
+        return "the user has refused this"
+    try:
+        return await pawl.act_on("tool", run, call, BOUNDED)
+    except pawl.PawlException as e:
+        return f"failed: {e}"
+
+
+def say(said: list[Message], message: Message) -> None:
+    """Shows a message to the pages that follow the turn."""
+    said.append(message)
+    pawl.append(message)

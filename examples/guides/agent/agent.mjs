@@ -1,54 +1,49 @@
 // Runs an agent's loop with a function in the place of the model, and approves its refund.
-import { act, Actor, answer, ask, backoff, close, defaultPolicy, defer, follow, log, onAnswer, serve, start, tail } from 'pawl'
+import { actOn, Actor, append, backoff, close, defaultPolicy, follow, log, offer, preview, readStep, receive, serve, start, workflow } from 'pawl'
 
 defaultPolicy(backoff({ timeout: '2m' }))
 
 const bounded = backoff({ attempts: 8, first: '500ms' }) // a person waits for the answer
 
-async function model(history, show) {
+async function model(history) {
   const reply = [
     { text: 'Let me look.', tools: ['order', 'parcel'] },
     { text: 'It is broken.', tools: ['refund'] },
     { text: 'You have your money back.', tools: [] },
   ][history.filter((line) => line.startsWith('model')).length]
-  show(reply.text)
+  preview(reply.text)
   return reply
 }
 
 class Chat extends Actor {
-  messages = log()
-  tools = []
+  static readOnly = ['history']
+  messages = log() // of the finished turns
 
-  send(prompt) {
-    defer(this.ended)
-    this.messages.append(`user: ${prompt}`)
-    return tail(this.think)
-  }
-  async think() {
-    const history = await this.messages.last(40)
-    const reply = await act(this, 'model', () => model(history, (text) => this.messages.preview(text)), bounded)
-    this.messages.append(`model: ${reply.text}`)
-    this.tools = reply.tools
-    if (reply.tools.includes('refund')) return onAnswer(await ask('approval', reply.tools, { within: '24h' }), this.decided)
-    if (reply.tools.length > 0) return tail(this.useTools)
-  }
-  decided(approval) {
-    if (approval.value) return tail(this.useTools)
-  }
-  async useTools() {
-    const results = await Promise.all(this.tools.map((tool, n) => act(this, `tool ${n}`, async () => `${tool} is done`, bounded)))
-    for (const result of results) this.messages.append(`tool: ${result}`)
-    return tail(this.think)
-  }
-  ended() { this.messages.append('end') }
+  history() { return this.messages.last(40) }
+  add(messages) { for (const message of messages) this.messages.append(message) }
 }
-await serve(Chat)
-const chat = Chat.ref('ann')
-await start(chat.send, 'Where is my teapot?')
-for await (const { kind, value } of follow(chat.messages)) {
+
+// Its runs have the id of their chat, so a chat has one turn at a time.
+const turn = workflow('turn', async (prompt, id) => {
+  const [history, said] = [await Chat.ref(id).history(), []]
+  const say = (message) => (said.push(message), append(message))
+  say(`user: ${prompt}`)
+  while (true) {
+    const reply = await actOn('model', model, [...history, ...said], readStep, bounded)
+    say(`model: ${reply.text}`)
+    if (reply.tools.length === 0) return Chat.ref(id).add(said)
+    for (const tool of reply.tools) {
+      const approved = tool !== 'refund' || (await receive('approval', { example: true, within: '24h' }))
+      say(`tool: ${approved ? await actOn('tool', async (name) => `${name} is done`, tool, bounded) : 'refused'}`)
+    }
+  }
+})
+
+await serve(Chat, turn)
+await start(turn.ref('ann'), 'Where is my teapot?', { newRun: 'first prompt' })
+for await (const { kind, value } of follow(turn.ref('ann'))) {
   if (kind !== 'entry') continue
   console.log(value)
-  if (value === 'model: It is broken.') await answer(chat, 'approval', true)
-  if (value === 'end') break
+  if (value === 'model: It is broken.') await offer(turn.ref('ann'), 'approval', true)
 }
 await close()

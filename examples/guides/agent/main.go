@@ -4,11 +4,8 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"log"
-	"slices"
-	"sync"
 	"time"
 
 	"github.com/pawl-go/pawl"
@@ -22,81 +19,69 @@ type Reply struct {
 	Tools []string
 }
 
-func model(history []string, show func(string)) Reply {
+func model(ctx context.Context, history []string) (Reply, error) {
 	reply := map[int]Reply{
 		1: {"Let me look.", []string{"order", "parcel"}},
 		4: {"It is broken.", []string{"refund"}},
 		6: {"You have your money back.", nil},
 	}[len(history)]
-	show(reply.Text)
-	return reply
+	pawl.Preview(ctx, reply.Text)
+	return reply, nil
 }
 
-// Chat is a conversation.
-type Chat struct {
-	messages pawl.Log[string]
-	tools    pawl.Value[[]string]
+// Chat keeps the messages of the finished turns.
+type Chat struct{ messages pawl.Log[string] }
+
+// History returns the latest messages.
+func (c *Chat) History(ctx context.Context, _ pawl.None) ([]string, error) {
+	return c.messages.Last(ctx, 40)
 }
 
-// Send begins a turn.
-func (c *Chat) Send(ctx context.Context, prompt string) (none pawl.None, err error) {
-	pawl.Defer(ctx, (*Chat).Ended)
-	c.messages.Append(ctx, "user: "+prompt)
-	return pawl.TailSelf(ctx, (*Chat).Think, none)
-}
-
-// Think asks the model, and chooses the next step from its reply.
-func (c *Chat) Think(ctx context.Context, none pawl.None) (pawl.None, error) {
-	history, err := c.messages.Last(ctx, 40)
-	if err != nil {
-		return none, err
+// Add stores the messages of a turn.
+func (c *Chat) Add(ctx context.Context, messages []string) (pawl.None, error) {
+	for _, m := range messages {
+		c.messages.Append(ctx, m)
 	}
-	reply, err := pawl.Act(ctx, "model", func(ctx context.Context) (Reply, error) {
-		return model(history, func(text string) { c.messages.Preview(ctx, text) }), nil
-	}, bounded)
-	c.messages.Append(ctx, "model: "+reply.Text)
-	c.tools.Set(ctx, reply.Tools)
-	switch {
-	case err != nil || len(reply.Tools) == 0:
-		return none, err
-	case slices.Contains(reply.Tools, "refund"):
-		return pawl.OnAnswer(ctx, pawl.Ask[bool](ctx, "approval", reply.Tools, pawl.Within(24*time.Hour)), (*Chat).Decided)
-	}
-	return pawl.TailSelf(ctx, (*Chat).UseTools, none)
-}
-
-// Decided runs the tools if they are approved.
-func (c *Chat) Decided(ctx context.Context, approval pawl.Result[bool]) (none pawl.None, err error) {
-	if !approval.Value {
-		return none, approval.Err
-	}
-	return pawl.TailSelf(ctx, (*Chat).UseTools, none)
-}
-
-// UseTools runs the tools of the last reply side by side.
-func (c *Chat) UseTools(ctx context.Context, none pawl.None) (pawl.None, error) {
-	tools := c.tools.Get(ctx)
-	results, errs := make([]string, len(tools)), make([]error, len(tools))
-	var all sync.WaitGroup
-	for n, tool := range tools {
-		all.Go(func() {
-			results[n], errs[n] = pawl.Act(ctx, fmt.Sprint("tool ", n), func(context.Context) (string, error) { return tool + " is done", nil }, bounded)
-		})
-	}
-	all.Wait()
-	if err := errors.Join(errs...); err != nil {
-		return none, err
-	}
-	for _, result := range results {
-		c.messages.Append(ctx, "tool: "+result)
-	}
-	return pawl.TailSelf(ctx, (*Chat).Think, none)
-}
-
-// Ended runs once after each turn, no matter how the turn ended.
-func (c *Chat) Ended(ctx context.Context, _ pawl.Result[pawl.None]) (pawl.None, error) {
-	c.messages.Append(ctx, "end")
 	return pawl.None{}, nil
+}
+
+// Prompt begins a turn.
+type Prompt struct{ Chat, Text string }
+
+// Turn answers one prompt. Its runs have the id of their chat, so a chat has one turn at a time.
+const Turn pawl.Workflow[Prompt, pawl.None] = "turn"
+
+func turn(ctx context.Context, p Prompt) (none pawl.None, err error) {
+	chat := pawl.Actor[*Chat](p.Chat)
+	history, err := pawl.Call(ctx, chat, (*Chat).History, none)
+	earlier := len(history)
+	say := func(message string) {
+		if err == nil {
+			history, err = append(history, message), pawl.Append(ctx, message)
+		}
+	}
+	for say("user: " + p.Text); err == nil; {
+		var reply Reply
+		reply, err = pawl.ActOn(ctx, "model", model, history, pawl.ReadStep, bounded)
+		if say("model: " + reply.Text); err == nil && len(reply.Tools) == 0 {
+			return pawl.Call(ctx, chat, (*Chat).Add, history[earlier:])
+		}
+		for i := 0; i < len(reply.Tools) && err == nil; i++ {
+			var result string
+			result, err = use(ctx, reply.Tools[i])
+			say("tool: " + result)
+		}
+	}
+	return none, err
+}
+
+func use(ctx context.Context, tool string) (string, error) {
+	if tool == "refund" {
+		if approved, err := pawl.Receive[bool](ctx, "approval", pawl.Within(24*time.Hour)); !approved {
+			return "refused", err
+		}
+	}
+	return pawl.ActOn(ctx, "tool", func(_ context.Context, tool string) (string, error) { return tool + " is done", nil }, tool, bounded)
 }
 
 func main() {
@@ -105,18 +90,17 @@ func main() {
 	defer app.Close()
 	pawl.DefaultPolicy(app, pawl.Backoff{Timeout: 2 * time.Minute})
 	pawl.Register[Chat](app)
-	ctx, chat := app.Context(context.Background()), pawl.Actor[*Chat]("ann")
+	pawl.RegisterWorkflow(app, Turn, turn)
+	ctx := app.Context(context.Background())
 	check(app.Start(ctx))
-	check(pawl.Tell(ctx, chat, (*Chat).Send, "Where is my teapot?"))
-	for update, err := range pawl.Follow[string](ctx, chat, "messages", "") {
+	_, err = Turn.Start(ctx, "ann", Prompt{"ann", "Where is my teapot?"}, pawl.NewRun("first prompt")).Began()
+	check(err)
+	for update, err := range Turn.Follow[string](ctx, "ann", "") {
 		if check(err); update.Form != pawl.UpdateEntry {
 			continue
 		}
-		switch fmt.Println(update.Value); update.Value {
-		case "model: It is broken.":
-			check(pawl.Answer(ctx, chat, "approval", true))
-		case "end":
-			return
+		if fmt.Println(update.Value); update.Value == "model: It is broken." {
+			check(pawl.Offer(ctx, Turn.Ref("ann"), "approval", true))
 		}
 	}
 }

@@ -1,5 +1,7 @@
 """A conversation that streams, waits for approvals and can be stopped. See docs/guides/agents.md."""
 
+from dataclasses import dataclass
+
 import pawl
 from pawl.agents import Stopped, tool_key
 from pawl.agents.pydantic_ai import Durable
@@ -15,48 +17,48 @@ async def refund(order: int) -> str:
 
 
 class Chat(pawl.Actor):
-    events: pawl.Log[str]
     history: bytes = b"[]"
-    paused: tuple[bytes, list[str]] | None = None  # the messages, and the ids of the calls that need an approval
 
-    async def send(self, prompt: str) -> str:
-        if self.paused:
-            raise pawl.Failure("the last turn still waits for an approval")
-        return await self._run(self.history, prompt, None)
+    @pawl.read_only
+    def load(self) -> bytes:
+        return self.history
 
-    async def decided(self, answer: pawl.Answer[bool]) -> str:
-        assert self.paused
-        messages, calls = self.paused
-        approvals = dict.fromkeys(calls, bool(not answer.error and answer.value))
-        return await self._run(messages, None, DeferredToolResults(approvals={**approvals}))
+    def save(self, history: bytes) -> None:
+        self.history = history
 
-    async def ended(self) -> None:
-        self.paused = None
 
-    async def _run(self, messages: bytes, prompt: str | None, results: DeferredToolResults | None) -> str:
-        try:
-            result = await agent.run(
-                prompt,
-                message_history=ModelMessagesTypeAdapter.validate_json(messages),
-                deferred_tool_results=results,
-                capabilities=[Durable(self, preview=self.events)],
-            )
-        except Stopped as stop:
-            self.history = ModelMessagesTypeAdapter.dump_json(stop.messages)
-            return stop.text
-        if isinstance(result.output, DeferredToolRequests):
+@dataclass
+class Prompt:
+    chat: str
+    text: str
+
+
+@pawl.workflow
+async def turn(prompt: Prompt) -> str:
+    """Its runs have the id of their chat, so a chat has one turn at a time."""
+    chat, durable = Chat.ref(prompt.chat), [Durable(preview=pawl.preview)]
+    history = ModelMessagesTypeAdapter.validate_json(await chat.load())
+    try:
+        result = await agent.run(prompt.text, message_history=history, capabilities=durable)
+        while isinstance(result.output, DeferredToolRequests):
             calls = result.output.approvals
-            pawl.defer(self.ended)
-            self.paused = result.all_messages_json(), [call.tool_call_id for call in calls]
-            self.events.append(f"approve {', '.join(call.tool_name for call in calls)}?")
-            return pawl.on_answer(await pawl.ask("approval", bool, within="24h"), self.decided)
-        self.history = result.all_messages_json()
-        return result.output
+            pawl.append(f"approve {', '.join(call.tool_name for call in calls)}?")
+            approved = await pawl.receive("approval", bool, within="24h")
+            decisions = DeferredToolResults(approvals={call.tool_call_id: approved for call in calls})
+            result = await agent.run(
+                message_history=result.all_messages(), deferred_tool_results=decisions, capabilities=durable
+            )
+        history, text = result.all_messages(), result.output
+    except Stopped as stop:
+        history, text = stop.messages, stop.text
+    await chat.save(ModelMessagesTypeAdapter.dump_json(history))
+    return text
 
 
-pawl.serve(Chat)
-chat = Chat.ref("ann")
-turn = pawl.start(chat.send, "My order 17 is broken.")
-print(next(update.value for update in pawl.follow(chat.events) if update.kind == "entry"))
-pawl.answer(chat, "approval", True)
-print(turn.result())
+pawl.serve(Chat, turn)
+run = pawl.start(turn.ref("ann"), Prompt("ann", "My order 17 is broken."), new_run="first prompt")
+for update in pawl.follow(turn.ref("ann"), of=str):
+    if update.kind == "entry":
+        print(update.value)
+        pawl.offer(turn.ref("ann"), "approval", True)
+print(run.result())

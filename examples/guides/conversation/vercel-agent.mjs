@@ -2,7 +2,7 @@
 
 import { openai } from '@ai-sdk/openai'
 import { tool, ToolLoopAgent } from 'ai'
-import { Actor, answer, ask, close, defer, Failure, follow, log, onAnswer, serve, start } from 'pawl'
+import { Actor, append, close, follow, offer, preview, receive, serve, start, workflow } from 'pawl'
 import { durable, Stopped, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
 
@@ -16,51 +16,40 @@ const refund = tool({
 const settings = { model: openai('gpt-5'), tools: { refund }, toolApproval: { refund: 'user-approval' } }
 
 class Chat extends Actor {
-  events = log()
+  static readOnly = ['load']
   history = []
-  paused = null // the messages, and the ids of the requests for approval
 
-  send(prompt) {
-    if (this.paused) throw new Failure('the last turn still waits for an approval')
-    return this.#run([...this.history, { role: 'user', content: prompt }])
-  }
-  decided({ value }) {
-    const content = this.paused.ids.map((approvalId) => ({ type: 'tool-approval-response', approvalId, approved: value === true }))
-    return this.#run([...this.paused.messages, { role: 'tool', content }])
-  }
-  ended() { this.paused = null }
-
-  async #run(messages) {
-    const agent = new ToolLoopAgent(durable(this, settings, { preview: this.events }))
-    let result
-    try {
-      result = await agent.generate({ messages })
-    } catch (e) {
-      if (!(e instanceof Stopped)) throw e
-      this.history = e.messages
-      return e.text
-    }
-    const all = [...messages, ...result.responseMessages]
-    const requests = result.content.filter((part) => part.type === 'tool-approval-request')
-    if (requests.length > 0) {
-      defer(this.ended)
-      this.paused = { messages: all, ids: requests.map((request) => request.approvalId) }
-      this.events.append(`approve ${requests.map((request) => request.toolCall.toolName).join(', ')}?`)
-      return onAnswer(await ask('approval', undefined, { example: true, within: '24h' }), this.decided)
-    }
-    this.history = all
-    return result.text
-  }
+  load() { return this.history }
+  save(history) { this.history = history }
 }
 
-await serve(Chat)
-const chat = Chat.ref('ann')
-const turn = await start(chat.send, 'My order 17 is broken.')
-for await (const { kind, value } of follow(chat.events)) {
+// Its runs have the id of their chat, so a chat has one turn at a time.
+const turn = workflow('turn', async (prompt, id) => {
+  let messages = [...(await Chat.ref(id).load()), { role: 'user', content: prompt }]
+  const end = (text) => Chat.ref(id).save(messages).then(() => text)
+  try {
+    while (true) {
+      const result = await new ToolLoopAgent(durable(settings, { preview })).generate({ messages })
+      const requests = result.content.filter((part) => part.type === 'tool-approval-request')
+      messages = [...messages, ...result.responseMessages]
+      if (requests.length === 0) return end(result.text)
+      append(`approve ${requests.map((request) => request.toolCall.toolName).join(', ')}?`)
+      const approved = await receive('approval', { example: true, within: '24h' })
+      messages.push({ role: 'tool', content: requests.map(({ approvalId }) => ({ type: 'tool-approval-response', approvalId, approved })) })
+    }
+  } catch (e) {
+    if (!(e instanceof Stopped)) throw e
+    messages = e.messages
+    return end(e.text)
+  }
+})
+
+await serve(Chat, turn)
+const run = await start(turn.ref('ann'), 'My order 17 is broken.', { newRun: 'first prompt' })
+for await (const { kind, value } of follow(turn.ref('ann'))) {
   if (kind !== 'entry') continue
   console.log(value)
-  break
+  await offer(turn.ref('ann'), 'approval', true)
 }
-await answer(chat, 'approval', true)
-console.log(await turn.result())
+console.log(await run.result())
 await close()

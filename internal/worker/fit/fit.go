@@ -114,6 +114,7 @@ func (b *Build) uses(ctx context.Context, s engine.Session, typ string) (uses []
 	if err != nil {
 		return nil, err
 	}
+	uses = slices.DeleteFunc(uses, func(u *report.Use) bool { return u.Name == engine.RunLog }) // no code declares it, or reads it again
 	if err := b.fetchSamples(engine.FetchFrom(ctx, s), uses); err != nil {
 		return nil, err
 	}

@@ -83,11 +83,11 @@ class Chat(pawl.Actor):
         items = [*json.loads(self.history), {"role": "user", "content": prompt}]
         return await self._run(self._runner(), items)
 
-    async def decided(self, answer: pawl.Answer[bool]) -> str:
-        runner = self._runner()
+    async def decide(self) -> str:
+        runner, approved = self._runner(), await shop.is_approved()
         state = await runner.load_state(agent, self.paused)
         for call in state.get_interruptions():
-            state.approve(call) if not answer.error and answer.value else state.reject(call)
+            state.approve(call) if approved else state.reject(call)
         return await self._run(runner, state)
 
     async def ended(self) -> None:
@@ -113,7 +113,7 @@ class Chat(pawl.Actor):
         if result.interruptions:
             self.paused = result.to_state().to_string()
             self.events.append("approval")
-            return pawl.on_answer(await pawl.ask("approval", bool), self.decided)
+            return pawl.tail(self.decide)
         self.history = json.dumps(result.to_input_list())
         return result.final_output
 
@@ -137,4 +137,9 @@ async def guarded(prompt: str) -> str:
         return e.guardrail_result.output.output_info
 
 
-shop.serve(Chat, advice, guarded)
+@pawl.workflow
+async def spoken(prompt: str) -> None:
+    pawl.append((await DurableRunner(preview=pawl.preview).run(clerk, prompt)).final_output)
+
+
+shop.serve(Chat, advice, guarded, spoken)

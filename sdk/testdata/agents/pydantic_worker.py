@@ -47,8 +47,8 @@ class Chat(pawl.Actor):
         pawl.defer(self.ended)
         return await self._run(prompt)
 
-    async def decided(self, answer: pawl.Answer[bool]) -> str:
-        approvals = dict.fromkeys(self.pending, not answer.error and answer.value)
+    async def decide(self) -> str:
+        approvals = dict.fromkeys(self.pending, await shop.is_approved())
         return await self._run(None, deferred_tool_results=DeferredToolResults(approvals=approvals))
 
     async def ended(self) -> None:
@@ -80,7 +80,7 @@ class Chat(pawl.Actor):
         if isinstance(result.output, DeferredToolRequests):
             self.pending = tuple(call.tool_call_id for call in result.output.approvals)
             self.events.append("approval")
-            return pawl.on_answer(await pawl.ask("approval", bool), self.decided)
+            return pawl.tail(self.decide)
         return result.output
 
 
@@ -90,4 +90,9 @@ async def advice(prompt: str) -> str:
     return (await adviser.run(prompt, capabilities=[Durable(plain_tools=["think_it_over"])])).output
 
 
-shop.serve(Chat, advice)
+@pawl.workflow
+async def spoken(prompt: str) -> None:
+    pawl.append((await agent.run(prompt, capabilities=[Durable(preview=pawl.preview)])).output)
+
+
+shop.serve(Chat, advice, spoken)

@@ -47,6 +47,10 @@ def advice(prompt: str) -> str: ...
 def guarded(prompt: str) -> str: ...
 
 
+@pawl.workflow
+def spoken(prompt: str) -> None: ...
+
+
 class Idle(pawl.Actor):
     def nothing(self) -> None: ...
 
@@ -152,7 +156,7 @@ class Scenarios(unittest.TestCase):
         self.assertEqual(self.history()[: len(before)], before)
         self.assertEqual(server.keys("refund"), [])
         kill_worker()
-        pawl.answer(self.chat, "approval", True)
+        pawl.offer(self.chat, "approval", True)
         start_worker()
         self.assertEqual(turn.result(), "Refunded.")
         self.assertEqual(len(server.requests), 5)
@@ -171,11 +175,22 @@ class Scenarios(unittest.TestCase):
             ],
         )
 
+    def test_a_workflow_streams_and_is_killed_in_a_sentence(self):
+        server.play(Reply("I will never", end="hold"), Reply("Here it is."))
+        pawl.start(spoken.ref("17"), "Where is order 17?", within=PATIENCE)
+        self.updates = iter(pawl.follow(spoken.ref("17")))
+        self.held("model")
+        self.see("I will never")
+        restart_worker()
+        rest = [(update.kind, update.value) for update in self.updates]
+        self.assertIn(("reset", None), rest)
+        self.assertEqual([value for kind, value in rest if kind == "entry"], ["Here it is."])
+
     def test_a_refused_approval(self):
         server.play(Reply("It is broken.", "refund"), Reply("Then not."))
         turn = self.send()
         self.see("approval")
-        pawl.answer(self.chat, "approval", False)
+        pawl.offer(self.chat, "approval", False)
         self.assertEqual(turn.result(), "Then not.")
         self.assertEqual(server.tool_calls, [])
         self.assertEqual(len(self.history()), 3)
@@ -293,7 +308,7 @@ class Scenarios(unittest.TestCase):
         server.play(Reply("", "transfer_to_clerk"), Reply("Cut", end="cut"), Reply("", "refund"), Reply("Refunded."))
         turn = self.send()
         self.see("approval")
-        pawl.answer(self.chat, "approval", True)
+        pawl.offer(self.chat, "approval", True)
         self.assertEqual(turn.result(), "Refunded.")
         self.assertEqual(len(server.keys("refund")), 1)
 

@@ -68,6 +68,14 @@ async def run_late(run, unanswered):
         waiting.cancel()
 
 
+async def is_approved():
+    """After a stop, the agent still runs, so that each of its calls gets a result."""
+    try:
+        return await (await pawl.ask("approval", bool)).aresult()
+    except pawl.PawlError:
+        return False
+
+
 def options(chat):
     """Returns the options of an adapter, and gives the plain tools their actor."""
     _chat.set(chat)

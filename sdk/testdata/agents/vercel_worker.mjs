@@ -1,4 +1,4 @@
-import { act, Actor, ask, backoff, defer, Failure, limit, log, onAnswer, once, serve, signal as actionSignal } from 'pawl'
+import { act, Actor, append, ask, backoff, defer, Failure, limit, log, once, preview, serve, signal as actionSignal, tail, workflow } from 'pawl'
 import { durable, Stopped, toolKey } from 'pawl/vercel-ai'
 import { z } from 'zod'
 
@@ -62,8 +62,9 @@ class Chat extends Actor {
     return this.#run({ role: 'user', content: prompt })
   }
 
-  decided(answer) {
-    return this.#run({ role: 'tool', content: this.pending.map(approvalId => ({ type: 'tool-approval-response', approvalId, approved: answer.value === true })) })
+  async decide() {
+    const approved = await ask('approval').then(question => question.wait()).catch(() => false)
+    return this.#run({ role: 'tool', content: this.pending.map(approvalId => ({ type: 'tool-approval-response', approvalId, approved })) })
   }
 
   ended() { this.events.append('end') }
@@ -102,9 +103,13 @@ class Chat extends Actor {
     this.pending = result.content.filter(part => part.type === 'tool-approval-request').map(part => part.approvalId)
     if (this.pending.length === 0) return result.text
     this.events.append('approval')
-    return onAnswer(await ask('approval'), this.decided)
+    return tail(this.decide)
   }
 }
 
-await serve(Chat, Counter)
+const spoken = workflow('spoken', async prompt => {
+  append((await generateText(durable({ model: openai.chat('scripted'), prompt }, { preview }))).text)
+})
+
+await serve(Chat, Counter, spoken)
 console.log('ready')

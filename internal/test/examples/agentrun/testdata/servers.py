@@ -1,5 +1,6 @@
-"""Runs the actors of examples/agent against a model that sends what real servers send."""
+"""Runs the workflow of examples/agent against a model that sends what real servers send."""
 
+import itertools
 import json
 import os
 import tempfile
@@ -8,10 +9,11 @@ import unittest
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pawl
-from chat import Budget, Chat
+from chat import Budget, Chat, Prompt, turn
+from model import Message
 
 CONTEXT = 1000  # characters
-streams, prompts = [], []
+streams, prompts, keys = [], [], itertools.count()
 
 
 class Model(BaseHTTPRequestHandler):
@@ -45,27 +47,16 @@ def setUpModule():
     unittest.addModuleCleanup(data.cleanup)
     unittest.addModuleCleanup(pawl.close)
     os.environ["PAWL_ENGINE"] = data.name
-    pawl.serve(Chat, Budget)
+    pawl.serve(turn, Chat, Budget)
 
 
 class Servers(unittest.TestCase):
-    def setUp(self):
-        self.chat = Chat.ref(f"acme/{self.id()}")
-        self.updates = iter(pawl.follow(self.chat.messages))
-
     def turn(self, prompt, *replies):
         """Returns the messages of a turn behind its prompt."""
         streams[:] = replies
-        try:
-            pawl.start(self.chat.send, prompt, within=120).result()
-        except pawl.PawlException:
-            pass  # the turn ends with a note
-        messages = []
-        for update in self.updates:
-            if update.kind == "entry":
-                messages.append(m := update.value)
-                if m.role == "note" or (m.role == "assistant" and not m.calls and not m.cut_off):
-                    return messages[1:]
+        chat = f"acme/{self.id()}"
+        pawl.start(turn.ref(chat), Prompt(chat, prompt), new_run=str(next(keys)), within=120)
+        return [update.value for update in pawl.follow(turn.ref(chat), of=Message) if update.kind == "entry"]
 
     def test_an_error_in_the_stream_is_tried_again(self):
         (reply,) = self.turn("Hello", [delta(content="Broken"), {"error": {"message": "overloaded"}}])
