@@ -36,9 +36,21 @@ func narrator() {
 	app, err := pawl.Open(ctx, "local:./data", pawl.Config{App: "tales", Logger: slog.New(slog.DiscardHandler)})
 	if err == nil {
 		pawl.Register[Tale](app, pawl.ReadOnly((*Tale).Length))
+		pawl.RegisterWorkflow(app, pawl.Workflow[string, pawl.None]("story"), story)
 		err = app.Run(ctx)
 	}
 	if stop(); err != nil {
 		log.Fatal(err)
 	}
+}
+
+func story(ctx context.Context, title string) (pawl.None, error) {
+	if err := pawl.Append(ctx, title); err != nil {
+		return pawl.None{}, err
+	}
+	last, err := pawl.Receive[string](ctx, "last")
+	if err != nil {
+		return pawl.None{}, err
+	}
+	return pawl.None{}, pawl.Append(ctx, last)
 }

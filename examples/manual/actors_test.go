@@ -80,6 +80,7 @@ func (m *Meter) Add(ctx context.Context, n int) (int, error) {
 func registerActors(app *pawl.App) {
 	register(app)
 	pawl.RegisterWorkflow(app, Delivery, delivery)
+	pawl.RegisterWorkflow(app, Summary, summary)
 	pawl.Register[Account](app)
 	pawl.Register[Chat](app, pawl.ReadOnly((*Chat).Count))
 	pawl.Register[Ticket](app)
@@ -105,6 +106,7 @@ func (s stage) actors() {
 		say(must(pawl.Call(ctx, pawl.Actor[*Meter]("gas"), (*Meter).Add, 3)))
 		say(must(pawl.Call(ctx, pawl.Actor[*Wallet]("ann"), (*Wallet).Add, 10)))
 		followChat(ctx)
+		followSummary(ctx)
 		findTickets(ctx)
 		findRuns(ctx)
 		// snippet: foreign

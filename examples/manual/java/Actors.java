@@ -92,7 +92,7 @@ class Actors {
     // snippet: host
     serve(Trial.class);
     // end of snippet
-    serve(Account.class, Chat.class, Ticket.class, Meter.class, Wallet.class, Delivery.class);
+    serve(Account.class, Chat.class, Ticket.class, Meter.class, Wallet.class, Delivery.class, Summary.class);
     // snippet: account
     // In a handler, a workflow or another actor:
     int balance = ref(Account.class, "ann").call(Account::deposit, 500);
@@ -101,6 +101,7 @@ class Actors {
     System.out.println(ref(Meter.class, "gas").call(Meter::add, 3));
     System.out.println(ref(Wallet.class, "ann").call(Wallet::add, 10));
     followChat();
+    RunLogs.followSummary();
     findTickets();
     findRuns();
     // snippet: foreign

@@ -7,6 +7,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 
 import pawl
+from of_run_log import follow_summary, summary
 from of_workflows import trial
 from stand_ins import complete, stream_model
 
@@ -106,7 +107,7 @@ def main() -> None:
     # snippet: host
     pawl.serve(trial)
     # end of snippet
-    pawl.serve(Account, Chat, Ticket, Meter, Wallet, delivery)
+    pawl.serve(Account, Chat, Ticket, Meter, Wallet, delivery, summary)
     # snippet: account
     # In a handler, a workflow or another actor:
     balance = Account.ref("ann").deposit(500)
@@ -115,6 +116,7 @@ def main() -> None:
     print(Meter.ref("gas").add(3))
     print(Wallet.ref("ann").add(10))
     follow_chat()
+    follow_summary()
     find_tickets()
     find_runs()
     # snippet: foreign

@@ -2,6 +2,7 @@
 
 import { act, actOn, Actor, around, backoff, check, close, count, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
 import { complete, streamModel } from './partners.js'
+import { followSummary, summary } from './runlog.js'
 import { trial } from './workflows.js'
 
 // snippet: account
@@ -79,7 +80,7 @@ export async function main(): Promise<void> {
   // snippet: host
   await serve(trial)
   // end of snippet
-  await serve(Account, Chat, Ticket, Meter, Wallet, delivery)
+  await serve(Account, Chat, Ticket, Meter, Wallet, delivery, summary)
   // snippet: account
   // In a handler, a workflow or another actor:
   const balance = await Account.ref('ann').deposit(500)
@@ -88,6 +89,7 @@ export async function main(): Promise<void> {
   console.log(await Meter.ref('gas').add(3))
   console.log(await Wallet.ref('ann').add(10))
   await followChat()
+  await followSummary()
   await findTickets()
   await findRuns()
   // snippet: foreign

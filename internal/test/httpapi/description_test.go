@@ -299,6 +299,8 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "POST", actor + "/call/{method}", box + "/call/Note", `"x"`},
 		{200, "GET", actor + "/state", box + "/state", ""},
 		{200, "GET", actor + "/follow/{log}", box + "/follow/kept?follow=false", ""},
+		{200, "GET", "/v1/workflows/{type}/{id}/follow", "/v1/workflows/sum/b/follow?follow=false", ""},
+		{404, "GET", "/v1/workflows/{type}/{id}/follow", "/v1/workflows/sum/none/follow", ""},
 		{404, "GET", actor + "/watch/{method}", box + "/watch/Add", ""}, // its answer has no end
 		{200, "GET", "/v1/types/{type}", "/v1/types/Box", ""},
 		{200, "GET", "/v1/waits", "/v1/waits", ""},
