@@ -1,6 +1,7 @@
 package manual
 
 import (
+	"cmp"
 	"context"
 	"log/slog"
 	"net/url"
@@ -45,6 +46,29 @@ func (t *Ticket) Move(ctx context.Context, status string) (pawl.None, error) {
 	return pawl.None{}, nil
 }
 
+// snippet: compound-index
+
+type Listing struct {
+	seller, status, title pawl.Value[string]
+	ends                  pawl.Value[time.Time]
+	price                 pawl.Value[int]
+}
+
+func registerListing(app *pawl.App) {
+	pawl.Register[Listing](app, pawl.Index("seller", "ends").Where("status", "open"))
+}
+
+// end of snippet
+
+func (a *Listing) Open(ctx context.Context, days int) (pawl.None, error) {
+	a.seller.Set(ctx, "ann")
+	a.status.Set(ctx, "open")
+	a.title.Set(ctx, pawl.Self(ctx, a).ID)
+	a.ends.Set(ctx, time.Date(2030, 1, days, 0, 0, 0, 0, time.UTC))
+	a.price.Set(ctx, 10*days)
+	return pawl.None{}, nil
+}
+
 // snippet: label
 
 const Delivery pawl.Workflow[string, string] = "delivery"
@@ -84,6 +108,7 @@ func registerActors(app *pawl.App) {
 	pawl.Register[Account](app)
 	pawl.Register[Chat](app, pawl.ReadOnly((*Chat).Count))
 	pawl.Register[Ticket](app)
+	registerListing(app)
 	pawl.Register[Wallet](app)
 	// snippet: one-commit
 	pawl.Register[Meter](app, pawl.ActionsOnly())
@@ -108,6 +133,7 @@ func (s stage) actors() {
 		followChat(ctx)
 		followSummary(ctx)
 		findTickets(ctx)
+		findListings(ctx)
 		findRuns(ctx)
 		// snippet: foreign
 		const Shipping pawl.Workflow[string, string] = "delivery" // another worker runs this workflow
@@ -171,6 +197,23 @@ func findTickets(ctx context.Context) error {
 	// end of snippet
 	say(counts["waiting"])
 	return err
+}
+
+func findListings(ctx context.Context) error {
+	must(pawl.Call(ctx, pawl.Actor[*Listing]("vase"), (*Listing).Open, 1))
+	must(pawl.Call(ctx, pawl.Actor[*Listing]("lamp"), (*Listing).Open, 3))
+	// snippet: compound-find
+	for found, err := range pawl.Find[*Listing](ctx, "ends", pawl.Range{},
+		pawl.Where("seller", "ann"), pawl.Where("status", "open"), pawl.Descending(), pawl.Fields("title", "price")) {
+		var title string
+		var price int
+		if err := cmp.Or(err, found.Scan(&title, &price)); err != nil {
+			return err
+		}
+		say(title, price)
+	}
+	// end of snippet
+	return nil
 }
 
 // snippet: my-runs

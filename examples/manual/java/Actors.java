@@ -3,6 +3,7 @@ package manual;
 import static pawl.Pawl.*;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.*;
 import pawl.*;
 
@@ -37,6 +38,24 @@ class Ticket extends Actor {
   public void move(String status) {
     this.status = status;
   }
+}
+
+// snippet: compound-index
+@Indexed(fields = {"seller", "ends"}, where = "status=open")
+class Listing extends Actor {
+  String seller = "", status = "draft", title = "";
+  Instant ends;
+  int price;
+  // end of snippet
+
+  public void open(int days) {
+    seller = "ann";
+    status = "open";
+    title = id();
+    ends = Instant.parse("2030-01-01T00:00:00Z").plus(Duration.ofDays(days));
+    price = 10 * days;
+  }
+  // snippet: compound-index
 }
 
 // snippet: label
@@ -92,7 +111,7 @@ class Actors {
     // snippet: host
     serve(Trial.class);
     // end of snippet
-    serve(Account.class, Chat.class, Ticket.class, Meter.class, Wallet.class, Delivery.class, Summary.class);
+    serve(Account.class, Chat.class, Ticket.class, Listing.class, Meter.class, Wallet.class, Delivery.class, Summary.class);
     // snippet: account
     // In a handler, a workflow or another actor:
     int balance = ref(Account.class, "ann").call(Account::deposit, 500);
@@ -103,6 +122,7 @@ class Actors {
     followChat();
     RunLogs.followSummary();
     findTickets();
+    findListings();
     findRuns();
     // snippet: foreign
     String label = ref(Shipping.class, "18").start(Shipping::run, "bo").result();
@@ -153,6 +173,16 @@ class Actors {
     Map<String, Long> counts = byStatus.count(); // {waiting=1}
     // end of snippet
     System.out.println(counts.get("waiting"));
+  }
+
+  static void findListings() {
+    ref(Listing.class, "vase").call(Listing::open, 1);
+    ref(Listing.class, "lamp").call(Listing::open, 3);
+    // snippet: compound-find
+    record Teaser(String title, int price) {}
+    var open = index(Listing.class, "ends", Instant.class).where("seller", "ann").where("status", "open").descending();
+    open.rows(Teaser.class, null, null).forEach(row -> System.out.println(row.fields().title() + " " + row.fields().price()));
+    // end of snippet
   }
 
   // snippet: my-runs

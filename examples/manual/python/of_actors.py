@@ -5,6 +5,7 @@ import sys
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass
+from datetime import UTC, datetime
 
 import pawl
 from of_run_log import follow_summary, summary
@@ -42,6 +43,20 @@ class Ticket(pawl.Actor, indexes=["status"]):
 
     def move(self, status: str) -> None:
         self.status = status
+
+
+# snippet: compound-index
+class Listing(pawl.Actor, indexes=[pawl.Index("seller", "ends", where={"status": "open"})]):
+    seller: str = ""
+    status: str = "draft"
+    title: str = ""
+    ends: datetime | None = None
+    price: int = 0
+    # end of snippet
+
+    def open(self, days: int) -> None:
+        self.seller, self.status, self.title = "ann", "open", self.id
+        self.ends, self.price = datetime(2030, 1, days, tzinfo=UTC), 10 * days
 
 
 # snippet: label
@@ -107,7 +122,7 @@ def main() -> None:
     # snippet: host
     pawl.serve(trial)
     # end of snippet
-    pawl.serve(Account, Chat, Ticket, Meter, Wallet, delivery, summary)
+    pawl.serve(Account, Chat, Ticket, Listing, Meter, Wallet, delivery, summary)
     # snippet: account
     # In a handler, a workflow or another actor:
     balance = Account.ref("ann").deposit(500)
@@ -118,6 +133,7 @@ def main() -> None:
     follow_chat()
     follow_summary()
     find_tickets()
+    find_listings()
     find_runs()
     # snippet: foreign
     label = pawl.start(shipping.ref("18"), "bo").result()
@@ -157,6 +173,16 @@ def find_tickets() -> None:
     counts = pawl.count(Ticket, "status")  # {"waiting": 1}
     # end of snippet
     print(counts["waiting"])
+
+
+def find_listings() -> None:
+    Listing.ref("vase").open(1)
+    Listing.ref("lamp").open(3)
+    # snippet: compound-find
+    where = {"seller": "ann", "status": "open"}
+    for found in pawl.find(Listing, "ends", pawl.Range(), where=where, descending=True, fields=["title", "price"]):
+        print(found.fields["title"], found.fields["price"])
+    # end of snippet
 
 
 # snippet: my-runs

@@ -39,6 +39,22 @@ class Ticket extends Actor {
   }
 }
 
+// snippet: compound-index
+class Listing extends Actor {
+  static indexes = [{ fields: ['seller', 'ends'], where: { status: 'open' } }]
+  seller = ''
+  status = 'draft'
+  title = ''
+  ends = new Date(0)
+  price = 0
+  // end of snippet
+
+  open(days: number): void {
+    Object.assign(this, { seller: 'ann', status: 'open', title: this.id, ends: new Date(Date.UTC(2030, 0, days)), price: 10 * days })
+  }
+  // snippet: compound-index
+}
+
 // snippet: label
 const delivery = workflow('delivery', async (customer: string) => {
   setLabel('customer', customer)
@@ -80,7 +96,7 @@ export async function main(): Promise<void> {
   // snippet: host
   await serve(trial)
   // end of snippet
-  await serve(Account, Chat, Ticket, Meter, Wallet, delivery, summary)
+  await serve(Account, Chat, Ticket, Listing, Meter, Wallet, delivery, summary)
   // snippet: account
   // In a handler, a workflow or another actor:
   const balance = await Account.ref('ann').deposit(500)
@@ -91,6 +107,7 @@ export async function main(): Promise<void> {
   await followChat()
   await followSummary()
   await findTickets()
+  await findListings()
   await findRuns()
   // snippet: foreign
   const shipping = workflow<string, string>('delivery') // another worker runs this workflow
@@ -138,6 +155,15 @@ async function findTickets(): Promise<void> {
   const counts = await count(Ticket, 'status') // Map { 'waiting' => 1 }
   // end of snippet
   console.log(counts.get('waiting'))
+}
+
+async function findListings(): Promise<void> {
+  await Listing.ref('vase').open(1)
+  await Listing.ref('lamp').open(3)
+  // snippet: compound-find
+  const open = find(Listing, 'ends', {}, { where: { seller: 'ann', status: 'open' }, descending: true, fields: ['title', 'price'] })
+  for await (const { fields } of open) console.log(fields.title, fields.price)
+  // end of snippet
 }
 
 // snippet: my-runs

@@ -32,6 +32,7 @@ type Search struct {
 	Limit       int    // 0: PageLimit
 
 	Where      []Equality `cbor:",omitempty"`
+	OrText     bool       `cbor:",omitempty"` // of Value, as in an Equality
 	Descending bool       `cbor:",omitempty"`
 	Fields     []string   `cbor:",omitempty"` // the durable fields that each hit has, by their names in the code
 }

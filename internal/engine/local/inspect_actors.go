@@ -4,6 +4,7 @@ import (
 	"context"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -232,21 +233,15 @@ func (e *Engine) changedMaps(a engine.Actor) (layers []ordered.Map[*overlay.Map]
 	return layers, nil
 }
 
-// indexedFields returns the indexed durable fields of some actors of a type.
+// indexedFields returns the first durable field of each index, for some actors of a type.
 func (e *Engine) indexedFields(typ string, ids [][]byte) ([][]report.Indexed, error) {
 	var indexes []*flow.Index
 	e.mu.read(func() { indexes = slices.Clone(e.mu.flow.Indexes.ByType[typ]) })
-	var columns []engine.Column
-	for _, x := range indexes {
-		for _, c := range x.Columns() {
-			if !slices.ContainsFunc(columns, func(other engine.Column) bool { return other.Name == c.Name }) {
-				columns = append(columns, c)
-			}
-		}
-	}
+	slices.SortStableFunc(indexes, func(a, b *flow.Index) int { return strings.Compare(a.Name, b.Name) })
+	indexes = slices.CompactFunc(indexes, func(a, b *flow.Index) bool { return a.Name == b.Name })
 	all := make([][]report.Indexed, len(ids))
 	for i, id := range ids {
-		for _, x := range columns {
+		for _, x := range indexes {
 			field := report.Indexed{Key: x.Name}
 			for _, name := range x.Fields { // the present name, and then former ones
 				value, found, err := e.lookup(engine.Actor{Type: typ, ID: string(id)}, engine.Key{Field: name})

@@ -27,7 +27,7 @@ type Type struct {
 	Forms map[string]json.RawMessage `json:"forms,omitempty"`
 	// Removed is that of dispatch.Type.
 	Removed []string           `json:"removed,omitempty"`
-	Indexes []string           `json:"indexes,omitempty"` // some of Fields
+	Indexes []Index            `json:"indexes,omitempty"`
 	Limits  map[string]Limit   `json:"limits,omitempty"`  // by method
 	Backoff map[string]Backoff `json:"backoff,omitempty"` // by method
 	// Threads lists the methods that keep a thread while they wait, so that fewer of them may.

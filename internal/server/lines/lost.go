@@ -47,18 +47,20 @@ func (r *run) takeActivated(m *Message) {
 // stateFields gives a hosted type the stored names of its fields. An SDK that cannot tell its maps from its other fields states none.
 func (t *Type) stateFields(hosted *dispatch.Type) {
 	hosted.Removed, hosted.IsUntyped = t.removedNames(), hosted.Language == fate.TypeScript
+	hosted.OtherNames = map[string][]string{}
+	for name, stored := range t.Was {
+		if stored != name && (slices.Contains(t.Fields, name) || t.Fields == nil && !slices.Contains(t.Methods, name)) {
+			hosted.OtherNames[stored] = []string{name}
+		}
+	}
 	if hosted.StatesFields = t.Maps != nil; !hosted.StatesFields {
 		return
 	}
-	hosted.OtherNames = map[string][]string{}
 	for _, name := range t.Fields {
 		stored := t.Field(name)
 		hosted.Fields = append(hosted.Fields, engine.FieldName{Name: stored, IsMap: slices.Contains(t.Maps, name)})
 		for _, member := range membersOf("", t.Forms[name]) {
 			hosted.Fields = append(hosted.Fields, engine.FieldName{Name: stored, Member: member})
-		}
-		if stored != name {
-			hosted.OtherNames[stored] = []string{name}
 		}
 	}
 }

@@ -237,6 +237,10 @@ type SelectOp struct {
 	Type  string          `json:"type,omitempty"` // also of a convert
 	From  json.RawMessage `json:"from,omitempty"`
 	Below json.RawMessage `json:"below,omitempty"`
+
+	Having     map[string]json.RawMessage `json:"having,omitempty"` // the values of other fields
+	Descending bool                       `json:"descending,omitempty"`
+	Fields     []string                   `json:"fields,omitempty"` // that each actor comes with
 }
 
 // FollowOp has the members of follow, watch and forget.

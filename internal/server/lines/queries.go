@@ -8,7 +8,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// answerLimit bounds the answer to a query, apart from the values of listed runs.
+// answerLimit bounds the answer to a query, apart from the values of listed runs and actors.
 const answerLimit = 31 << 20
 
 // isQuery reports whether a request only reads, so that a panic in it leaves nothing half changed.
@@ -43,7 +43,8 @@ func answerOfQuery(v any) (*engine.Outcome, error) {
 	if err != nil {
 		return nil, errorf(engine.ErrBadPayload, "encode the answer: %v", err)
 	}
-	if page, _ := v.(runPage); len(b) > answerLimit+2*page.valueBytes { // escapes may double them
+	runs, _ := v.(runPage)
+	if hits, _ := v.(hitPage); len(b) > answerLimit+2*(runs.valueBytes+hits.valueBytes) { // escapes may double them
 		return nil, errorf(engine.ErrTooLarge, "the answer has more than %d bytes: ask for fewer items, or read them in pages", answerLimit)
 	}
 	return &engine.Outcome{Value: b}, nil

@@ -3,6 +3,8 @@ package httpapi_test
 import (
 	"context"
 	"log/slog"
+	"maps"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -62,5 +64,82 @@ func TestDigitsFindAString(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), `Invoice.digits has numbers`) {
 			t.Errorf("a string as the bound of a number gives %v", err)
 		}
+	}
+}
+
+type Lot struct {
+	seller pawl.Value[string]
+	ends   pawl.Value[int]
+	open   pawl.Value[bool]
+	title  pawl.Value[string]
+}
+
+type Offering struct {
+	Seller, Title string
+	Ends          int
+}
+
+func (l *Lot) Offer(ctx context.Context, o Offering) (pawl.None, error) {
+	l.seller.Set(ctx, o.Seller)
+	l.ends.Set(ctx, o.Ends)
+	l.open.Set(ctx, o.Ends > 0)
+	if o.Title != "" {
+		l.title.Set(ctx, o.Title)
+	}
+	return pawl.None{}, nil
+}
+
+func TestSearchWithSeveralFields(t *testing.T) {
+	dir := shortDir(t)
+	app, err := pawl.Open(t.Context(), "local:"+dir+"?durability=process", pawl.Config{App: "lots", Logger: slog.New(slog.DiscardHandler)})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer app.Close()
+	pawl.Register[Lot](app, pawl.Index("seller", "ends").Where("open", true))
+	if err := app.Start(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for id, o := range map[string]Offering{"a": {"17", "vase", 3}, "b": {"17", strings.Repeat("x", 70_000), 1}, "c": {"17", "", 2}, "d": {"17", "sold", 0}, "e": {"bo", "desk", 2}} {
+		if _, err := pawl.Call(app.Context(t.Context()), pawl.Actor[*Lot](id), (*Lot).Offer, o); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c, _ := client.Open(dir)
+	defer c.Close()
+	for _, test := range []struct{ where, descending, want string }{
+		{"seller=17 open=true", "", `b:70002 c: a:"vase"`},
+		{"open=true seller=17", "true", `a:"vase" c: b:70002`},
+		{"ends=2.. open=true seller=17", "", `c: a:"vase"`},
+		{"seller=17 ends=2 open=true", "", "c:"},
+		{"open=true seller", "true", `e:"desk" a:"vase" c: b:70002`},
+		{"seller=17 ends", "", `has no index (there are: Lot.seller,ends where open=true)`},
+		{"seller=a.. ends=2.. open=true", "", "ends needs a single value"},
+	} {
+		var got []string
+		for a, err := range c.FindActors(t.Context(), map[string]string{"type": "Lot", "fields": "title", "descending": test.descending}, 0, strings.Fields(test.where)...) {
+			text := a.ID + ":" + string(a.Fields["title"])
+			if long := a.FieldsLarge["title"]; long != nil {
+				text += strconv.Itoa(long.Size)
+			}
+			if err != nil && strings.Contains(err.Error(), test.want) {
+				text = test.want
+			} else if err != nil {
+				text = err.Error()
+			}
+			got = append(got, text)
+		}
+		if strings.Join(got, " ") != test.want {
+			t.Errorf("%s finds %s, want %s", test.where, got, test.want)
+		}
+	}
+	counts := map[string]int{}
+	for tally, err := range c.CountActors(t.Context(), "Lot", "seller", 0, "open=true") {
+		if counts[string(tally.Value)] = tally.Count; err != nil {
+			t.Fatal(err)
+		}
+	}
+	if !maps.Equal(counts, map[string]int{`"17"`: 3, `"bo"`: 1}) {
+		t.Errorf("counted %v", counts)
 	}
 }

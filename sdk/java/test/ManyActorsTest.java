@@ -19,6 +19,7 @@ class ManyActorsTest {
 
   static final AtomicInteger RUNNING = new AtomicInteger(), MOST = new AtomicInteger();
 
+  @Indexed(fields = {"note"}, where = "phase=OPEN")
   static class Order extends Actor {
     static final Limit BANK = Limit.named("bank").atOnce(1);
 
@@ -67,6 +68,20 @@ class ManyActorsTest {
     assertEquals(Map.of(Phase.OPEN, 10L, Phase.PAID, 120L), phases.count());
     var paid = phases.find(Phase.PAID).toList();
     assertEquals(paid.subList(8, 120), phases.after(paid.get(7).cursor()).find(Phase.PAID).toList());
+  }
+
+  @Test
+  void anIndexHasAConditionAndReturnsFields() {
+    record Parcel(Address to, Phase phase) {}
+    record Mistyped(String nose) {}
+    var open = index(Order.class, "note", String.class).where("phase", Phase.OPEN);
+    assertEquals(Map.of("", 10L), open.count());
+    var rows = open.descending().rows(Parcel.class, "").toList();
+    assertEquals(List.of("o9", "o0"), List.of(rows.getFirst().ref().id(), rows.getLast().ref().id()));
+    assertEquals(new Parcel(new Address("Oslo", "0150"), Phase.OPEN), rows.getFirst().fields());
+    assertEquals(rows.subList(0, 3).reversed(), open.after(rows.get(3).cursor()).rows(Parcel.class, null, null).toList());
+    assertEquals("bad_payload", assertThrows(PawlError.class, () -> open.rows(Mistyped.class, "")).code());
+    assertEquals("not_found", assertThrows(PawlError.class, () -> open.where("phase", Phase.PAID).count()).code());
   }
 
   @Test

@@ -59,6 +59,7 @@ from ._running.log import Log
 from ._running.map import Map
 from ._running.method import Answer
 from ._running.waiting import Done
+from ._values.index import Index
 from ._wire.errors import Expired, Failure, NotDone, PawlError, PawlException, RejectedEvents, Retry
 
 _keep_module_names()
@@ -83,6 +84,7 @@ __all__ = [
     "Failure",
     "First",
     "Found",
+    "Index",
     "Invocation",
     "Limit",
     "ListedRun",

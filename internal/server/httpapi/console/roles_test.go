@@ -30,7 +30,7 @@ func TestReadingRoles(t *testing.T) {
 	queries := map[string][]string{
 		"/v1/events": {"?after=0&follow=false", "?after=0&follow=false&values=true"}, "/v1/events:latest": {"", "?values=true"},
 		"/v1/actors/{type}/{id}/follow/{log}": {"?follow=false"},
-		"/v1/search":                          {"?q=jun"}, "/v1/actors": {"", "?type=Mailbox&indexed=true", "?type=Mailbox&where=last"}, "/v1/actors:count": {"?type=Mailbox&by=last"},
+		"/v1/search":                          {"?q=jun"}, "/v1/actors": {"", "?type=Mailbox&indexed=true", "?type=Mailbox&where=last", "?type=Mailbox&where=last&fields=last&descending=true", "?type=Mailbox&fields=last"}, "/v1/actors:count": {"?type=Mailbox&by=last"},
 	}
 	seen, question := 0, get[v1.Page[v1.Question]](s, "questions").Items[0].ID
 	for route, methods := range get[struct{ Paths map[string]map[string]any }](s, "openapi.json").Paths {

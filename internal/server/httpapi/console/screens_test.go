@@ -3,12 +3,14 @@
 package console_test
 
 import (
+	"context"
 	"fmt"
 	"os"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/report"
 	v1 "github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/test/kit/browser"
@@ -70,6 +72,37 @@ func TestFindAndHistory(t *testing.T) {
 	p.Shows(".say", "3 ended invocations are kept")
 	p.Click("td a", "errors")
 	p.Shows(".empty", "No invocation matches")
+}
+
+type Lot struct {
+	seller, title pawl.Value[string]
+	ends          pawl.Value[int]
+	sold          pawl.Value[bool]
+}
+
+func (l *Lot) Offer(ctx context.Context, ends int) (pawl.None, error) {
+	l.seller.Set(ctx, "ann")
+	l.title.Set(ctx, "title of "+pawl.Self(ctx, l).ID)
+	l.ends.Set(ctx, ends)
+	l.sold.Set(ctx, ends == 0)
+	return pawl.None{}, nil
+}
+
+func TestFindWithSeveralFields(t *testing.T) {
+	s := embedded(t, func(app *pawl.App) { pawl.Register[Lot](app, pawl.Index("seller", "ends").Where("sold", false)) })
+	for id, ends := range map[string]int{"vase": 2, "lamp": 1, "desk": 0} {
+		s.done(s.tell("Lot/"+id, "Offer", ends))
+	}
+	p := s.open("find")
+	p.Click(".tabs a", "Lot.seller,ends where sold=false")
+	p.Click("td a", "ann")
+	p.Shows(".say", "2 of 2 actors with Lot.seller,ends where sold=false match seller=ann.")
+	p.Shows("tbody tr:first-child", "Lot/lamp")
+	p.Click("a", "Highest first")
+	p.Shows("tbody tr:first-child", "Lot/vase")
+	p.Fill("#filter", "value:..2 fields:title")
+	p.Press("Enter")
+	p.Shows("tbody tr:first-child", "title of lamp")
 }
 
 func TestEmptyScreens(t *testing.T) {

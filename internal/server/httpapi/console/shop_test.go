@@ -58,20 +58,23 @@ func (s *shop) must(err error) {
 	}
 }
 
-func (s *shop) join(engine, name string) *pawl.App {
+func (s *shop) join(engine, name string, more ...func(*pawl.App)) *pawl.App {
 	app, err := pawl.Open(s.Context(), engine, pawl.Config{App: "roastery", Component: name, Logger: slog.New(slog.DiscardHandler)})
 	s.must(err)
 	s.Cleanup(func() { app.Close() })
 	register(app)
+	for _, register := range more {
+		register(app)
+	}
 	s.must(app.Start(s.Context()))
 	s.ctx = app.Context(s.Context())
 	return app
 }
 
 // embedded serves the console from the application, below a prefix.
-func embedded(t *testing.T) *shop {
+func embedded(t *testing.T, more ...func(*pawl.App)) *shop {
 	s := &shop{T: t}
-	app := s.join("local:"+t.TempDir()+"?durability=process", "shop-1")
+	app := s.join("local:"+t.TempDir()+"?durability=process", "shop-1", more...)
 	server := httptest.NewServer(http.StripPrefix("/admin", app.Console(login.Anyone)))
 	t.Cleanup(server.Close)
 	s.url = server.URL + "/admin"

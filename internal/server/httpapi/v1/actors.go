@@ -21,6 +21,9 @@ func (h *Handler) listActors(w http.ResponseWriter, r *http.Request) error {
 	if q.Has("where") {
 		return h.actorsWhere(w, r)
 	}
+	if q.Has("fields") || q.Has("descending") {
+		return problem(CodeBadRequest, "fields and descending are for a search in an index: add where, or leave them out")
+	}
 	n, err := limit(r)
 	if err != nil {
 		return err

@@ -116,6 +116,9 @@ func parameter(name, in string) object {
 	if name == "status" {
 		return object{"name": name, "in": in, "explode": false, "schema": schemaOf(reflect.TypeFor[[]engine.Status](), 0)}
 	}
+	if name == "where" {
+		schema = object{"type": "array", "items": schema}
+	}
 	return object{"name": name, "in": in, "required": in == "path", "schema": schema}
 }
 

@@ -91,13 +91,14 @@ const anyQuery = "*"
 
 // selects refuses a parameter that is empty, mostly that of a variable that was never set: a
 // filter with a field less selects more. It refuses one that is there twice, too, of which
-// one would be left out. A list may begin at nothing, and events may be of several kinds.
+// one would be left out. A list may begin at nothing, events may be of several kinds, and a search
+// may name several fields.
 func selects(name string, values []string) error {
 	switch {
 	case name == "event":
-	case len(values) > 1:
+	case len(values) > 1 && name != "where":
 		return problem(CodeBadRequest, "the parameter %s is there %d times", name, len(values))
-	case values[0] == "" && name != "cursor" && name != "from":
+	case slices.Contains(values, "") && name != "cursor" && name != "from":
 		return problem(CodeBadRequest, "the parameter %s is empty; leave it out if it is to select nothing", name)
 	}
 	return nil

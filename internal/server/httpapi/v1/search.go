@@ -9,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/contract/large"
+	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/report"
 )
 
@@ -31,6 +33,28 @@ func searchOf(where string) engine.Search {
 	return engine.Search{Index: field, Value: scalar(cmp.Or(text, `""`))}
 }
 
+// searchWhere returns the search for several such texts. All but one need a value, and the actors are sorted by that one.
+func searchWhere(texts []string) (engine.Search, error) {
+	i := slices.IndexFunc(texts, func(text string) bool { return searchOf(text).Value == nil })
+	if i < 0 {
+		i = len(texts) - 1
+	}
+	return searchAmong(texts[i], slices.Concat(texts[:i], texts[i+1:]))
+}
+
+// searchAmong is searchOf among the actors that have the values of other texts.
+func searchAmong(text string, others []string) (engine.Search, error) {
+	s := searchOf(text)
+	for _, text := range others {
+		other := searchOf(text)
+		if other.Value == nil {
+			return s, problem(CodeBadRequest, "%s needs a single value, as in %[1]s=VALUE: a search has a range of only one field, here %s", other.Index, s.Index)
+		}
+		s.Where = append(s.Where, engine.Equality{Column: other.Index, Value: other.Value, OrText: true})
+	}
+	return s, nil
+}
+
 func scalar(text string) []byte {
 	if text == "" || json.Valid([]byte(text)) {
 		return []byte(text)
@@ -46,6 +70,9 @@ func (h *Handler) search(r *http.Request, s engine.Search) (_ engine.Hits, err e
 		return engine.Hits{}, problem(CodeBadRequest, "name a type and its indexed field; GET /v1/indexes lists them")
 	}
 	if s.Limit, err = limit(r); err != nil {
+		return engine.Hits{}, err
+	}
+	if s.Descending, err = flag(r.URL.Query().Get, "descending"); err != nil {
 		return engine.Hits{}, err
 	}
 	op := h.rt.Session().Operator()
@@ -66,21 +93,32 @@ func asStrings(ctx context.Context, op engine.Operator, s engine.Search) engine.
 	if !changed {
 		return s
 	}
+	if len(s.Value) > 0 && len(s.Where) > 0 { // it may be a condition, or a column before the others
+		s.OrText = true
+		return s
+	}
 	// Null, booleans and numbers lie below the empty string.
-	others, err := op.Find(ctx, engine.Search{Type: s.Type, Index: s.Index, From: []byte("null"), Below: []byte(`""`), Count: true, Limit: 2})
+	others, err := op.Find(ctx, engine.Search{Type: s.Type, Index: s.Index, Where: s.Where, From: []byte("null"), Below: []byte(`""`), Count: true, Limit: 2})
 	if err != nil || slices.ContainsFunc(others.Items, func(h engine.Hit) bool { return string(h.Value) != "null" }) {
 		return s
 	}
 	return quoted
 }
 
-// actorsWhere serves GET /v1/actors?where=: by value, and then by id.
+// actorsWhere serves GET /v1/actors?where=: in the order of the index.
 func (h *Handler) actorsWhere(w http.ResponseWriter, r *http.Request) error {
 	q := r.URL.Query()
 	if q.Get("prefix") != "" || q.Get("state") != "" {
 		return problem(CodeBadRequest, "where cannot be combined with prefix or state: leave one out")
 	}
-	hits, err := h.search(r, searchOf(q.Get("where")))
+	s, err := searchWhere(q["where"])
+	if err != nil {
+		return err
+	}
+	if q.Has("fields") {
+		s.Fields = strings.Split(q.Get("fields"), ",")
+	}
+	hits, err := h.search(r, s)
 	if err != nil {
 		return err
 	}
@@ -91,14 +129,33 @@ func (h *Handler) actorsWhere(w http.ResponseWriter, r *http.Request) error {
 	out := Page[Actor]{Items: []Actor{}, Next: hits.Next}
 	for _, hit := range hits.Items {
 		a := engine.Actor{Type: q.Get("type"), ID: hit.ID}
-		out.Items = append(out.Items, Actor{Type: a.Type, ID: a.ID, Path: ActorPath(a), Paused: paused[a], Value: hit.Value})
+		item := Actor{Type: a.Type, ID: a.ID, Path: ActorPath(a), Paused: paused[a], Value: hit.Value}
+		item.Fields, item.FieldsLarge = shownFields(s.Fields, hit.Fields)
+		out.Items = append(out.Items, item)
 	}
 	return respond(w, http.StatusOK, out)
 }
 
+// shownFields returns the durable fields of a hit by their names. One that is not set is in neither map.
+func shownFields(names []string, values [][]byte) (map[string]json.RawMessage, map[string]*view.Large) {
+	short, long := map[string]json.RawMessage{}, map[string]*view.Large{}
+	for i, value := range values {
+		switch shown, longer := view.Show(value, large.From-1); {
+		case longer != nil:
+			long[names[i]] = longer
+		case shown != nil:
+			short[names[i]] = shown
+		}
+	}
+	return short, long
+}
+
 // countActors serves GET /v1/actors:count.
 func (h *Handler) countActors(w http.ResponseWriter, r *http.Request) error {
-	s := searchOf(r.URL.Query().Get("by"))
+	s, err := searchAmong(r.URL.Query().Get("by"), r.URL.Query()["where"])
+	if err != nil {
+		return err
+	}
 	s.Count = true
 	hits, err := h.search(r, s)
 	if err != nil {

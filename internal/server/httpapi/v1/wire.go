@@ -85,6 +85,10 @@ type Actor struct {
 	Value  json.RawMessage `json:"value,omitempty"` // of the durable field by which it was found
 
 	Indexed []report.Indexed `json:"indexed,omitempty"` // in a list with indexed=true
+
+	// Fields has those durable fields that a search names and the actor has, except for those in FieldsLarge.
+	Fields      map[string]json.RawMessage `json:"fields,omitempty"`
+	FieldsLarge map[string]*view.Large     `json:"fields_large,omitempty"`
 }
 
 // Field is a piece of an actor's state. Of a map, Entries counts the entries in the answer,

@@ -20,6 +20,7 @@ final class Hosted extends Layout {
     super(of, field -> Unchecked.call(() -> field.get(sample) != null && factory.isService(field.get(sample))));
     this.factory = factory;
     blank = encode(sample);
+    description.with("indexes", Indexes.described(this, durable, blank));
     activates = overrides(of, "activate");
     deactivates = overrides(of, "deactivate");
   }

@@ -47,6 +47,7 @@ class Layout {
   final List<String> removed; // the names that the class lacks on purpose
   final Conversions conversions;
   final Message description;
+  final List<Field> durable; // the fields of all cells, maps and logs
 
   Layout(Class<? extends Actor> of, Predicate<Field> leftOut) {
     type = ActorType.of(of);
@@ -59,6 +60,7 @@ class Layout {
           + "If the field is a constant, make it static. If it is a service, make it transient");
     }
     fields.forEach(this::add);
+    durable = fields;
     removed = Stream.<Class<?>>iterate(of, Objects::nonNull, Class::getSuperclass).map(c -> c.getAnnotation(Removed.class)).filter(Objects::nonNull)
         .flatMap(declared -> Stream.of(declared.value())).toList();
     conversions = new Conversions(this);
@@ -100,7 +102,6 @@ class Layout {
     for (var m : methods) if (m.isAnnotationPresent(Limited.class)) limits.with(type.named(m.getName()).name(), limit(m).members);
     var policies = new Message();
     for (var m : methods) if (m.isAnnotationPresent(Retried.class)) policies.with(type.named(m.getName()).name(), policy(m).members);
-    var indexes = fields.stream().filter(f -> f.isAnnotationPresent(Indexed.class)).map(Field::getName).toList();
     var idle = type.of.getAnnotation(Idle.class);
     var names = type.methods.values().stream().map(ActorMethod::name).toList();
     var described = new Message()
@@ -114,7 +115,7 @@ class Layout {
         .with("was", was)
         .with("limits", limits.members().isEmpty() ? null : limits)
         .with("backoff", policies.members().isEmpty() ? null : policies)
-        .with("indexes", indexes.isEmpty() ? null : indexes)
+        .with("indexes", Indexes.described(this, fields, null))
         .with("actions_only", type.of.isAnnotationPresent(ActionsOnly.class) ? Boolean.TRUE : null)
         .with("idle", idle == null ? null : idle.seconds())
         .with("former_steps", formerSteps())

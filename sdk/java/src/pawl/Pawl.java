@@ -259,11 +259,11 @@ public final class Pawl {
   }
 
   /**
-   * Returns the index of an actor's field, with which you can find and count actors by that field's value. Mark the field with
+   * Returns the index of an actor's field, with which you can find and count actors by that field's value. Declare the index with
    * {@link Indexed}.
    */
   public static <A extends Actor, V> Index<A, V> index(Class<A> type, String field, Class<V> values) {
-    return new Index<>(type, field, Codec.of(values), null);
+    return new Index<>(type, field, Codec.of(values), new Message());
   }
 
   /**

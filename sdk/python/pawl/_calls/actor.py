@@ -11,6 +11,7 @@ from .._running.method import method_of
 from .._running.misuse import misuse
 from .._running.state import entry_codec, public_hints
 from .._values.codec import Codec
+from .._values.index import Index
 from .._wire.messages import Duration, Message, seconds, text
 from .calls import Remote
 
@@ -45,7 +46,8 @@ class Actor:
       field, a field inside its value, or a field of a method's input. Pawl does not run the class on a value with any
       other field that it lacks: the request goes to another release, or waits.
     - idle: how long an unused actor stays in memory.
-    - indexes: the fields by which `find` and `count` can look up actors.
+    - indexes: the fields by which `find` and `count` can look up actors. For several fields or a condition, list an
+      `Index`.
     - actions_only: your promise that the methods touch the outside world only in actions. A call then needs one commit
       instead of two.
     - conversions: maps each version of the state, from 2, to a function that converts stored state from the version
@@ -66,7 +68,7 @@ class Actor:
         type: str | None = None,
         was: dict[str, str] | None = None,
         idle: Duration = 0,
-        indexes: Sequence[str] = (),
+        indexes: Sequence[str | Index] = (),
         actions_only: bool = False,
         removed: Sequence[str] = (),
         conversions: Mapping[int, Callable[..., Mapping[str, object]]] | None = None,
@@ -74,7 +76,7 @@ class Actor:
     ) -> None:
         super().__init_subclass__()
         cls.__pawl_type__ = type or cls.__name__
-        cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str) else list(indexes)}
+        cls.__pawl_options__ = {"was": was, "idle": seconds(idle), "indexes": [indexes] if isinstance(indexes, str | Index) else list(indexes)}
         if actions_only:
             cls.__pawl_options__["actions_only"] = True
         if removed:

@@ -1,12 +1,16 @@
-"""Actors by the value of a field that `indexes` of their class names."""
+"""Actors by the values of the fields that `indexes` of their class names."""
 
-from collections.abc import AsyncIterator, Iterator
+import dataclasses
+import json
+from collections.abc import AsyncIterator, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any, Generic
 
-from .._running.state import public_hints
+from .._running.state import field_codec, public_hints
 from .._running.waiting import Work, block, tracked
 from .._values.data import at, codec, loose
+from .._values.index import equalities
+from .._wire.marks import restored
 from .._wire.messages import Message, text
 from .actor import A, Actor
 from .calls import request
@@ -22,7 +26,9 @@ class Range:
 
 @dataclass(frozen=True)
 class Found(Generic[A]):
-    """One actor that `find` returned, with the `value` of its indexed field.
+    """One actor that `find` returned, with the `value` of the searched field.
+
+    `fields` has the fields that `find` has named. One that the actor has not stored is None.
 
     To continue the search behind this actor, in any process, pass `cursor` to `find` as `after`.
     """
@@ -31,6 +37,7 @@ class Found(Generic[A]):
     ref: A
     value: Any
     cursor: str
+    fields: Mapping[str, Any] = dataclasses.field(default_factory=dict, hash=False)
 
 
 class _Pages:
@@ -38,13 +45,25 @@ class _Pages:
 
     def __init__(self, cls: type[Actor], field: str, m: Message) -> None:
         self._m = m | {"type": cls.__pawl_type__, "name": text("a field", field)}
-        self._codec = codec(public_hints(cls).get(field, Any))
+        hints = public_hints(cls)
+        self._codec = codec(hints.get(field, Any))
+        self._fields = {name: field_codec(cls, name, hints.get(name, Any)) for name in m.get("fields", ())}
         self.more = True
 
     async def next(self) -> list[Message]:
         page = await request(dict(self._m))
         self._m["cursor"], self.more = page.get("next"), "next" in page
-        return [hit | {"value": at(self._m["name"], self._codec.decode, hit["value"])} for hit in page["items"]]
+        return [hit | {"value": self._value(hit), "fields": self._fields_of(hit)} for hit in page["items"]]
+
+    def _value(self, hit: Message) -> Any:
+        return None if hit["value"] is None else at(self._m["name"], self._codec.decode, hit["value"])
+
+    def _fields_of(self, hit: Message) -> Message:
+        state = restored(json.loads(hit["values"]))["state"] if "values" in hit else {}
+        return {
+            name: at(f"{self._m['type']}/{hit['id']}.{name}", field.decode, state[name]) if name in state else None
+            for name, field in self._fields.items()
+        }
 
 
 class Search(Generic[A]):
@@ -54,7 +73,7 @@ class Search(Generic[A]):
         self._cls, self._field, self._m = cls, field, m
 
     def _found(self, hit: Message) -> Found[A]:
-        return Found(hit["id"], self._cls.ref(hit["id"]), hit["value"], hit["cursor"])
+        return Found(hit["id"], self._cls.ref(hit["id"]), hit["value"], hit["cursor"], hit["fields"])
 
     def __iter__(self) -> Iterator[Found[A]]:
         pages = _Pages(self._cls, self._field, self._m)
@@ -68,13 +87,35 @@ class Search(Generic[A]):
                 yield self._found(hit)
 
 
-def find(cls: type[A], field: str, value: object, *, after: str | None = None) -> Search[A]:
+def _request(op: str, where: Mapping[str, object] | None) -> Message:
+    return {"op": op, "having": equalities(where)} if where else {"op": op}
+
+
+def find(
+    cls: type[A],
+    field: str,
+    value: object,
+    *,
+    where: Mapping[str, object] | None = None,
+    descending: bool = False,
+    fields: Sequence[str] = (),
+    after: str | None = None,
+) -> Search[A]:
     """Finds the actors whose field has this value, or a value in a `Range`: `find(Order, "status", "open")`.
 
-    The class must list the field in its option `indexes`. The results are sorted by value, and then by id. Pawl reads
-    them in pages of 100, and each page shows the recorded state at one moment.
+    The class must list the field in its option `indexes`. The results are sorted by the field, by the later fields of
+    its index, and then by id. Pawl reads them in pages of 100, and each page shows the recorded state at one moment.
+
+    - where: a value for each condition of an `Index`, and for each of its fields before this one.
+    - descending: reverses the order.
+    - fields: up to 32 durable fields that each result has, with or without an index. They are read as they are stored.
+    - after: the `cursor` of the result behind which the search continues, in either direction.
     """
-    m: Message = {"op": "select"}
+    m = _request("select", where)
+    if descending:
+        m["descending"] = True
+    if fields:
+        m["fields"] = [text("a field", name) for name in ([fields] if isinstance(fields, str) else fields)]
     if isinstance(value, Range):
         m |= {name: loose("a bound", v) for name, v in (("from", value.start), ("below", value.stop)) if v is not None}
     else:
@@ -84,22 +125,22 @@ def find(cls: type[A], field: str, value: object, *, after: str | None = None) -
     return Search(cls, field, m)
 
 
-async def _count(cls: type[Actor], field: str) -> dict[Any, int]:
-    pages = _Pages(cls, field, {"op": "count"})
+async def _count(cls: type[Actor], field: str, where: Mapping[str, object] | None) -> dict[Any, int]:
+    pages = _Pages(cls, field, _request("count", where))
     counts: dict[Any, int] = {}
     while pages.more:
         counts |= {hit["value"]: hit["count"] for hit in await pages.next()}
     return counts
 
 
-def count(cls: type[Actor], field: str) -> dict[Any, int]:
+def count(cls: type[Actor], field: str, *, where: Mapping[str, object] | None = None) -> dict[Any, int]:
     """Returns how many actors have each value of an indexed field: `count(Order, "status")`.
 
-    In async code, use `acount`.
+    `where` is that of `find`. In async code, use `acount`.
     """
-    return block(_count(cls, field), "await acount(...)")
+    return block(_count(cls, field, where), "await acount(...)")
 
 
-def acount(cls: type[Actor], field: str) -> Work[dict[Any, int]]:
+def acount(cls: type[Actor], field: str, *, where: Mapping[str, object] | None = None) -> Work[dict[Any, int]]:
     """The async form of `count`: returns how many actors have each value of an indexed field."""
-    return tracked("acount", _count(cls, field))
+    return tracked("acount", _count(cls, field, where))

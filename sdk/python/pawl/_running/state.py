@@ -15,6 +15,7 @@ from .._values.annotations import annotations_of
 from .._values.codec import as_state, to_record, uncompared
 from .._values.data import Codec, Mismatch, at, codec, has_integer_keys, hints_of, key_codec
 from .._values.former import paths_into, unusable_path, with_former_names
+from .._values.index import described
 from .._values.lacks import UNKNOWN, Lack, lacks_of
 from .._wire.errors import PawlError
 from .._wire.marks import from_text, text_of
@@ -43,6 +44,11 @@ def entry_codec(cls: Any, name: str, hint: Any) -> Codec | None:
         return None
     entry = (*typing.get_args(hint), Any)[0]
     return _renaming(codec(entry), cls, name, entry)
+
+
+def field_codec(cls: Any, name: str, hint: Any) -> Codec:
+    """Returns the codec of a field that is no map and no log."""
+    return _renaming(as_state(codec(hint)), cls, name, hint)
 
 
 def _renaming(inner: Codec, cls: Any, field: str, hint: Any) -> Codec:
@@ -75,7 +81,7 @@ class Type:
                 elif entry := entry_codec(cls, name, hint):
                     self.logs[name] = entry
                 else:
-                    self.fields[name] = _renaming(as_state(codec(hint)), cls, name, hint)
+                    self.fields[name] = field_codec(cls, name, hint)
             except Mismatch as e:
                 raise Mismatch(f"{self.name}.{name}{e}. If the field is not state, name it _{name}") from None
         self.attributes = {"id", *self.fields, *self.maps, *self.logs}
@@ -90,6 +96,7 @@ class Type:
         self.blank = State(self, "blank").first
         policies = {name: policy.members for name, m in self.methods.items() if (policy := policy_of(m.function))}
         plain = [name for name, m in self.methods.items() if not m.is_async]
+        indexes = cls.__pawl_options__.get("indexes")
         self.description: Message = {
             "methods": list(self.methods),
             "readonly": [name for name, m in self.methods.items() if hasattr(m.function, "__pawl_read_only__")],
@@ -101,6 +108,7 @@ class Type:
             **({} if UNDO in self.methods else {"maps": list(self.maps)}),
             **({"logs": list(self.logs)} if self.logs else {}),
             **cls.__pawl_options__,
+            **({"indexes": [described(index, self.blank) for index in indexes]} if indexes else {}),
             **self.conversions.described(),
             **({"was": {name: former for name, former in was.items() if name not in paths}} if was else {}),
         }

@@ -15,6 +15,7 @@ import { Entries } from '../running/map.js'
 import { callWorkflow } from '../running/stack.js'
 import { State } from '../running/state.js'
 import { finish } from '../running/unfinished.js'
+import { described } from '../values/indexes.js'
 import { received } from '../values/data.js'
 import { pathsOf, whyUnusable } from '../values/former.js'
 import { sharedForms } from '../values/forms.js'
@@ -117,7 +118,7 @@ class Type implements Hosted {
       maps: fields.filter(name => object[name] instanceof Entries),
       forms: sharedForms(this.#blank.forms(), () => this.make('another blank').forms()),
       removed: of.removed,
-      indexes: of.indexes,
+      indexes: of.indexes?.map(index => described(index, object)),
       was: of.was && Object.fromEntries(Object.entries(of.was).filter(([name]) => !paths.some(([path]) => path === name))),
       idle: of.idle && seconds(of.idle),
       actions_only: of.actionsOnly,

@@ -1,6 +1,7 @@
 import { call } from './request.js'
 import { context } from '../running/context.js'
 import type { Log } from '../running/log.js'
+import type { Index } from '../values/indexes.js'
 import { data } from '../values/data.js'
 import { FormerNames } from '../values/former.js'
 import type { Schema } from '../values/shape.js'
@@ -35,8 +36,8 @@ export interface ActorClass {
   type?: string
   /** The names of the methods that only read. They run at once on the stored state, without waiting for other methods, and fail if they write. */
   readOnly?: readonly string[]
-  /** The names of the fields that you want to search with `find` and `count`. */
-  indexes?: readonly string[]
+  /** The names of the fields that you want to search with `find` and `count`. For several fields or a condition, list an `Index`. */
+  indexes?: readonly (string | Index)[]
   /** A concurrency or rate limit for each method name: `{ send: limit('mail', { atOnce: 10 }) }`. */
   limits?: Record<string, Limit>
   /**

@@ -63,7 +63,7 @@ func badSearch(format string, args ...any) error {
 func PlanOf(x *flow.Index, s *engine.Search) *Plan {
 	left := slices.Clone(s.Where)
 	if len(s.Value) > 0 {
-		left = append(left, engine.Equality{Column: s.Index, Value: s.Value})
+		left = append(left, engine.Equality{Column: s.Index, Value: s.Value, OrText: s.OrText})
 	}
 	take := func(column string) (w engine.Equality, ok bool) {
 		i := slices.IndexFunc(left, func(w engine.Equality) bool { return w.Column == column })

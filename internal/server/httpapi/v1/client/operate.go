@@ -246,14 +246,23 @@ func (c *Client) Report(ctx context.Context, path string, parameters map[string]
 	return c.get(ctx, path, valuesOf(parameters), v)
 }
 
-// FindActors is Actors with the parameters of the route. Empty ones are left out.
-func (c *Client) FindActors(ctx context.Context, parameters map[string]string, most int) iter.Seq2[v1.Actor, error] {
-	return pages[v1.Actor](ctx, c, "/v1/actors", valuesOf(parameters), most, pageSize)
+// FindActors is Actors with the parameters of the route, and its parameter where any number of times. Empty ones are left out.
+func (c *Client) FindActors(ctx context.Context, parameters map[string]string, most int, where ...string) iter.Seq2[v1.Actor, error] {
+	return pages[v1.Actor](ctx, c, "/v1/actors", withWhere(valuesOf(parameters), where), most, pageSize)
 }
 
 // CountActors counts the actors of a type for at most most values of an indexed durable field; 0: all.
-func (c *Client) CountActors(ctx context.Context, typ, by string, most int) iter.Seq2[v1.Tally, error] {
-	return pages[v1.Tally](ctx, c, "/v1/actors:count", url.Values{"type": {typ}, "by": {by}}, most, pageSize)
+func (c *Client) CountActors(ctx context.Context, typ, by string, most int, where ...string) iter.Seq2[v1.Tally, error] {
+	return pages[v1.Tally](ctx, c, "/v1/actors:count", withWhere(url.Values{"type": {typ}, "by": {by}}, where), most, pageSize)
+}
+
+func withWhere(q url.Values, where []string) url.Values {
+	for _, text := range where {
+		if text != "" {
+			q.Add("where", text)
+		}
+	}
+	return q
 }
 
 func valuesOf(parameters map[string]string) url.Values {
