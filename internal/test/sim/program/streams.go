@@ -233,6 +233,9 @@ func (w *world) showsEnd(x *reading) {
 // checkStreams looks for logs without a run.
 func (c *checker) checkStreams() error {
 	s, ctx := c.life.checker, context.Background()
+	if c.p.BriefKeep {
+		c.delay(10 * briefKeep) // the last run may have ended just now
+	}
 	for _, signup := range c.digests.signups {
 		run := engine.Actor{Type: digestType, ID: signup.id}
 		if _, err := s.Operator().Invocation(ctx, s.Origin().RunID(run)); !c.p.BriefKeep && !errors.Is(err, engine.ErrNotFound) {
