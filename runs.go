@@ -55,7 +55,7 @@ func (w Workflow[In, Out]) Runs(ctx context.Context, q Query) iter.Seq2[Invocati
 // Step is a step of a workflow's run, as [Workflow.Steps] returns it.
 type Step struct {
 	Name   string // "remind", and "remind#2" when the name comes again
-	Form   string // "action", "call", "tell", "offer", "schedule", "cancel", "delegate", "sleep" or "question"
+	Form   string // "action", "call", "tell", "append", "offer", "schedule", "cancel", "delegate", "sleep" or "question"
 	Status Status // queued, running, waiting, retrying, parked, done, failed or canceled
 	ID     string // idempotency key of an action, or id of the invocation of a call, a tell or a child
 

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/pawltest"
 )
 
@@ -49,6 +50,12 @@ func tell(ctx context.Context, script string) (none pawl.None, err error) {
 			_, err = retold.Delegate(ctx, "c", rest).Wait(ctx)
 		case "tail":
 			return pawl.TailSelf(ctx, telling.Run, rest)
+		case "peek": // past the readers, to which a log without a run is invisible
+			var stored []engine.Field
+			name, id, _ := strings.Cut(rest, "/")
+			if stored, err = dispatch.From(ctx).Session().Scan(ctx, engine.Actor{Type: name, ID: id}, engine.RunLog, "", 9); len(stored) > 0 {
+				err = pawl.Final(fmt.Errorf("%s still has %d entries", rest, len(stored)))
+			}
 		case "fail":
 			return none, pawl.Final(io.EOF)
 		default:
@@ -88,6 +95,12 @@ func wantTold(w *pawltest.World, after, want string) (cursor string) {
 		w.Errorf("the log has %q, want %q", got, want)
 	}
 	return cursor
+}
+
+func wantDeleted(w *pawltest.World, run string) {
+	w.Helper()
+	_, err := telling.Start(w.Context(), "peek", "peek:"+run).Wait(w.Context())
+	wantNoError(w, err)
 }
 
 func TestNoCrashRepeatsOrLosesAnEntryOfARun(t *testing.T) {
@@ -139,6 +152,7 @@ func TestALogLeavesWithItsRun(t *testing.T) {
 				telling.Start(w.Context(), "a", "a b")
 				cursor := wantTold(w, "", "a b")
 				remove(w)
+				wantDeleted(w, "telling/a")
 				wantTold(w, "", "not_found")
 				wantTold(w, cursor, "gap")
 				telling.Start(w.Context(), "a", "c d e")
@@ -157,6 +171,7 @@ func TestAReaderGetsNothingOfTheNextRun(t *testing.T) {
 		cursor := wantTold(w, "", "a")
 		telling.Start(w.Context(), "a", "", pawl.NewRun("second"))
 		wantTold(w, "", "")
+		wantDeleted(w, "telling/a")
 		telling.Start(w.Context(), "a", "b c", pawl.NewRun("third"))
 		wantTold(w, cursor, "gap")
 		wantTold(w, "", "b c")
@@ -172,12 +187,7 @@ func TestARedoAppendsAgainAndDeletesTheLogOfAFreedChild(t *testing.T) {
 		plan, err := w.Admin().PlanRedoWith(w.Context(), run.ID(), "say", pawl.RedoChoices{Repeat: []string{"retold"}})
 		wantNoError(w, err)
 		wantNoError(w, w.Admin().Redo(w.Context(), run.ID(), "say", plan))
-		w.Settle()
-		for u, err := range pawl.Follow[string](w.Context(), retold.Ref("c"), engine.RunLog, "") {
-			if !errors.Is(err, pawl.ErrNotFound) {
-				w.Errorf("the child's log has %+v, %v", u, err)
-			}
-		}
+		wantDeleted(w, "retold/c")
 		_, err = run.Wait(w.Context())
 		wantNoError(w, err)
 		wantTold(w, "", "a b c b c")
@@ -205,7 +215,11 @@ func TestAnEntryReplacesThePreviewsOfEndedActions(t *testing.T) {
 	seen := make(chan struct{})
 	_, ctx := open(t, func(app *pawl.App) {
 		pawl.RegisterWorkflow(app, telling, func(ctx context.Context, _ string) (pawl.None, error) {
-			say := func(ctx context.Context, text string) (string, error) { pawl.Preview(ctx, text); <-seen; return text, nil }
+			say := func(ctx context.Context, text string) (string, error) {
+				pawl.Preview(ctx, text)
+				<-seen
+				return text, nil
+			}
 			text, err := pawl.ActOn(ctx, "first", say, "one")
 			if err == nil {
 				err = pawl.Append(ctx, text)

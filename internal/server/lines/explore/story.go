@@ -203,7 +203,7 @@ func describe(m *lines.Message) string {
 	case "put":
 		return fmt.Sprintf("sets %s[%q] = %s", m.Map, m.Key, brief(m.Value))
 	case "append":
-		return fmt.Sprintf("appends %s to %s", brief(m.Value), m.Map)
+		return fmt.Sprintf("appends %s to %s", brief(m.Value), cmp.Or(m.Map, "its log"))
 	case "act":
 		return fmt.Sprintf("reaches the action %q", m.Name)
 	case "acted":

@@ -200,7 +200,7 @@ func (w *world) pass() error {
 var recordedOps = []string{"end", "call", "start", "act", "acted", "progress", "ask", "answer", "defer", "stop", "request"}
 
 // recordedInWorkflows are the further ops that the engine records at once for a workflow's run.
-var recordedInWorkflows = []string{"sleep", "wait", "began", "close", "reply", "tell", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe"}
+var recordedInWorkflows = []string{"sleep", "wait", "began", "close", "reply", "tell", "append", "offer", "publish", "schedule", "unschedule", "subscribe", "unsubscribe"}
 
 // point counts a point of an invocation, and does what the schedule has for it.
 func (w *world) point(root engine.ID, when string) (died bool, err error) {
