@@ -15,6 +15,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/large"
 	"github.com/pawl-go/pawl/internal/contract/view"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/erasure"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 	"github.com/pawl-go/pawl/pawltype"
 )
@@ -198,22 +199,41 @@ func (a *Admin) Purge(ctx context.Context, typ, id string) error {
 	})
 }
 
-// Erase deletes an actor's data, for example for a privacy request. Like [Admin.Purge] it deletes the state. It also
-// removes the actor's invocations, with their inputs, results and errors, from all lists, histories, events and later
-// backups.
-//
-// If a client repeats a request with one of their idempotency keys, the request does not run again and fails with
-// [ErrNotFound]. Values that the actor passed to other actors are not erased.
-//
-// filesBy is the time by which a running engine will have removed the data from its files on all hosts. It is zero for
-// an engine on PostgreSQL or Kafka.
+// Erase is [Admin.EraseMany] for one actor or run. It returns [Erased.FilesBy].
 func (a *Admin) Erase(ctx context.Context, typ, id string) (filesBy time.Time, err error) {
-	err = a.onActor(typ, id, "erase", func(_ engine.Operator, actor engine.Actor) error {
-		done, err := topics.Of(a.app.comp.Load()).Erase(ctx, actor)
-		filesBy = done.FilesBy.UTC()
-		return err
-	})
-	return filesBy, err
+	done, err := a.EraseMany(ctx, Erasure{Actors: []ActorName{{Type: typ, ID: id}}})
+	return done.FilesBy, err
+}
+
+// Erasure selects the runs and actors that [Admin.EraseMany] erases.
+type Erasure = pawltype.Erasure
+
+// Erased is the result of [Admin.EraseMany].
+type Erased = pawltype.Erased
+
+// ActorName names an actor or a run in an [Erasure].
+type ActorName = pawltype.ActorName
+
+// EraseMany deletes a person's data, for example for a privacy request: the runs with some labels, and a list of actors.
+//
+//	app.Admin().EraseMany(ctx, pawl.Erasure{Labels: map[string]string{"customer": "ann"}})
+//
+// It cancels the open runs and waits for their undos. Then it removes the runs, with their children, calls and undos, from all lists,
+// histories, events and later backups, and overwrites their results in the table of package database. It purges each actor
+// as [Admin.Purge] does, and removes its invocations likewise. A repeated request with one of their keys fails with [ErrNotFound].
+//
+// It returns [ErrBadPayload] if x has neither a label nor an actor, or has an empty one. After any other error or a crash, call it
+// again. docs/operate/erase.md lists the data that stays.
+func (a *Admin) EraseMany(ctx context.Context, x Erasure) (Erased, error) {
+	comp, err := a.worker()
+	if err != nil {
+		return Erased{}, err
+	}
+	done, err := erasure.Do(ctx, comp, &x)
+	if err != nil {
+		return Erased{}, fmt.Errorf("erase: %w", err)
+	}
+	return done, nil
 }
 
 // UseRelease makes the workers with the given [Config.Version] the current release, for example to roll back. They get

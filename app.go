@@ -26,6 +26,7 @@ import (
 	"github.com/pawl-go/pawl/internal/server/webhook"
 	"github.com/pawl-go/pawl/internal/sys/memory"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/erasure"
 	"github.com/pawl-go/pawl/internal/worker/live"
 	"github.com/pawl-go/pawl/internal/worker/probe"
 	"github.com/pawl-go/pawl/internal/worker/recorded"
@@ -338,7 +339,7 @@ func (a *App) start(ctx context.Context) error {
 			Name:         a.cfg.Component,
 			Version:      a.cfg.Version,
 			Types:        types,
-			Answers:      map[string]dispatch.Answer{v1.QuestionWrites: v1.AnswerWrites(a.reg.checkWrite), engine.InquiryAnswer: tryAnswer},
+			Answers:      map[string]dispatch.Answer{v1.QuestionWrites: v1.AnswerWrites(a.reg.checkWrite), engine.InquiryAnswer: tryAnswer, erasure.Question: erasure.Answer(erasure.InPools)},
 			Logger:       a.cfg.Logger,
 			Depth:        a.cfg.Limits.Depth,
 			PayloadLimit: a.cfg.Limits.Payload,

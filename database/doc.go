@@ -18,10 +18,11 @@
 // before it commits. A retry finds the row, and returns the result without running your statements. If the earlier
 // attempt is still open, PostgreSQL makes the retry wait for it, because both insert the same primary key.
 //
-// An attempt finds the row in one of four states. The column result tells them apart:
+// An attempt finds the row in one of five states. The column result tells them apart:
 //
 //	new        'open', inserted by this transaction   your code runs
 //	committed  JSON                                   the attempt returns that result
+//	erased     'erased'                               the transaction has committed, and its result is gone: the invocation is parked
 //	closed     NULL                                   after an undo or a declared error; nothing can commit under the key
 //	open       'open', inserted by another one        your code called Commit itself: the invocation is parked
 //

@@ -27,7 +27,7 @@ type Row interface{ Scan(dest ...any) error }
 // New returns the DB for a pool of package database/sql. The errors of its driver must have the method SQLState, as
 // those of pgx and lib/pq do.
 func New(pool *sql.DB) *DB[*sql.Tx] {
-	return &DB[*sql.Tx]{begin: func(ctx context.Context) (*sql.Tx, *control, error) {
+	return announced(pool, &DB[*sql.Tx]{begin: func(ctx context.Context) (*sql.Tx, *control, error) {
 		conn, tx, err := beginOnConn(ctx, pool)
 		if err != nil {
 			return nil, nil, err
@@ -40,7 +40,7 @@ func New(pool *sql.DB) *DB[*sql.Tx] {
 			commit:   func(ctx context.Context) error { return commitOnConn(ctx, conn, tx) },
 			rollback: func(context.Context) error { err := tx.Rollback(); _ = conn.Close(); return err },
 		}, nil
-	}}
+	}})
 }
 
 // beginOnConn is pool.BeginTx, and also returns the connection. Like that function it skips idle connections that have died.
@@ -84,7 +84,7 @@ type PgxTx[Tag any, R Row] interface {
 
 // NewPgx returns the DB for a pool of pgx, which is a *DB[pgx.Tx]. The compiler infers the type parameters.
 func NewPgx[Tx PgxTx[Tag, R], Tag any, R Row](pool PgxPool[Tx]) *DB[Tx] {
-	return &DB[Tx]{begin: func(ctx context.Context) (Tx, *control, error) {
+	return announced(pool, &DB[Tx]{begin: func(ctx context.Context) (Tx, *control, error) {
 		tx, err := pool.Begin(ctx)
 		if err != nil {
 			return tx, nil, err
@@ -95,7 +95,7 @@ func NewPgx[Tx PgxTx[Tag, R], Tag any, R Row](pool PgxPool[Tx]) *DB[Tx] {
 			commit:   func(ctx context.Context) error { return watchNotices(tx).verdict(tx.Commit(ctx)) },
 			rollback: tx.Rollback,
 		}, nil
-	}}
+	}})
 }
 
 // WithIsolation returns a DB on the same pool whose transactions have an isolation level: sql.LevelReadCommitted,

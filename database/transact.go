@@ -9,6 +9,7 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/erasure"
 )
 
 var errClosed = pawl.Final(errors.New("the key of the transaction is closed: its undo has run"))
@@ -120,6 +121,9 @@ func resultOf[T any](key *keyRow) (out T, _ error) {
 	}
 	if _, none := any(out).(pawl.None); none {
 		return out, nil
+	}
+	if key.result.String == erasure.Result {
+		return out, fault(pawl.ErrBadState, errors.New("the transaction has committed, and an erasure has removed its result: erase this invocation too, or skip it"))
 	}
 	if err := exactjson.Unmarshal([]byte(key.result.String), &out); err != nil {
 		return out, fault(pawl.ErrBadState, fmt.Errorf("decode the committed result of the transaction as %T: %w", out, err))

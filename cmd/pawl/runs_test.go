@@ -202,6 +202,22 @@ func TestRunsOutlastTheirJournal(t *testing.T) {
 	s.says(steps+"done", "invocations history subscription/ann0")
 }
 
+func TestErasureByLabel(t *testing.T) {
+	s := openSubscriptions(t, freshEngine(t), "v1")
+	s.start("1", "ann")
+	s.start("2", "ann")
+	s.start("3", "bo")
+	s.reaches(`waiting +3\n`, "invocations count")
+	s.says(`name what to erase`, "actors erase --yes")
+	s.says(`write KEY=VALUE`, "actors erase --label customer= --yes")
+	s.says(`no run has this label.*\n0 run\(s\) erased`, "actors erase --label custmer=ann")
+	s.says(`erases 2 run\(s\), of which 2 are open: subscription/\d, subscription/\d\n.*\nit runs these undos: 1 Invoice.Note`, "actors erase --label customer=ann --dry-run")
+	s.says(`add --yes`, "actors erase --label customer=ann")
+	s.says(`waiting +3\n`, "invocations count")
+	s.says(`2 run\(s\) erased`, "actors erase --label customer=ann --yes")
+	s.says(`COUNT\nwaiting +1\n$`, "invocations count --type subscription")
+}
+
 func TestErasureOfRuns(t *testing.T) {
 	s := openSubscriptions(t, freshEngine(t), "v1")
 	open, ended := rand.Text(), rand.Text()

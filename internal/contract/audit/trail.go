@@ -28,7 +28,11 @@ func shardsOf(s engine.Session) []engine.Session {
 
 // Write stores an act or its outcome, and returns when that is committed. One shard that answers is enough.
 func (w *Writer) Write(ctx context.Context, s engine.Session, a *Act) error {
-	shards, writes := shardsOf(s), a.Writes()
+	return w.write(ctx, s, a.Writes())
+}
+
+func (w *Writer) write(ctx context.Context, s engine.Session, writes []engine.Write) error {
+	shards := shardsOf(s)
 	if len(shards) == 1 {
 		return s.Operator().Write(ctx, Actor(0, 1), writes)
 	}

@@ -23,7 +23,8 @@ const (
 	SubjectValue     Subject = "value"     // the Recorded value of Invocation that Value names
 	SubjectUndos     Subject = "undos"     // [][]Owed: for each of Invocations, the undos that its failure would send
 	SubjectReach     Subject = "reach"     // Reach of all Invocations
-	SubjectErasure   Subject = "erasure"   // Erasure of Query.Type and Actors[0]: see Erase. No other subject changes anything
+	SubjectErasure   Subject = "erasure"   // engine.Erasure of Remains: see EraseRemains. No other subject changes anything
+	SubjectRemains   Subject = "remains"   // engine.Remains of Query.Labels and of the actors in Remains: see FindRemains
 	SubjectSearch    Subject = "search"    // Matches of the text Query.Key; with All, also among the values of indexes
 	SubjectRetention Subject = "retention" // Retention
 	SubjectIndexes   Subject = "indexes"   // Indexes
@@ -55,6 +56,8 @@ type Inquiry struct {
 	// Part is true if the answer is that of one shard, for report.Merge. Some reports then have more details.
 	Part  bool       `cbor:",omitempty"`
 	Value *ValueName `cbor:",omitempty"`
+
+	Remains []Remain `cbor:",omitempty"`
 }
 
 // ValueName selects one of the values of an invocation.

@@ -93,7 +93,7 @@
 //   - Repairs of runs: operator_redo.go, operator_drypass.go, operator_resumed.go, operator_settle.go, parkedcalls.go.
 //   - Limits, releases, waits for events, and following the journal: operator_limits.go, operator_releases.go, operator_questions.go,
 //     operator_tail.go.
-//   - Purging and erasing an actor: operator_purge.go, erase.go, erase_files.go, erase_chunks.go.
+//   - Purging and erasing an actor: operator_purge.go, erase.go, erase_runs.go, erase_files.go, erase_chunks.go.
 //   - Backups: backup_export.go, backup_import.go.
 //   - The access of package views to the flow and the store: inspect.go, inspect_bug.go, inspect_follow.go, inspect_frozen.go.
 //   - Lists and reports: inspect_actors.go, inspect_backlog.go, inspect_invocations.go, inspect_reminders.go, inspect_reports.go,

@@ -127,9 +127,9 @@ func (e *Engine) readForLapses(from string) {
 // keysReadAtOnce is the number of keys that an erasure reads before it lets the sweep continue.
 const keysReadAtOnce = 1024
 
-// eraseKeys removes the name of an actor from the keys, and the outcomes that the actor or one of its invocations has given. The keys stay.
+// eraseKeys removes the names of actors and the outcomes from the keys that an erasure covers. The keys stay.
 // A lapse moves a key only to a later place, so the erasure misses none.
-func (e *Engine) eraseKeys(ctx context.Context, a engine.Actor, invocations map[engine.ID]bool) error {
+func (e *Engine) eraseKeys(ctx context.Context, covers func(engine.Actor, engine.ID) bool) error {
 	for from := ""; ; {
 		var next string
 		err := e.changeKeys(func(x *keyChanges) error {
@@ -143,7 +143,7 @@ func (e *Engine) eraseKeys(ctx context.Context, a engine.Actor, invocations map[
 					next = k.Place()
 					break
 				}
-				if k.Actor == a || invocations[k.ID] {
+				if covers(k.Actor, k.ID) {
 					x.ids = append(x.ids, k.ID)
 					x.EraseKey(*k, flow.ErasedFailure)
 				}

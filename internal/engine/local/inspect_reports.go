@@ -60,6 +60,8 @@ func (e *Engine) report(ctx context.Context, q *engine.Inquiry) (any, error) {
 		return e.reachOf(q.Invocations)
 	case engine.SubjectErasure:
 		return e.erase(ctx, q)
+	case engine.SubjectRemains:
+		return e.views.Remains(ctx, q.Query.Labels, q.NamedActors())
 	case engine.SubjectSearch:
 		return e.views.Search(ctx, q.Query.Key, q.All)
 	case engine.SubjectActor:

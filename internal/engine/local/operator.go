@@ -370,13 +370,15 @@ func (o operator) Pause(ctx context.Context, a engine.Actor) error { return o.pa
 func (o operator) Unpause(ctx context.Context, a engine.Actor) error { return o.pause(ctx, a, false) }
 
 func (o operator) pause(ctx context.Context, a engine.Actor, on bool) error {
-	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) {
-		w := record.NewEncoder()
-		defer w.Free()
-		w.Call = o.as(ctx).call
-		w.Paused(a, on)
-		return o.e.recordOp(w, func(engine.Position) { f.Pause(a, on) })
-	})
+	return o.act(ctx, func(f *flow.Flow) (engine.Position, error) { return o.recordPause(ctx, f, a, on) })
+}
+
+func (o operator) recordPause(ctx context.Context, f *flow.Flow, a engine.Actor, on bool) (engine.Position, error) {
+	w := record.NewEncoder()
+	defer w.Free()
+	w.Call = o.as(ctx).call
+	w.Paused(a, on)
+	return o.e.recordOp(w, func(engine.Position) { f.Pause(a, on) })
 }
 
 // Write implements engine.Operator.

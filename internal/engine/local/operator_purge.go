@@ -15,22 +15,20 @@ import (
 // Purge implements engine.Operator. The actor's invocations end in parts, each with a
 // record of its own, and the last record drops the state: a crash in between leaves the
 // state and the remaining invocations. Until then nothing begins on the actor.
-func (o operator) Purge(ctx context.Context, id engine.Actor) error { return o.purge(ctx, id, false) }
-
-// purge is Purge. For an erasure the actor's run keeps its id.
-func (o operator) purge(ctx context.Context, id engine.Actor, erases bool) error {
+func (o operator) Purge(ctx context.Context, id engine.Actor) error {
 	if id.Type == audit.Type {
 		return errPurgeOfTrail
 	}
 	o.e.hearAll(ctx)
-	at, err := o.e.purge(ctx, o.as(ctx).call, id, erases)
+	at, err := o.e.purge(ctx, o.as(ctx).call, id, nil)
 	if err != nil {
 		return err
 	}
 	return o.acted(ctx, at)
 }
 
-func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Actor, erases bool) (at engine.Position, err error) {
+// purge does not wait for the commit. erasing is nil unless it is part of an erasure.
+func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Actor, erasing *erasingPurge) (at engine.Position, err error) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	e.mu.flow.Purging[id]++
@@ -39,9 +37,8 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 	if err := e.idle(id); err != nil {
 		return 0, err
 	}
-	var erased *record.ProgressOp
-	if erases {
-		if erased, err = e.erasedRun(id); err != nil {
+	if erasing != nil {
+		if err := e.erasedRun(id, erasing); err != nil {
 			return 0, err
 		}
 	}
@@ -58,7 +55,7 @@ func (e *Engine) purge(ctx context.Context, call *record.SessionOp, id engine.Ac
 		return 0, err
 	}
 	for done := false; !done; e.shareMutex() {
-		if at, done, err = e.purgeSome(call, id, erased); err != nil {
+		if at, done, err = e.purgeSome(call, id, erasing); err != nil {
 			return 0, err
 		}
 	}
@@ -97,14 +94,17 @@ func (e *Engine) endPurge(id engine.Actor) {
 }
 
 // purgeSome records the end of some of the invocations that would bring an actor back, and,
-// if that is all, of its state, with the op of an erased run, which may be nil. mu is held.
-func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor, erased *record.ProgressOp) (at engine.Position, done bool, err error) {
+// if that is all, of its state, with the ops of an erasure, which may be nil. mu is held.
+func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor, erasing *erasingPurge) (at engine.Position, done bool, err error) {
 	if err := e.usable(); err != nil {
 		return 0, false, err
 	}
+	f := e.mu.flow
+	if erasing != nil && erasing.run != nil && f.Requests[erasing.run.ID] != nil { // it has started while the mutex was released
+		return 0, false, errRunsAgain(id)
+	}
 	w := record.NewEncoder()
 	defer w.Free()
-	f := e.mu.flow
 	part := &flow.PurgedPart{When: e.set.Now()}
 	if err := part.Take(f, id); err != nil {
 		return 0, false, err
@@ -112,18 +112,17 @@ func (e *Engine) purgeSome(call *record.SessionOp, id engine.Actor, erased *reco
 	e.sendable(part.Reports, part.When)
 	part.Write(w)
 	done = !part.More
+	var applyErasure func()
 	if done {
 		w.Call = call
 		w.Purged(id)
-		if erased != nil {
-			w.Progress(record.OpWorkflow, erased)
-		}
+		applyErasure = erasing.write(e, w)
 	}
 	at, err = e.recordOp(w, func(at engine.Position) {
 		part.Apply(f, at)
 		if done {
 			f.Purge(id, at)
-			f.KeepErased(erased)
+			applyErasure()
 		}
 	})
 	return at, done, err

@@ -154,10 +154,10 @@ func (e *Engine) lastRow(id engine.ID) (*flow.Pending, error) {
 	return flow.DecodeStored(row)
 }
 
-// forgetDelegates removes the failed delegates that have ended in a method of an actor. mu is not held.
-func (e *Engine) forgetDelegates(ctx context.Context, a engine.Actor) error {
+// forgetDelegates removes the failed delegates that have ended in a method, and that an erasure covers. mu is not held.
+func (e *Engine) forgetDelegates(ctx context.Context, covers func(engine.Actor, engine.ID) bool) error {
 	for ended, err := range e.ledger.EndedRuns(ctx) {
-		if err == nil && ended.Request.Actor == a && !ended.Request.IsRun() {
+		if err == nil && covers(ended.Request.Actor, ended.ID) && !ended.Request.IsRun() {
 			x := &ledger.Changes{}
 			x.RemoveEndedRun(ended.ID)
 			err = sweeper{operator{e: e}}.book(x)

@@ -37,10 +37,10 @@ func (s sweeper) lapseDeparture(due *ledger.DueEntry) error {
 	return s.book(x)
 }
 
-// eraseDepartures removes the name of an actor, and the outcomes that it has given, from the departures. Their keys stay.
-func (e *Engine) eraseDepartures(ctx context.Context, a engine.Actor) error {
+// eraseDepartures removes the names of actors and the outcomes from the departures that an erasure covers. Their keys stay.
+func (e *Engine) eraseDepartures(ctx context.Context, covers func(engine.Actor, engine.ID) bool) error {
 	return forEach(e.ledger.Departures(ctx), func(d *ledger.Departure) error {
-		if d.Actor != a {
+		if !covers(d.Actor, d.ID) {
 			return nil
 		}
 		x := &ledger.Changes{}

@@ -2,6 +2,7 @@ package local
 
 import (
 	"context"
+	"iter"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -116,6 +117,16 @@ func (e *Engine) recordOfRun(x *ledger.EndedRun) *views.EndedRecord {
 
 // EndedRun implements views.Source.
 func (s source) EndedRun(id engine.ID) (*ledger.EndedRun, error) { return s.e.ledger.EndedRun(id) }
+
+// EndedRunHead implements views.Source.
+func (s source) EndedRunHead(id engine.ID) (*ledger.EndedRun, error) {
+	return s.e.ledger.EndedRunHead(id)
+}
+
+// EndedRuns implements views.Source.
+func (s source) EndedRuns(ctx context.Context) iter.Seq2[*ledger.EndedRun, error] {
+	return s.e.ledger.EndedRuns(ctx)
+}
 
 // RowsSavedIn implements views.Source. Only the saver and the historian call it, which the store outlasts.
 func (s source) RowsSavedIn(first, last engine.Position) (map[engine.ID]engine.Position, error) {

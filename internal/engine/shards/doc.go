@@ -10,6 +10,6 @@
 //   - Routing each call to the shard of its actor: session.go.
 //   - Finding an invocation by its id alone, and the chunks of a large value: attach.go, chunks.go.
 //   - Getting permits from shard 0, and telling the other shards which invocations wait for them: permits.go.
-//   - An operator's commands: operator.go, operator_ask.go, operator_limits.go.
+//   - An operator's commands: operator.go, operator_ask.go, operator_limits.go, operator_erase.go.
 //   - Lists and reports over all shards: operator_invocations.go, operator_pages.go, operator_reports.go, gaps.go.
 package shards

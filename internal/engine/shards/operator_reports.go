@@ -45,6 +45,7 @@ var rules = map[engine.Subject]rule{
 	engine.SubjectLimits:    operator.limits,
 	engine.SubjectIndexed:   operator.indexed,
 	engine.SubjectErasure:   operator.erase,
+	engine.SubjectRemains:   operator.remains,
 }
 
 func (o operator) Report(ctx context.Context, q engine.Inquiry) (_ []byte, err error) {
@@ -190,23 +191,6 @@ func (o operator) indexed(ctx context.Context, q engine.Inquiry) ([]byte, error)
 		all[i], parts[shard] = parts[shard][0], parts[shard][1:]
 	}
 	return json.Marshal(all)
-}
-
-// erase begins in the actor's shard, which may refuse. The others have the records of their messages to the actor.
-func (o operator) erase(ctx context.Context, q engine.Inquiry) ([]byte, error) {
-	if len(q.Actors) != 1 {
-		return o.ofLead(ctx, q) // has the error
-	}
-	home := o.shardOf(string(q.Actors[0]))
-	own, err := o.at(home).Report(ctx, q)
-	if err != nil {
-		return nil, err
-	}
-	others, err := askEach(ctx, slices.Delete(o.all(), home, home+1), o.part(q))
-	if err != nil {
-		return nil, err
-	}
-	return report.Merge(&q, append(others, own))
 }
 
 // Stats has sums, also of the positions and the epochs: they grow with each record and each take-over, but are no place in a log.

@@ -133,6 +133,7 @@ func compareReports(t *testing.T, one *site, same func(string, func(engine.Opera
 		{Subject: engine.SubjectMembers},
 		{Subject: engine.SubjectUses},
 		{Subject: engine.SubjectUses, Query: engine.Query{Type: "Account"}},
+		{Subject: engine.SubjectRemains, Query: engine.Query{Labels: "customer=nobody"}},
 		{Subject: engine.SubjectErasure, Query: engine.Query{Type: "Account"}, Actors: [][]byte{[]byte("t05:main")}},
 		{Subject: engine.SubjectCounts},
 	}

@@ -35,5 +35,6 @@
 //
 // Operators:
 //   - Commands, lists of runs, and the bounds within which a query fails alone: operate.go, runlist.go, queries.go.
+//   - Erasures, and their statement for the application's databases: erase.go.
 //   - The check before a deployment, and its replays of open runs: check.go, rehearse.go.
 package lines

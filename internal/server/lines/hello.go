@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/fate"
 	"github.com/pawl-go/pawl/internal/rules/stateversion"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/erasure"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
@@ -99,6 +100,9 @@ func (l *link) hello(m *Message) error {
 		l.send(drain)
 	}}
 	h.Answers = map[string]dispatch.Answer{engine.InquiryAnswer: l.tryAnswer}
+	if m.Erases {
+		h.Answers[erasure.Question] = erasure.Answer(l.runInDatabases)
+	}
 	for _, name := range slices.Sorted(maps.Keys(m.Types)) {
 		t, err := l.typeOf(name, m.Types[name], 0) // Config.Hosted gets the versions of all types
 		if err != nil {

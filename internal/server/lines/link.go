@@ -169,7 +169,7 @@ func (l *link) take(m *Message) error {
 		l.takeReader(m)
 	case m.Op == "forget":
 		l.readers.forget(m.Reader)
-	case m.Op == "decoded" || m.Op == "converted":
+	case m.Op == "decoded" || m.Op == "converted" || m.Op == "erased":
 		l.decoded(m)
 	case m.Run == 0:
 		return l.outside(m)

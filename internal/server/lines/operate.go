@@ -22,6 +22,7 @@ var operations = map[string]operation{
 	"steps": withInput(stepsOfRun),
 	"redo":  withInput(redoRun),
 	"undos": withInput(waitForUndos),
+	"erase": withInput(erase),
 
 	"schedules":         withInput(listSchedules),
 	"pause_schedule":    withInput(pauseSchedule),

@@ -13,6 +13,7 @@ type Body struct {
 	HelloOp
 	CheckOp
 	ConvertOp
+	ErasedOp
 	RunOp
 	EndOp
 	DoneOp
@@ -74,6 +75,13 @@ type HelloOp struct {
 	// Full says that the application handles the ops log, interrupt, again and decode, examines settlements, lets attempts of actions
 	// finish, and names the steps that have caused an error. A small SDK leaves all that out.
 	Full bool `json:"full,omitempty"`
+	// Erases says that the application handles the op erase.
+	Erases bool `json:"erases,omitempty"`
+}
+
+// ErasedOp has the member of erased, which answers the op erase.
+type ErasedOp struct {
+	Databases int `json:"databases,omitempty"` // in which the statement has committed
 }
 
 // CheckOp has the members of check and rehearse.

@@ -17,7 +17,7 @@ func (m *Message) isQuery() bool {
 	case "select", "count", "status", "find", "holders", "get", "scan", "entries", "check":
 		return true
 	}
-	return m.Op == "operate" && m.Name != "redo" && !m.actsOnSchedule()
+	return m.Op == "operate" && m.Name != "redo" && !m.erases() && !m.actsOnSchedule()
 }
 
 // failingAlone returns the waiter of a request. For a query, a panic becomes the error of that request. So it does for a request

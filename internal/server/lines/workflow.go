@@ -189,6 +189,9 @@ func (w *workflowRun) beginRequest(ctx context.Context, m *Message, refused erro
 		if m.actsOnSchedule() {
 			return nil, errorf(engine.ErrBadMethod, "%w", dispatch.ErrScheduleInWorkflow)
 		}
+		if m.erases() {
+			return nil, errEraseInWorkflow
+		}
 		return w.beginRead(ctx, m, operate(c, m))
 	case "status":
 		return w.beginRead(ctx, m, status(c, m))

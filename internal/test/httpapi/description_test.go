@@ -326,6 +326,7 @@ func TestAnswersFitTheDescription(t *testing.T) {
 		{200, "GET", "/v1/openapi.json", "/v1/openapi.json", ""},
 		{200, "GET", "/metrics", "/metrics", ""},
 		{204, "DELETE", actor, box, ""},
+		{200, "POST", "/v1/actors:erase", "/v1/actors:erase", `{"labels": {"customer": "nobody"}}`},
 		{200, "POST", "/v1/actors:purge", "/v1/actors:purge", `{"type": "Box", "ids": ["a", "b"]}`},
 		{200, "POST", "/v1/audit", "/v1/audit", `{"action": "prune", "details": {"older": "7d"}}`},
 		{200, "GET", "/v1/audit", "/v1/audit?status=done,unknown", ""},

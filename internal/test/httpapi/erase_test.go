@@ -36,3 +36,21 @@ func TestAnErasedActorIsInNoAnswer(t *testing.T) {
 	}
 	do(404, "POST", "/v1/actors/Box/ann/call/Keep", strconv.Quote(text), "Idempotency-Key: once")
 }
+
+func TestAnErasureByLabelKeepsThePersonOutOfTheTrail(t *testing.T) {
+	do := boxes(t)
+	do(200, "POST", "/v1/actors/Box/bo/call/Note", `"kept"`)
+	for _, body := range []string{``, `{}`, `{"labels": {}}`, `{"labels": {"customer": ""}}`, `{"labels": {"customer": null}}`, `{"label": {"customer": "ann"}}`, `{"actors": [{"type": "Box"}]}`} {
+		do(400, "POST", "/v1/actors:erase", body)
+	}
+	if got, _ := do(200, "POST", "/v1/actors:erase", `{"actors": [{"type": "Box", "id": "bo"}], "dry_run": true}`); got != `{"invocations":1,"runs":[],"open":[]}` {
+		t.Error(got)
+	}
+	do(200, "POST", "/v1/actors:erase", `{"labels": {"customer": "ann-label"}, "actors": [{"type": "Box", "id": "ann-box"}, {"type": "Box", "id": "ann-cart"}]}`)
+	if got, _ := do(200, "GET", "/v1/audit", ""); strings.Contains(got, "ann-") || !strings.Contains(got, `"labels":"customer"`) {
+		t.Error(got)
+	}
+	if got, _ := do(200, "GET", "/v1/invocations", ""); !strings.Contains(got, "kept") {
+		t.Error(got)
+	}
+}

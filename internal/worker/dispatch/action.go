@@ -216,6 +216,9 @@ func (a *Action) admit(ctx context.Context, limits []Use) error {
 		err = a.endWithoutAttempt()
 		return cmp.Or(a.handOverAsKept(), err)
 	}
+	if a.isTransaction {
+		attempt.noteTransacting()
+	}
 	if len(limits) > 0 {
 		a.permit = permitOf(limits, attempt.req.ID, attempt.labels(ctx))
 		attempt.seat.leave()

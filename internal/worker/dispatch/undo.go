@@ -6,6 +6,7 @@ import (
 	"crypto/rand"
 	"time"
 
+	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
@@ -102,6 +103,18 @@ type transactionKey struct{}
 // AsTransaction returns the context for an action that commits its key. Its undo gets engine.Undo.OfTransaction.
 func AsTransaction(ctx context.Context) context.Context {
 	return context.WithValue(ctx, transactionKey{}, true)
+}
+
+// noteTransacting records that the attempt's type runs transactions, before the first one in this worker. An erasure then insists on
+// reaching the database. If the record fails, the engine is failing too, and the next transaction tries again.
+func (attempt *Attempt) noteTransacting() {
+	c, typ := attempt.c, attempt.req.Actor.Type
+	if _, isNoted := c.transacting.Load(typ); isNoted || c.rehearsal != nil || KeyPrefix(c.Session()) != "" {
+		return
+	}
+	if new(audit.Writer).NoteTransacting(attempt, c.Session(), typ) == nil {
+		c.transacting.Store(typ, true)
+	}
 }
 
 func isTransaction(ctx context.Context) bool { return ctx.Value(transactionKey{}) != nil }

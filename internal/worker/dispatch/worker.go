@@ -25,19 +25,20 @@ import (
 // methods to the current one.
 type Worker struct {
 	*life
-	cfg        Config
-	log        *slog.Logger
-	types      map[string]*hosted
-	eng        engine.Engine
-	session    engine.Session
-	ownRelease string           // see noteRelease
-	shards     []engine.Session // those behind session; nil for one log
-	groups     bool             // a tree of invocations must stay in its group
-	gate       Gate             // nil: none
-	poster     engine.Poster    // nil: outcomes are waited for
-	resuming   Resuming         // nil: the session ends with its engine
-	trace      trace.Recorder   // the engine's; nil: off
-	joined     chan struct{}    // closed when session is set
+	transacting sync.Map // the types that noteTransacting has recorded
+	cfg         Config
+	log         *slog.Logger
+	types       map[string]*hosted
+	eng         engine.Engine
+	session     engine.Session
+	ownRelease  string           // see noteRelease
+	shards      []engine.Session // those behind session; nil for one log
+	groups      bool             // a tree of invocations must stay in its group
+	gate        Gate             // nil: none
+	poster      engine.Poster    // nil: outcomes are waited for
+	resuming    Resuming         // nil: the session ends with its engine
+	trace       trace.Recorder   // the engine's; nil: off
+	joined      chan struct{}    // closed when session is set
 
 	rehearsal *rehearsal.Pass // nil unless the worker is that of a Rehearser
 

@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"strings"
 
-	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
@@ -48,25 +47,24 @@ func (c Client) UnsubscribeAll(ctx context.Context, a engine.Actor) error {
 // would bring the actor back. An error says that it may still come back: purge it again.
 func (c Client) Purge(ctx context.Context, a engine.Actor) error {
 	op := c.c.Session().Operator()
-	return c.remove(ctx, a, func() error { return op.Purge(ctx, a) })
-}
-
-// remove calls purge, and ends the subscriptions of the actor.
-func (c Client) remove(ctx context.Context, a engine.Actor, purge func() error) error {
-	if err := purge(); err != nil {
+	if err := op.Purge(ctx, a); err != nil {
 		return err
 	}
+	if found, err := c.endSubscriptions(ctx, a); err != nil || !found {
+		return err
+	}
+	return op.Purge(ctx, a) // events published meanwhile
+}
+
+// endSubscriptions reports whether the actor had any.
+func (c Client) endSubscriptions(ctx context.Context, a engine.Actor) (found bool, _ error) {
 	if !c.hosted() { // only the recorded state is available
 		if list, err := c.List(ctx, a); err != nil || len(list) == 0 {
-			return err
+			return false, err
 		}
 	}
 	// Asked of the subscriber, since a method may have told it to subscribe a moment ago.
-	found, err := c.ask(ctx, subscriberActor(a), clearAll, nil)
-	if err != nil || !found {
-		return err
-	}
-	return purge() // events published meanwhile
+	return c.ask(ctx, subscriberActor(a), clearAll, nil)
 }
 
 // hosted reports whether a living worker hosts subscribers.
@@ -224,27 +222,23 @@ func EachOfType(ctx context.Context, s engine.Session, typ string, do func(Subsc
 	}
 }
 
-// Erase is Purge followed by [engine.Erase], also for the actor that keeps its subscriptions. It takes the id out of the audit trail
-// first, so that the erasure also removes the former entries from the files.
-func (c Client) Erase(ctx context.Context, a engine.Actor) (engine.Erasure, error) {
-	var done engine.Erasure
-	op := c.c.Session().Operator()
-	if _, sharded := c.c.Session().(engine.Sharded); sharded { // waits for each shard, before the trail shows the actor as erased
-		if _, err := op.Stats(ctx); err != nil {
-			return done, err
+// Erase is Purge for several actors, with a function that erases them. It also erases the actors that keep their subscriptions.
+func (c Client) Erase(ctx context.Context, actors []engine.Actor, erase func([]engine.Actor) error) error {
+	if len(actors) == 0 {
+		return nil
+	}
+	if err := erase(actors); err != nil {
+		return err
+	}
+	var rest []engine.Actor
+	for _, a := range actors {
+		found, err := c.endSubscriptions(ctx, a)
+		if err != nil {
+			return err
+		}
+		if rest = append(rest, subscriberActor(a)); found { // events published meanwhile
+			rest = append(rest, a)
 		}
 	}
-	if err := audit.Forget(ctx, c.c.Session(), a); err != nil {
-		return done, err
-	}
-	err := c.remove(ctx, a, func() error { // a purge would free the id of a run
-		part, err := engine.Erase(ctx, op, a)
-		done = engine.Erasure{Invocations: done.Invocations + part.Invocations, FilesBy: part.FilesBy}
-		return err
-	})
-	if err != nil {
-		return done, err
-	}
-	_, err = engine.Erase(ctx, op, subscriberActor(a))
-	return done, err
+	return erase(rest)
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // describeAct adds the objects and the details of a request to its act, and reports whether the request may change something.
@@ -126,6 +127,8 @@ func describeBody(act *audit.Act, in any) (dryRun bool) {
 		describeSelection(act, in.IDs, in.Filter)
 	case *SettleMany:
 		describeSelection(act, nil, in.Filter)
+	case *pawltype.Erasure:
+		describeErasure(act, in)
 	case *Convert:
 		act.Objects = []audit.Object{{Type: in.Type}}
 	case *PurgeMany:

@@ -65,7 +65,7 @@ func (h *Handler) recording(d *described) serve {
 func (h *Handler) beginErasure(act *audit.Act, r *http.Request) error {
 	err := h.awaitAllShards(r.Context())
 	if err == nil {
-		act.Mask(actorOf(r))
+		maskAll(act)
 		return nil
 	}
 	act.End(audit.Failed, string(engine.ErrUnavailable), time.Now())

@@ -60,6 +60,7 @@ var actions = map[string]action{
 	"POST" + invocationRoute + "/answer": {"answer", always},
 	"POST /v1/invocations:redo":          {"redo", always},
 
+	"POST /v1/actors:erase":                        {actionErase, always},
 	"POST /v1/actors:purge":                        {"purge", always},
 	"POST /v1/actors:convert":                      {"convert", always},
 	"DELETE" + actorRoute:                          {"purge", always},

@@ -132,20 +132,6 @@ func (h *Handler) purge(w http.ResponseWriter, r *http.Request) error {
 	return nil
 }
 
-// erase serves POST /v1/actors/{type}/{id}/erase.
-func (h *Handler) erase(w http.ResponseWriter, r *http.Request) error {
-	a, err := targetOf(r)
-	if err != nil {
-		return err
-	}
-	patient(w)
-	done, err := topics.Of(h.rt).Erase(r.Context(), a)
-	if err != nil {
-		return refused(err)
-	}
-	return respond(w, http.StatusOK, done)
-}
-
 func (h *Handler) onActor(w http.ResponseWriter, r *http.Request,
 	do func(engine.Operator, context.Context, engine.Actor) error,
 ) error {

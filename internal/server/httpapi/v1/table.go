@@ -4,6 +4,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/audit"
 	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/report"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // described is a row of the table of routes, with its description for /v1/openapi.json.
@@ -85,10 +86,11 @@ func (h *Handler) table() []described {
 		{"GET", "/v1/indexes", h.report(engine.SubjectIndexes), "The indexes, with their fields and conditions", "", nil, report.Indexes{}, 0},
 		{"GET", actor + "/history", h.report(engine.SubjectActor), "The actor's queue, its last steps, and the writer of each value", "all", nil, report.ActorHistory{}, 0},
 		{"GET", actor, h.getActor, "One actor that has state or requests, or is paused", "", nil, Actor{}, 0},
+		{"POST", "/v1/actors:erase", h.eraseMany, "Erase the runs with some labels and a list of actors, or list which runs would be erased", "", pawltype.Erasure{}, pawltype.Erased{}, 0},
 		{"POST", "/v1/actors:purge", h.purgeMany, "Purge actors by ids or by idle time, or list which would be purged", "", PurgeMany{}, Acted{}, 0},
 		{"POST", "/v1/actors:convert", h.convertMany, "Convert the state of a page of actors to the newest version of their type", "", Convert{}, Converted{}, 0},
 		{"DELETE", actor, h.purge, "Purge: cancel pending invocations, drop state, reminders and subscriptions", "", nil, nil, 204},
-		{"POST", actor + "/erase", h.erase, "Purge, and remove the actor's invocations from lists, history, later backups and the files", "", nil, engine.Erasure{}, 0},
+		{"POST", actor + "/erase", h.erase, "Purge, and remove the actor's invocations from lists, history, later backups and the files", "", nil, pawltype.Erased{}, 0},
 		{"POST", actor + "/cancel", h.cancelHolders, "Cancel softly the invocations that hold the actor or wait there for answers", "or_wait", Reason{}, Acted{}, 0},
 		{"POST", actor + "/pause", h.pause, "Pause the actor: start no method on it", "", nil, nil, 204},
 		{"POST", actor + "/unpause", h.unpause, "Let a paused actor continue", "", nil, nil, 204},

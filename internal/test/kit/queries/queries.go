@@ -19,7 +19,8 @@ type Query struct {
 
 var subjects = []engine.Subject{
 	engine.SubjectWaits, engine.SubjectProblems, engine.SubjectCounts, engine.SubjectActors, engine.SubjectStats, engine.SubjectTotals,
-	engine.SubjectHistory, engine.SubjectStory, engine.SubjectSteps, engine.SubjectValue, engine.SubjectUndos, engine.SubjectReach, engine.SubjectSearch,
+	engine.SubjectHistory, engine.SubjectStory, engine.SubjectSteps, engine.SubjectValue, engine.SubjectUndos, engine.SubjectReach, engine.SubjectRemains,
+	engine.SubjectSearch,
 	engine.SubjectRetention, engine.SubjectIndexes, engine.SubjectIndexed, engine.SubjectActor, engine.SubjectSchedules, engine.SubjectReminders,
 	engine.SubjectFirings, engine.SubjectLimits, engine.SubjectReleases, engine.SubjectWorkflows, engine.SubjectSaved, engine.SubjectMembers, engine.SubjectUses,
 }

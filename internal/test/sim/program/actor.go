@@ -159,6 +159,12 @@ func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, arg []b
 	if i.id.Type == meterType {
 		return i.runMeter(attempt, string(arg))
 	}
+	if i.id.Type == basketDeskType {
+		return i.runBasketDesk(arg)
+	}
+	if isOfBaskets(i.id.Type) {
+		return i.c.life.w.runBasket(attempt)
+	}
 	if isOfFees(i.id.Type) {
 		return i.c.life.w.runFee(attempt, i.c.build)
 	}

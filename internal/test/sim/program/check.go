@@ -50,7 +50,7 @@ func (w *world) check() error {
 	for key, s := range c.stamps {
 		c.step(key, s)
 	}
-	if err := errors.Join(c.checkDesks(), c.checkDigests(), c.checkFees(), c.checkMeters(), w.unlessLeaderEnds(w.checkEndedRuns())); err != nil {
+	if err := errors.Join(c.checkDesks(), c.checkDigests(), c.checkFees(), c.checkMeters(), c.checkBaskets(), w.unlessLeaderEnds(w.checkEndedRuns())); err != nil {
 		return err
 	}
 	if err := c.checkOrders(); err != nil {

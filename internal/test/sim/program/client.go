@@ -62,6 +62,8 @@ func (a *asking) ask() bool {
 		return a.chargeFees()
 	case FillInbox:
 		return a.fillInbox()
+	case EraseCustomer:
+		return a.eraseCustomer()
 	case TendMeters:
 		return a.tendMeters()
 	case Attend:

@@ -117,7 +117,7 @@ func (c *worker) host(t Type) *dispatch.Type {
 		Opaque:            t.Opaque,
 		OpenRuns:          c.limitOf(t.Name),
 	}
-	if t.Name == digestUndoType || t.Name == claimUndoType {
+	if t.Name == digestUndoType || t.Name == claimUndoType || t.Name == basketUndoType {
 		hosted.Methods = map[string]*dispatch.Method{engine.UndoMethod: {Name: engine.UndoMethod}}
 		return hosted
 	}

@@ -59,6 +59,8 @@
 //
 // With [WithFees] each kind of start begins runs, whose inputs meet other builds in [WithQuickReleases]. No start and no field is dropped in silence.
 //
+// With [WithBaskets] a client erases the runs of a customer by their label, also across a crash. That customer's data is gone, and nobody else's.
+//
 // With [WithMeters] chains of reminders panic on one release. Another release resumes each, unless its reminder was removed meanwhile.
 //
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits,

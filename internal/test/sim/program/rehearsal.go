@@ -87,6 +87,9 @@ func (i rehearsed) Invoke(attempt *dispatch.Attempt, _ *dispatch.Method, _ []byt
 	if isOfClaims(i.id.Type) {
 		return i.real.runClaim(attempt, nil, i.build)
 	}
+	if isOfBaskets(i.id.Type) {
+		return i.real.runBasket(attempt)
+	}
 	if isOfFees(i.id.Type) {
 		return i.real.runFee(attempt, i.build)
 	}

@@ -47,7 +47,7 @@ func (w *world) checkViews() error {
 	q, retrying := engine.Query{OnlyRuns: true, Status: engine.StatusWaiting + "," + engine.StatusRetrying}, 0
 	runs := map[engine.ID]bool{}
 	for in, err := range op.Invocations(ctx, q) {
-		if t := in.Request.Actor.Type; err == nil && in.Waits != nil && in.Status == engine.StatusWaiting && t != deskType && !isOfOrders(t) && !isOfDigests(t) && !isOfClaims(t) && !isOfFees(t) {
+		if t := in.Request.Actor.Type; err == nil && in.Waits != nil && in.Status == engine.StatusWaiting && t != deskType && !isOfOrders(t) && !isOfDigests(t) && !isOfClaims(t) && !isOfFees(t) && !isOfBaskets(t) {
 			err = w.checkWaitingRun(&in)
 		}
 		if err != nil {

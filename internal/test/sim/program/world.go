@@ -55,6 +55,8 @@ type Result struct {
 	TurnCases  []string // names the cases that runs which take turns have met
 	MeterCases []string // names the cases that chains of reminders have met
 
+	ErasureCases []string // names the cases that the erasure of a customer has met
+
 	LocalReads int // counts the reads of new keys that have taken no time
 
 	FailedQueries int // counts the panics that were planted in queries
@@ -94,6 +96,7 @@ type world struct {
 	digests  *digestWorld
 	fees     feeWorld
 	meters   meterWorld
+	baskets  basketWorld
 	progress map[string]*progress // by the invocation and the key of an action
 
 	p        *Program

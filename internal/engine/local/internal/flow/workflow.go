@@ -344,6 +344,9 @@ func (f *Flow) keepRun(p *Pending, x *record.Ending, at engine.Position) {
 	}
 	ended := ledger.EndedRun{Request: new(*p.Request), Ending: *x, At: at, Aftermath: f.aftermath(p, x.Outcome)}
 	ended.Labels, ended.Release = p.labelsAndRelease()
+	if g := p.Request.Delegation; g != nil {
+		ended.Parent = g.For
+	}
 	ended.Request.Payload, ended.Request.Delegation, ended.Keep = nil, nil, engine.DefaultKeep
 	if p.Request.IsRun() { // the Keep of a failed delegate is that of its key
 		ended.Keep = cmp.Or(x.Keep, engine.DefaultKeep)

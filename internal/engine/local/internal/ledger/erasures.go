@@ -18,6 +18,20 @@ func ActorMark(a engine.Actor) ErasureMark {
 	return ErasureMark("a" + string(digest([]byte(partsKey(a.Type, a.ID)))))
 }
 
+// Between returns the mark for only those records of m that are between two positions, both included. The runs of an id share
+// their mark, and may belong to different people.
+func (m ErasureMark) Between(from, to engine.Position) ErasureMark {
+	return ErasureMark("s"+numberKey(uint64(from))+numberKey(uint64(to))) + m
+}
+
+// Bounds is the reverse of Between. It returns false for any other mark.
+func (m ErasureMark) Bounds() (of ErasureMark, from, to engine.Position, ok bool) {
+	if len(m) <= 1+2*numberSize || m[0] != 's' {
+		return m, 0, 0, false
+	}
+	return m[1+2*numberSize:], engine.Position(firstNumber(string(m[1:]))), engine.Position(firstNumber(string(m[1+numberSize:]))), true
+}
+
 // Erasure is a mark, and the last record that the mark is for.
 type Erasure struct {
 	Mark ErasureMark

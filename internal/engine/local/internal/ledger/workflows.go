@@ -68,6 +68,8 @@ type EndedRun struct {
 	At      engine.Position // the record of the outcome; 0 in format 42
 	// Aftermath lists the invocations that may still have been open at the end: undos and delegates.
 	Aftermath []engine.ID
+	// Parent is the invocation whose child the run was, by which an erasure finds it. It is zero in format 47.
+	Parent engine.ID
 
 	isResultLost bool // see WithoutResult
 }
@@ -80,6 +82,7 @@ const (
 
 	fieldAftermath  = 51
 	fieldResultLost = 120
+	fieldParent     = 154
 )
 
 // Lapses returns the time at which the id becomes free.
@@ -100,6 +103,9 @@ func (x *EndedRun) encode() []byte {
 	w.Str(fieldRelease, x.Release)
 	w.Uint(fieldAt, uint64(x.At))
 	w.Bytes(fieldAftermath, record.PackIDs(x.Aftermath))
+	if !x.Parent.IsZero() {
+		w.Bytes(fieldParent, record.PackIDs([]engine.ID{x.Parent}))
+	}
 	w.Flag(fieldResultLost, x.isResultLost)
 	w.Shut(at)
 	w.Outcome(record.OpOutcome, &x.Ending)
@@ -187,6 +193,10 @@ func (x *EndedRun) decodeOwnFields(request []byte) {
 			x.Release = string(d.Body)
 		case fieldAftermath:
 			x.Aftermath = record.UnpackIDs(d.Body)
+		case fieldParent:
+			if ids := record.UnpackIDs(d.Body); len(ids) == 1 {
+				x.Parent = ids[0]
+			}
 		case fieldResultLost:
 			x.isResultLost = true
 		case fieldAt:

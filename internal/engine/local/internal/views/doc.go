@@ -26,6 +26,7 @@
 // # The files
 //
 //   - The entry point, its read-only view of the engine, and hiding erased data: views.go, source.go, erased.go.
+//   - The runs, children, calls and undos that an erasure removes: remains.go, remains_lives.go, remains_follow.go.
 //   - Lists, counts, waits and problems: invocations.go, census.go, cursors.go.
 //   - The parts of those views that read the ledger: count.go, stored.go, endedruns.go.
 //   - An ended invocation, described from its records: outcomes.go.

@@ -2,8 +2,10 @@ package views
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/protobuf/encoding/protowire"
 
@@ -26,7 +28,10 @@ type Erased struct {
 
 	mu    sync.RWMutex
 	marks map[ledger.ErasureMark]engine.Position
+	spans map[ledger.ErasureMark][]span // has those of the marks that have bounds, under the marks without them
 }
+
+type span struct{ from, to engine.Position }
 
 // Newest returns the last record that a mark is for, or 0 if there is no mark.
 func (x *Erased) Newest() engine.Position { return engine.Position(x.last.Load()) }
@@ -36,18 +41,36 @@ func (x *Erased) Set(marks []ledger.ErasureMark, upto engine.Position) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.marks == nil {
-		x.marks = map[ledger.ErasureMark]engine.Position{}
+		x.marks, x.spans = map[ledger.ErasureMark]engine.Position{}, map[ledger.ErasureMark][]span{}
 	}
 	for _, m := range marks {
 		x.marks[m] = upto
 		if upto == 0 {
 			delete(x.marks, m)
 		}
+		if of, from, to, isBounded := m.Bounds(); isBounded {
+			x.setSpan(of, span{from, to}, upto != 0)
+		}
 	}
 	x.last.Store(max(x.last.Load(), uint64(upto)))
 	if len(x.marks) == 0 {
 		x.last.Store(0)
 	}
+}
+
+func (x *Erased) setSpan(of ledger.ErasureMark, s span, on bool) {
+	list := slices.DeleteFunc(x.spans[of], func(other span) bool { return other == s })
+	if on {
+		list = append(list, s)
+	}
+	if x.spans[of] = list; len(list) == 0 {
+		delete(x.spans, of)
+	}
+}
+
+// hides reports whether a mark holds for a record. mu is held.
+func (x *Erased) hides(m ledger.ErasureMark, at engine.Position) bool {
+	return x.marks[m] >= at || slices.ContainsFunc(x.spans[m], func(s span) bool { return s.from <= at && at <= s.to })
 }
 
 // Before returns the marks that are only for records before one.
@@ -107,33 +130,61 @@ func (x *Erased) Strip(rec []byte, at engine.Position) []byte {
 func (x *Erased) covers(op protowire.Number, b []byte, at engine.Position) bool {
 	switch op {
 	case record.OpWrites:
-		return x.marks[ledger.InvocationMark(idIn(b, 1))] >= at || x.marks[ledger.ActorMark(actorIn(b, 3))] >= at
+		return x.hides(ledger.InvocationMark(idIn(b, 1)), at) || x.hides(ledger.ActorMark(actorIn(b, 3)), at)
 	case record.OpReminder, record.OpAdvanced, record.OpPaused, record.OpPurged, record.OpOffer:
-		return x.marks[ledger.ActorMark(actorIn(b, 1))] >= at
+		return x.hides(ledger.ActorMark(actorIn(b, 1)), at)
 	}
-	return aboutInvocation(op) && x.marks[ledger.InvocationMark(idIn(b, 1))] >= at
+	return aboutInvocation(op) && x.hides(ledger.InvocationMark(idIn(b, 1)), at)
 }
 
-// InvocationsOn returns the invocations that have had a step on an actor up to a record.
-func (v *Views) InvocationsOn(ctx context.Context, a engine.Actor, upto engine.Position) (map[engine.ID]bool, error) {
-	ids := map[engine.ID]bool{}
-	for in, err := range v.Invocations(ctx, engine.Query{Type: a.Type, ID: a.ID}) { // also those whose first record is gone
-		if err != nil {
-			return nil, err
-		}
-		if in.Cursor.At <= upto {
-			ids[in.Request.ID] = true
-		}
+// InvocationsOn adds the invocations that have had a step on one of some actors to a map. It reads the records behind one, and up to another.
+func (v *Views) InvocationsOn(ctx context.Context, actors map[engine.Actor]bool, behind, upto engine.Position, ids map[engine.ID]engine.Actor) error {
+	if len(actors) == 0 || behind >= upto {
+		return nil
 	}
-	scan := chronicle.Scan{To: queue.Index(upto), Backward: true, Wants: Marked(actorKey(a))}
-	return ids, v.scanRecords(ctx, scan, func(b []byte, _ engine.Position) bool {
+	var keys []chronicle.Key
+	for a := range actors {
+		keys = append(keys, actorKey(a))
+	}
+	scan := chronicle.Scan{From: queue.Index(behind + 1), To: queue.Index(upto), Backward: true, Wants: anyOf(&keys)}
+	return v.scanRecords(ctx, scan, func(b []byte, _ engine.Position) bool {
 		for d := (record.Decoder{Rest: b}); d.Next(); {
-			if request := requestIn(d.Field, d.Body); request != nil && actorIn(request, 3) == a {
-				ids[idIn(d.Body, 1)] = true
+			if request := requestIn(d.Field, d.Body); request != nil && actors[actorIn(request, 3)] {
+				ids[idIn(d.Body, 1)] = actorIn(request, 3)
+			} else if d.Field == record.OpLoaded {
+				if r, _ := flow.LoadedRequest(d.Body); r != nil && actors[r.Actor] { // the reader of the op reports damage
+					ids[idIn(d.Body, 1)] = r.Actor
+				}
 			}
 		}
 		return true
 	})
+}
+
+// fewActors is the number of actors up to which a list for each is quicker than one list for their type.
+const fewActors = 8
+
+// ListedOn is InvocationsOn for the invocations that lists have, whose first record may be gone.
+func (v *Views) ListedOn(ctx context.Context, actors []engine.Actor, upto engine.Position, ids map[engine.ID]engine.Actor) error {
+	wanted, queries := map[engine.Actor]bool{}, map[engine.Query]bool{}
+	for _, a := range actors {
+		q := engine.Query{Type: a.Type, ID: a.ID, WithoutValues: true}
+		if len(actors) > fewActors {
+			q.ID, q.Since = "", time.Unix(1, 0) // a time makes the list look into the history
+		}
+		wanted[a], queries[q] = true, true
+	}
+	for q := range queries {
+		for in, err := range v.Invocations(ctx, q) {
+			if err != nil {
+				return err
+			}
+			if in.Cursor.At <= upto && wanted[in.Request.Actor] {
+				ids[in.Request.ID] = in.Request.Actor
+			}
+		}
+	}
+	return nil
 }
 
 // ForgetAll drops the results of earlier inquiries, which may have erased data.

@@ -53,6 +53,9 @@ type Unended interface {
 	AddWaits(in *engine.Info, links bool) error
 	// EndedRun returns the ended run of a workflow that still has an id, or nil.
 	EndedRun(id engine.ID) (*ledger.EndedRun, error)
+	// EndedRunHead is EndedRun without the result, and EndedRuns yields that for each ended run.
+	EndedRunHead(id engine.ID) (*ledger.EndedRun, error)
+	EndedRuns(ctx context.Context) iter.Seq2[*ledger.EndedRun, error]
 	// RowsSavedIn returns some of the ended runs whose steps a checkpoint between two records has saved, and no later one has changed.
 	// Each has the newest record of that checkpoint.
 	RowsSavedIn(first, last engine.Position) (map[engine.ID]engine.Position, error)

@@ -7,8 +7,8 @@ import (
 	"net/http"
 	"time"
 
-	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
+	"github.com/pawl-go/pawl/pawltype"
 )
 
 // Many sends a bulk command for invocations: cancel, resume, skip or answer.
@@ -61,11 +61,7 @@ func (c *Client) Drain(ctx context.Context, worker string, grace time.Duration) 
 	return err
 }
 
-// Erase erases an actor.
-func (c *Client) Erase(ctx context.Context, a engine.Actor) (out engine.Erasure, err error) {
-	_, b, err := c.do(ctx, http.MethodPost, v1.ActorPath(a)+"/erase", nil, refuseGaps(), nil)
-	if err != nil {
-		return out, err
-	}
-	return out, decode(b, &out)
+// Erase performs an erasure, or its dry run.
+func (c *Client) Erase(ctx context.Context, x pawltype.Erasure) (pawltype.Erased, error) {
+	return posted[pawltype.Erased](ctx, c, "/v1/actors:erase", x)
 }
