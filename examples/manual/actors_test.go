@@ -122,7 +122,7 @@ func registerActors(app *pawl.App) {
 }
 
 func (s stage) actors() {
-	s.play("actors", registerActors, func(ctx context.Context, _ *pawltest.World) {
+	s.play("actors", registerActors, func(ctx context.Context, w *pawltest.World) {
 		// snippet: account
 		// In a handler, a workflow or another actor:
 		balance, err := pawl.Call(ctx, pawl.Actor[*Account]("ann"), (*Account).Deposit, 500)
@@ -135,6 +135,9 @@ func (s stage) actors() {
 		findTickets(ctx)
 		findListings(ctx)
 		findRuns(ctx)
+		check(eraseCustomer(ctx, w.Admin(), "ann"))
+		must(showDeliveries(ctx, "ann", ""))
+		say(must(pawl.Call(ctx, pawl.Actor[*Account]("ann"), (*Account).Deposit, 1)))
 		// snippet: foreign
 		const Shipping pawl.Workflow[string, string] = "delivery" // another worker runs this workflow
 		label, err := Shipping.Start(ctx, "18", "bo").Wait(ctx)
@@ -224,6 +227,22 @@ func showDeliveries(ctx context.Context, customer, cursor string) (next string, 
 		say(run.ID, run.Status, run.Input, run.Result)
 	}
 	return page.Next, err // "" on the last page
+}
+
+// end of snippet
+
+// snippet: erase
+
+// eraseCustomer takes app.Admin().
+func eraseCustomer(ctx context.Context, admin *pawl.Admin, id string) error {
+	erased, err := admin.EraseMany(ctx, pawl.Erasure{
+		Labels: map[string]string{"customer": id},
+		Actors: []pawl.ActorName{{Type: "Account", ID: id}},
+	})
+	if err == nil {
+		say("erased runs:", len(erased.Runs))
+	}
+	return err
 }
 
 // end of snippet

@@ -124,6 +124,9 @@ class Actors {
     findTickets();
     findListings();
     findRuns();
+    eraseCustomer("ann");
+    showDeliveries("ann", null);
+    System.out.println(ref(Account.class, "ann").call(Account::deposit, 1));
     // snippet: foreign
     String label = ref(Shipping.class, "18").start(Shipping::run, "bo").result();
     // end of snippet
@@ -190,6 +193,13 @@ class Actors {
     var page = runs(Delivery.class).label("customer", customer).limit(20).page(cursor, Delivery::run);
     for (var run : page.runs()) System.out.println(String.join(" ", run.id(), run.status(), run.input(), run.result()));
     return page.next(); // null on the last page
+  }
+  // end of snippet
+
+  // snippet: erase
+  static void eraseCustomer(String id) {
+    var erased = new Erasure().label("customer", id).actors(List.of(ref(Account.class, id))).run();
+    System.out.println("erased runs: " + erased.runs().size());
   }
   // end of snippet
 

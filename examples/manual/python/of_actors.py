@@ -135,6 +135,9 @@ def main() -> None:
     find_tickets()
     find_listings()
     find_runs()
+    erase_customer("ann")
+    show_deliveries("ann")
+    print(Account.ref("ann").deposit(1))
     # snippet: foreign
     label = pawl.start(shipping.ref("18"), "bo").result()
     # end of snippet
@@ -192,6 +195,15 @@ def show_deliveries(customer: str, cursor: str | None = None) -> str | None:
         print(run.id, run.status, run.input, run.result)
     return page.next  # None on the last page
     # end of snippet
+
+
+# snippet: erase
+def erase_customer(id: str) -> None:
+    erased = pawl.erase(labels={"customer": id}, actors=[Account.ref(id)])
+    print("erased runs:", len(erased.runs))
+
+
+# end of snippet
 
 
 def find_runs() -> None:

@@ -1,6 +1,6 @@
 // The snippets of the other guides, which run on a real engine.
 
-import { act, actOn, Actor, around, backoff, check, close, count, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
+import { act, actOn, Actor, around, backoff, check, close, count, erase, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
 import { complete, streamModel } from './partners.js'
 import { followSummary, summary } from './runlog.js'
 import { trial } from './workflows.js'
@@ -109,6 +109,9 @@ export async function main(): Promise<void> {
   await findTickets()
   await findListings()
   await findRuns()
+  await eraseCustomer('ann')
+  await showDeliveries('ann')
+  console.log(await Account.ref('ann').deposit(1))
   // snippet: foreign
   const shipping = workflow<string, string>('delivery') // another worker runs this workflow
   const run = await start(shipping.ref('18'), 'bo')
@@ -171,6 +174,13 @@ async function showDeliveries(customer: string, cursor?: string): Promise<string
   const page = await delivery.page({ labels: { customer }, limit: 20, cursor, values: true })
   for (const run of page.runs) console.log(run.id, run.status, run.input, run.result)
   return page.next // undefined on the last page
+}
+// end of snippet
+
+// snippet: erase
+async function eraseCustomer(id: string): Promise<void> {
+  const erased = await erase({ labels: { customer: id }, actors: [Account.ref(id)] })
+  console.log(`erased runs: ${erased.runs.length}`)
 }
 // end of snippet
 

@@ -20,6 +20,7 @@ from ._calls.clear_state import clear_state
 from ._calls.database import Database, outbox, outbox_cancel, outbox_offer
 from ._calls.declaration import AT_MOST_ONCE, KEEP_STEP, READ_STEP, REPEAT_STEP, Declaration
 from ._calls.doubt import is_refusal, outcome_unknown
+from ._calls.erase import Erased, aerase, erase
 from ._calls.events import arequest, ask_batch, receive_batch, refuse_requests, request
 from ._calls.find import Found, Range, Search, acount, count, find
 from ._calls.flow import Question, act, act_on, action_key, answer, ask, on_answer, undone_id
@@ -79,6 +80,7 @@ __all__ = [
     "Database",
     "Declaration",
     "Done",
+    "Erased",
     "Events",
     "Expired",
     "Failure",
@@ -121,6 +123,7 @@ __all__ = [
     "act",
     "act_on",
     "action_key",
+    "aerase",
     "all_of",
     "answer",
     "any_of",
@@ -151,6 +154,7 @@ __all__ = [
     "defer",
     "delegate",
     "drop_undos",
+    "erase",
     "finally_",
     "find",
     "follow",

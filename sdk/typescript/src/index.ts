@@ -30,6 +30,7 @@ export { receiveBatch, RejectedEvents, type BatchOptions } from './calls/batch.j
 export { refuseRequests, request, type RequestOptions } from './calls/reply.js'
 export { cleanUp, dropUndos } from './calls/cleanup.js'
 export { patched, random, replaying, uniqueId, uuid } from './calls/replay.js'
+export { erase, type Erased, type Erasure } from './calls/erase.js'
 export type { RedoChoices, RedoPlan } from './calls/redo.js'
 export { type ListedRun, type RunPage, type RunPageFilter } from './calls/runpages.js'
 export { setLabel, type RunFilter, type RunInfo, type StepInfo } from './calls/runs.js'

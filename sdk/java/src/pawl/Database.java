@@ -92,6 +92,7 @@ public final class Database {
   /** Creates a Database whose transactions use the default isolation level of the data source's connections. */
   public Database(DataSource source) {
     this(Objects.requireNonNull(source), null);
+    Databases.add(source);
   }
 
   private Database(DataSource source, String isolation) {

@@ -66,6 +66,7 @@ record KeyRow(Connection connection, Loan loan, String key, State state, String 
   /** Returns the result that an earlier attempt has committed. */
   Json found() {
     if (state == State.CLOSED) throw new PawlError("bad_method", "the key of the transaction is closed: its undo has run");
+    if (result.equals("erased")) throw new ActionFault("the transaction has committed, and an erasure has removed its result: erase this invocation too, or skip it");
     return Recorded.parse(result);
   }
 

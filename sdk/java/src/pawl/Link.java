@@ -18,6 +18,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * The connection to the engine, over all reconnects: requests, runs, and the actors in memory. One thread connects and
@@ -80,7 +81,7 @@ class Link {
     var descriptions = new Message();
     types.forEach((name, hosted) -> descriptions.with(name, hosted.description));
     hellos++;
-    send(Message.of("hello").with("v", PROTOCOL).with("sdk", "java").with("full", true).with("version", options.version).with("runs", options.runs).with("types", descriptions));
+    send(Message.of("hello").with("v", PROTOCOL).with("sdk", "java").with("full", true).with("erases", true).with("version", options.version).with("runs", options.runs).with("types", descriptions));
   }
 
   /** Waits until the engine knows all hosted types. */
@@ -274,6 +275,7 @@ class Link {
       case "interrupt" -> run.ifPresent(Run::interruptActions);
       case "decode" -> threads.execute(() -> send(AnswerDecoders.verdict(m)));
       case "convert" -> convert(m);
+      case "erase" -> answerInThread(() -> Databases.eraseResults(m));
       case "drop" -> Optional.ofNullable(instances.remove(m.number("obj"))).ifPresent(this::deactivate);
       case "log" -> engineLog.add(m);
       case "again", "skip" -> {} // this package has no use for them
@@ -294,11 +296,15 @@ class Link {
   private void convert(Message m) {
     Map<String, ? extends Layout> code = m.has("rehearsal") ? checked.getOrDefault(m.number("rehearsal"), Map.of()) : types;
     Layout layout = code.get(m.text("type"));
+    answerInThread(() -> Conversions.answer(layout, m));
+  }
+
+  private void answerInThread(Supplier<Message> work) {
     var asking = writer;
     threads.execute(() -> {
-      Message answer = Conversions.answer(layout, m);
+      Message answer = work.get();
       synchronized (this) {
-        if (writer == asking) send(answer); // on a later connection, its number would be that of another conversion
+        if (writer == asking) send(answer); // on a later connection, its number would be that of another request
       }
     });
   }

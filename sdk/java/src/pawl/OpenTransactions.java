@@ -17,7 +17,8 @@ final class OpenTransactions {
   /** The words for the requests that change something, by their op, or for the op operate by their name. Target checks its calls. */
   private static final Map<String, String> WORK = Map.ofEntries(entry("start", "start"), entry("offer", "offer"), entry("answer", "answer"), entry("stop", "cancel"), entry("holders", "cancel"),
       entry("publish", "publication"), entry("subscribe", "subscription"), entry("unsubscribe", "unsubscription"), entry("schedule", "schedule"),
-      entry("unschedule", "removal"), entry("pause_schedule", "pause"), entry("trigger_schedule", "trigger"), entry("backfill_schedule", "backfill"), entry("redo", "redo"));
+      entry("unschedule", "removal"), entry("pause_schedule", "pause"), entry("trigger_schedule", "trigger"), entry("backfill_schedule", "backfill"), entry("redo", "redo"),
+      entry("erase", "erasure"));
 
   /** The name of an action that a replay has skipped, by open transaction. */
   private static final Map<Object, String> SKIPPED = Collections.synchronizedMap(new WeakHashMap<>());

@@ -47,7 +47,7 @@ final class Schedules {
   }
 
   /** An action sends the request as a client does. */
-  private static <T> T operate(String name, Message input, Class<T> result) {
+  static <T> T operate(String name, Message input, Class<T> result) {
     if (Context.get().action() != null) return new Context(null, null, null).within(() -> operate(name, input, result));
     return Context.request(Message.of("operate").with("name", name).with("input", input)).value(Codec.of(result), null);
   }

@@ -125,7 +125,7 @@ record Transaction(DataSource source, String isolation, String key) {
     });
   }
 
-  private static <T> T commitOrRollBack(Connection connection, Database.Statements<T> code) throws Exception {
+  static <T> T commitOrRollBack(Connection connection, Database.Statements<T> code) throws Exception {
     boolean autoCommit = connection.getAutoCommit();
     connection.setAutoCommit(false);
     T value;

@@ -10,6 +10,7 @@ from typing import Any, Generic, Literal, ParamSpec, Protocol, TypeVar, get_args
 
 from .._running.callers import caller, place_of
 from .._running.context import context
+from .._running.databases import add_database
 from .._running.drivers import driver_of, execute, has_autocommitted
 from .._running.misuse import misuse
 from .._running.pruned import check_not_pruned
@@ -78,6 +79,8 @@ class Database(Generic[Tx]):
         if isolation is not None and isolation not in get_args(Isolation):
             raise ValueError(f"the isolation level is {isolation!r}: use one of {get_args(Isolation)}")
         self._driver, self._isolation = driver_of(source), isolation
+        self._source = source  # the list of databases has only a weak reference
+        add_database(source)
 
     @overload
     def transact(
@@ -342,6 +345,9 @@ def _hint(code: Callable[..., Any], name: str) -> Any:
 def _result_of(tx: Transaction) -> Any:
     if tx.result is None:
         raise PawlError("bad_method", "the key of the transaction is closed: its undo has run")
+    if tx.result == "erased":
+        advice = "erase this invocation too, or skip it"
+        raise ActionFault(f"the transaction has committed, and an erasure has removed its result: {advice}")
     return from_recorded(tx.result)
 
 

@@ -12,6 +12,7 @@ from collections.abc import Callable
 from typing import Any
 
 from .._running.context import context
+from .._running.databases import erase_results
 from .._running.deactivations import Deactivations
 from .._running.execution import Execution, Instance
 from .._running.idle import IdleRuns, answers_itself
@@ -106,7 +107,7 @@ class Link:
         threads = any(not m.is_async for t in self.types.values() for m in t.methods.values())
         types = {name: t.description for name, t in self.types.items()}
         if self._writer:
-            self._writer.add(line_of({"op": "hello", "v": _PROTOCOL, "sdk": "python", "full": True, "defaults": True, "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
+            self._writer.add(line_of({"op": "hello", "v": _PROTOCOL, "sdk": "python", "full": True, "erases": True, "defaults": True, "version": self._version, "runs": self._max_runs or (64 if threads else 1000), "types": types}))
 
     def send(self, m: Message) -> None:
         with self._lock:
@@ -322,6 +323,9 @@ class Link:
             case "convert":
                 assert self._writer
                 self.workers.in_thread(functools.partial(self._convert, m, self._writer))
+            case "erase":
+                assert self._writer
+                self.workers.in_thread(functools.partial(self._erase, m, self._writer))
             case "drop":
                 self._drop(m["obj"])
             case "log":
@@ -411,6 +415,10 @@ class Link:
         """Runs a conversion of state."""
         types = self.rehearsals[m["rehearsal"]] if "rehearsal" in m else self.types
         writer.add(types[m["type"]].conversions.answer(m, line_of))
+        writer.flush()
+
+    def _erase(self, m: Message, writer: Writer) -> None:
+        writer.add(line_of(erase_results(m, self.workers.loop)))
         writer.flush()
 
     def _settle(self, n: int, answer: Message | BaseException) -> None:

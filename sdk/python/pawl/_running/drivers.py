@@ -102,10 +102,10 @@ class SQLAlchemy:
         self._sessions = sessions
         self.is_async = inspect.iscoroutinefunction(sessions.class_.commit)
         # The sessionmaker may get its engine later.
-        if main_engine(sessions) is not None and (problem := self._wrong_engine()):
+        if main_engine(sessions) is not None and (problem := self.wrong_engine()):
             log_once(logging.ERROR, problem)  # a program that runs no transaction works all the same
 
-    def _wrong_engine(self) -> str:
+    def wrong_engine(self) -> str:
         if (engine := main_engine(self._sessions)) is None:
             return "the sessionmaker has no engine for the table pawl_transactions: write sessionmaker(engine)"
         dialect = engine.dialect
@@ -115,7 +115,7 @@ class SQLAlchemy:
         return f"Database needs PostgreSQL, and its sessionmaker is for {dialect.name}: {advice}"
 
     async def begin(self, stack: AsyncExitStack) -> Any:
-        if problem := self._wrong_engine():
+        if problem := self.wrong_engine():
             raise misuse("bad_method", problem)
         connection = await _enter(stack, main_engine(self._sessions).begin())
         if getattr(getattr(connection, "sync_connection", connection).connection, "autocommit", False) is True:

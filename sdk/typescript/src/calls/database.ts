@@ -7,6 +7,7 @@ import type { DecimalResult } from '../values/decimal.js'
 import { startOf } from './many.js'
 import { exploration } from './process.js'
 import { context } from '../running/context.js'
+import { addDatabase } from '../running/databases.js'
 import { misuse } from '../running/misuse.js'
 import { autocommits, queryableOf, sourceOf, type Drizzle, type Kysely, type OrmTransaction, type Prisma } from '../running/orms.js'
 import { tryTransaction, type Isolation, type KeyRow, type Pool, type PoolClient, type Queryable, type Source } from '../running/transaction.js'
@@ -136,6 +137,7 @@ function actWith(args: unknown[], perform: (name: string, code: Fn, key: string)
 
 function resultOf({ result }: KeyRow): unknown {
   if (result === null) throw new PawlError('bad_method', 'the key of the transaction is closed: its undo has run')
+  if (result === 'erased') throw new ActionFault('the transaction has committed, and an erasure has removed its result: erase this invocation too, or skip it')
   return fromRecorded(result)
 }
 
@@ -152,7 +154,9 @@ export function database<Tx>(orm: Drizzle<Tx>, options?: DatabaseOptions): Datab
 export function database<Tx>(orm: Kysely<Tx> | Prisma<Tx>, options?: DatabaseOptions): Database<Tx>
 export function database(source: object, { isolation }: DatabaseOptions = {}): Database<unknown> {
   if (isolation !== undefined && !levels.includes(isolation)) throw new TypeError(`the isolation level is ${isolation}: use ${levels.join(', ')}`)
-  return new Database(sourceOf(source), isolation)
+  const transactions = sourceOf(source)
+  addDatabase(source, transactions)
+  return new Database(transactions, isolation)
 }
 
 const insertRow = `INSERT INTO pawl_outbox (type, id, method, input, labels)

@@ -2,6 +2,7 @@
 
 import { randomUUID } from 'node:crypto'
 import { context } from '../running/context.js'
+import { eraseResults } from '../running/databases.js'
 import { Deactivations } from '../running/deactivations.js'
 import { placeholder } from '../running/placeholder.js'
 import { valueOf } from '../values/data.js'
@@ -90,7 +91,7 @@ export class Link implements Receiver, Host {
   #hello(): void {
     this.#hellos++
     const describe = (t: Hosted) => (t.methods.has(workflowMethod) ? { ...t.description, suspend_after: this.#suspendAfter } : t.description)
-    this.send({ op: 'hello', v: 2, full: true, sdk: 'node', version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, describe(t)])) })
+    this.send({ op: 'hello', v: 2, full: true, erases: true, sdk: 'node', version: this.version, runs: this.maxRuns, types: Object.fromEntries([...this.types].map(([name, t]) => [name, describe(t)])) })
     this.#hold()
   }
 
@@ -232,6 +233,8 @@ export class Link implements Receiver, Host {
         return void this.#decode(m)
       case 'convert':
         return this.#convert(m)
+      case 'erase':
+        return void this.#erase(m)
       case 'log':
         return logOfEngine(m)
       case 'drop':
@@ -280,6 +283,12 @@ export class Link implements Receiver, Host {
     } catch (e) {
       this.send({ ...answer, error: { message: problemOf(e).message.slice(0, 2000) } })
     }
+  }
+
+  async #erase(m: Message): Promise<void> {
+    const asking = this.connection
+    const answer = await eraseResults(m)
+    if (this.connection === asking) this.send(answer) // on a later connection, its number would be that of another request
   }
 
   #done(m: Message): void {

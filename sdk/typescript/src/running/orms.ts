@@ -2,9 +2,8 @@
 
 import { stateOf } from '../values/sqlstate.js'
 import { ActionFault, PawlError, Retry } from '../wire/errors.js'
-import { signal } from './context.js'
 import { hasCommitted } from './replica.js'
-import { own, poolSource, rolledBack, type Pool, type PoolClient, type Queryable, type Source } from './transaction.js'
+import { own, poolSource, rolledBack, stopSignal, type Pool, type PoolClient, type Queryable, type Source } from './transaction.js'
 
 /** An object of pg or of an ORM. */
 type Handle = Record<string, any>
@@ -99,7 +98,7 @@ async function drizzleTransactionOn(client: PoolClient, session: Handle): Promis
 /** Returns the source for an ORM that hides its pool. The ORM begins and ends the transaction, and refuses later statements. */
 function callbackSource(orm: Handle, queryable: Orm['queryable'], inTransaction: Callback<Handle>): Source<unknown> {
   return async (isolation, body) => {
-    const stop = signal()
+    const stop = stopSignal()
     const failures: unknown[] = [] // a failed rollback would hide the first error
     let seemsLost = false
     const { value, xid } = await inTransaction(async tx => {

@@ -60,6 +60,9 @@ const conflictRuns = 10
 /** @internal Awaits one of Pawl's own steps. Unless the server has sent its error, the connection has failed. */
 export const own = <T>(step: Promise<T>): Promise<T> => step.catch(e => Promise.reject(stateOf(e) ? e : new Retry(e)))
 
+/** @internal Returns the signal that stops a transaction. The transaction of an erasure belongs to no run. */
+export const stopSignal = (): AbortSignal => (context.getStore()?.run ? signal() : new AbortController().signal)
+
 /** Gives the application's code its object for an open transaction. */
 interface Lender<Tx> {
   run<T>(code: (tx: Tx) => T): Promise<Awaited<T>>
@@ -137,7 +140,7 @@ async function commit(tx: Queryable): Promise<void> {
 
 /** Lends a client, and rolls back after an error. A cancellation or a time-out closes its connection, which also rolls back. */
 async function withClient<C extends PoolClient, T>(pool: Pool<C>, code: (tx: C) => Promise<T>): Promise<T> {
-  const stop = signal()
+  const stop = stopSignal()
   const client = await own(pool.connect())
   let destroyed = false
   const destroy = () => {
