@@ -84,7 +84,11 @@ func (w *world) dropOldJournal() error {
 func (w *world) everListed() iter.Seq2[engine.Info, error] {
 	return func(yield func(engine.Info, error) bool) {
 		rest := maps.Clone(w.dropped)
-		for in, err := range w.life.checker.Operator().Invocations(context.Background(), engine.Query{Since: w.since}) {
+		q := engine.Query{Since: w.since}
+		if w.baskets.all != nil && q.Since.IsZero() { // an erasure moves the journal into the history, which only a list with a time reads
+			q.Since = time.Unix(1, 0)
+		}
+		for in, err := range w.life.checker.Operator().Invocations(context.Background(), q) {
 			if !yield(in, err) || err != nil {
 				return
 			}
