@@ -13,6 +13,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/methods"
 	"github.com/pawl-go/pawl/internal/worker/probe"
+	"github.com/pawl-go/pawl/internal/worker/testengine"
 )
 
 // WithLabel returns a context whose requests carry a label, such as a trace id or a tenant. An empty value removes the
@@ -131,6 +132,17 @@ func init() {
 		return scan.TypeName(recv)
 	}
 	probe.FailureOf, probe.AppName, probe.Origin = failureOf, appName, dataOrigin
+	probe.LacksRelay = func(ctx context.Context, relayType string) bool {
+		o, err := originOf(ctx)
+		if err != nil {
+			return false
+		}
+		world, isInWorld := o.comp.Session().(interface{ RelaysOutbox() bool })
+		if isInWorld && world.RelaysOutbox() || !isInWorld && !testengine.IsIsolated() {
+			return false
+		}
+		return len(o.comp.Session().Members().Hosting(relayType)) == 0
+	}
 	probe.Worker = func(app any) *dispatch.Worker {
 		o, _ := originOf(app.(*App).Context(context.Background())) // it fails only before the start
 		return o.comp

@@ -25,10 +25,13 @@ func TestErasureReachesTheResults(t *testing.T) {
 			const results = "SELECT string_agg(CASE WHEN result LIKE '{%' THEN 'kept' ELSE result END, ' ' ORDER BY created) FROM pawl_transactions"
 
 			program.Kill()
-			_, err := s.app.Erase(t.Context(), pawltype.Erasure{Actors: []pawltype.ActorName{{Type: "Writer", ID: "ann"}}})
-			if err == nil || !strings.Contains(err.Error(), "nothing is erased yet") {
-				t.Errorf("without a worker the erasure gives %v", err)
-			}
+			s.eventually("the refusal of an erasure without a worker", func() bool { // until the kill is noticed, it fails with the worker
+				_, err := s.app.Erase(t.Context(), pawltype.Erasure{Actors: []pawltype.ActorName{{Type: "Writer", ID: "ann"}}})
+				if err == nil {
+					t.Fatal("the erasure succeeds without a worker")
+				}
+				return strings.Contains(err.Error(), "no worker reaches that")
+			})
 			s.expect(results, "kept kept")
 
 			s.host()

@@ -1,7 +1,6 @@
 package outbox
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -9,31 +8,22 @@ import (
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/internal/codec/exactjson"
 	"github.com/pawl-go/pawl/internal/contract/engine"
-	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/outboxfeed"
 )
 
 // The methods of the rows that are no tells.
-const (
-	// offerMethod is that of an event. The input is its value, and the labels are "name" and perhaps "key".
-	offerMethod = "@offer"
-	// nextRunMethod is that of an event with pawl.NextRun. It has one more label, "input", with the JSON of the start.
-	nextRunMethod = "@offer_next_run"
-	// cancelMethod is that of a cancellation that waits for its run. The input is its reason, as a JSON string.
-	cancelMethod = "@cancel"
-)
-
 // Offer is pawl.Offer as part of your transaction tx: the event is sent if and only if tx commits. The key drops
 // duplicates as pawl.Key does, and may be empty.
 //
 // To start the run together with the event, [Tell] the workflow's Run in the same transaction. To get the run's reply,
 // call pawl.Request with the same key after the commit.
 func Offer[A, T any, N pawl.EventName[T]](ctx context.Context, tx Tx, to pawl.Ref[A], name N, value T, key string) error {
-	return offer(ctx, tx.ExecContext, to, offerMethod, value, map[string]string{"name": string(name), "key": key})
+	return offer(ctx, tx.ExecContext, to, outboxfeed.OfferMethod, value, map[string]string{"name": string(name), "key": key})
 }
 
 // OfferPgx is [Offer] for a transaction of pgx.
 func OfferPgx[A, Tag, T any, N pawl.EventName[T]](ctx context.Context, tx PgxTx[Tag], to pawl.Ref[A], name N, value T, key string) error {
-	return offer(ctx, tx.Exec, to, offerMethod, value, map[string]string{"name": string(name), "key": key})
+	return offer(ctx, tx.Exec, to, outboxfeed.OfferMethod, value, map[string]string{"name": string(name), "key": key})
 }
 
 func offer[A, Tag any](ctx context.Context, exec func(context.Context, string, ...any) (Tag, error), to pawl.Ref[A], method string, value any, labels map[string]string) error {
@@ -62,7 +52,7 @@ func offerOrStartNext[In, Out, Tag any](
 	if err != nil {
 		return err
 	}
-	return offer(ctx, exec, to, nextRunMethod, value, map[string]string{"name": name, "key": key, "input": string(input)})
+	return offer(ctx, exec, to, outboxfeed.NextRunMethod, value, map[string]string{"name": name, "key": key, "input": string(input)})
 }
 
 // Cancel cancels a run if and only if tx commits. If the run has not started by then, the cancellation is buffered
@@ -81,24 +71,5 @@ func cancel[A, Tag any](ctx context.Context, exec func(context.Context, string, 
 		return err
 	}
 	encoded, _ := json.Marshal(reason) // a string always encodes
-	return add(ctx, exec, run, cancelMethod, encoded, map[string]string{})
-}
-
-// offer returns the event of a row with one of these methods. pawl.Offer would encode the value anew, and drop the marks of the other SDKs.
-func (x *row) offer(labels map[string]string) (dispatch.Offer, error) {
-	to := engine.Actor{Type: x.typ, ID: x.id}
-	if x.method == cancelMethod {
-		var reason string
-		if x.input != nil {
-			if err := json.Unmarshal(x.input, &reason); err != nil {
-				return dispatch.Offer{}, fmt.Errorf("the input of a row with the method @cancel must be the reason, as a JSON string: %w", err)
-			}
-		}
-		return dispatch.CancelOffer(to, reason, x.key)
-	}
-	o := dispatch.Offer{Offer: engine.Offer{Actor: to, Name: labels["name"], Key: cmp.Or(labels["key"], x.key), Value: x.input}}
-	if o.Starts, o.StartsNext = x.method == nextRunMethod, x.method == nextRunMethod; o.Starts && labels["input"] != "" {
-		o.Input = []byte(labels["input"])
-	}
-	return o, nil
+	return add(ctx, exec, run, outboxfeed.CancelMethod, encoded, map[string]string{})
 }

@@ -22,6 +22,7 @@ import (
 	"database/sql"
 	"encoding/json"
 	"fmt"
+	"log/slog"
 	"maps"
 	"os"
 
@@ -87,5 +88,13 @@ func add[A, Tag any](
 	if _, err := exec(ctx, insert, to.Type, to.ID, method, string(input), string(object), cmp.Or(probe.AppName(ctx), os.Getenv("PAWL_APP"))); err != nil {
 		return fmt.Errorf("put the tell to %v.%s into the outbox: %w", to, method, err)
 	}
+	warnIfUnrelayed(ctx)
 	return nil
+}
+
+// warnIfUnrelayed tells a test that nothing will send its row. A transaction of Go does not show its database, so the test has to name it.
+func warnIfUnrelayed(ctx context.Context) {
+	if probe.LacksRelay(ctx, (*mover)(nil).ActorType()) {
+		slog.Warn("outbox: nothing sends this row, since the test has no relay: call w.Outbox(db) in the scenario, or else outbox.Register and Relay.Run")
+	}
 }

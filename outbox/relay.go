@@ -17,8 +17,10 @@ import (
 	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/contract/engine"
 	"github.com/pawl-go/pawl/internal/sys/backoff"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
+	"github.com/pawl-go/pawl/internal/worker/outboxfeed"
 )
 
 const (
@@ -172,8 +174,8 @@ func (x *row) tell(ctx context.Context) error {
 	if err := json.Unmarshal(x.labels, &labels); err != nil {
 		return fmt.Errorf("its labels are no object of strings: %w", err)
 	}
-	if slices.Contains([]string{offerMethod, nextRunMethod, cancelMethod}, x.method) {
-		o, err := x.offer(labels)
+	if outboxfeed.IsOffer(x.method) {
+		o, err := outboxfeed.OfferOf(engine.Actor{Type: x.typ, ID: x.id}, x.method, x.key, x.input, labels)
 		if err != nil {
 			return err
 		}

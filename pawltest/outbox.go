@@ -51,6 +51,12 @@ var prepareResolver = sync.OnceFunc(func() {
 	_, _ = net.DefaultResolver.LookupHost(ended, "localhost")
 })
 
+// RelaysOutbox reports whether the scenario has called [World.Outbox].
+func (s *session) RelaysOutbox() bool { return s.c.w.outbox.Load() != nil }
+
+// RelaysOutbox does the same for the scenario's own code.
+func (c *client) RelaysOutbox() bool { return c.w.outbox.Load() != nil }
+
 // KeyPrefix gives the transactions of each run their own rows: see dispatch.KeyPrefix.
 func (s *session) KeyPrefix() string { return s.c.w.keyPrefix }
 

@@ -14,6 +14,7 @@
 //   - The messages, and the fields of each op: message.go, ops.go. The bounds on their size: sizes.go.
 //   - Reading and writing messages, and the goroutines that handle them: conn.go, workers.go, unanswered.go.
 //   - One connection, and the types that it hosts: link.go, hello.go.
+//   - The rows of the outbox in a test: outbox.go.
 //   - Errors, and the engine's warnings for the application's logger: problem.go, enginelog.go.
 //
 // Actors:

@@ -14,6 +14,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/fate"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/live"
+	"github.com/pawl-go/pawl/internal/worker/outboxfeed"
 )
 
 // Config says how the application of a connection becomes a worker.
@@ -27,6 +28,8 @@ type Config struct {
 	Console func(ctx context.Context, request []byte) (any, error)
 	// Readers is the memory of follows and watches; nil: the connection shares none.
 	Readers *live.Memory
+	// Outbox sends the rows that a test announces; nil unless the engine is that of a test.
+	Outbox *outboxfeed.Relay
 	// Silence is the time after which a silent application has failed; 0: never.
 	Silence time.Duration
 	// Stepwise sends no answers ahead of a replay, since an exploration has to see each request when it is made.
@@ -171,7 +174,12 @@ func (l *link) take(m *Message) error {
 		l.readers.forget(m.Reader)
 	case m.Op == "decoded" || m.Op == "converted" || m.Op == "erased":
 		l.decoded(m)
+	case m.Op == "outbox_row":
+		l.announceRow(m)
 	case m.Run == 0:
+		if l.cfg.Outbox != nil { // so that a test finds the effects of the rows that it has committed
+			l.cfg.Outbox.Send(m.LooksForRun())
+		}
 		return l.outside(m)
 	default:
 		l.mu.Lock()

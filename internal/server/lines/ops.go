@@ -14,6 +14,7 @@ type Body struct {
 	CheckOp
 	ConvertOp
 	ErasedOp
+	OutboxOp
 	RunOp
 	EndOp
 	DoneOp

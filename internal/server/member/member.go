@@ -10,6 +10,7 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
+	"database/sql"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -25,6 +26,7 @@ import (
 	"github.com/pawl-go/pawl/internal/sys/release"
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/internal/worker/live"
+	"github.com/pawl-go/pawl/internal/worker/outboxfeed"
 	"github.com/pawl-go/pawl/internal/worker/topics"
 )
 
@@ -46,6 +48,8 @@ type Config struct {
 	Hosted func(context.Context, engine.Session, map[string]*lines.Type)
 	// Webhook is the URL of package webhook, which the member serves beside its worker; empty for none.
 	Webhook string
+	// OpenOutbox opens a database by its URL. It is nil unless the engine is that of a test, which sends the rows that the test announces.
+	OpenOutbox func(url string) (*sql.DB, error)
 
 	guest bool // another member speaks for this process
 }
@@ -123,6 +127,9 @@ func New(eng engine.Engine, cfg Config) (*Member, error) {
 	api.Runtime, api.Logger, api.PayloadLimit = v1.Of(m.Worker), c.Logger, int64(c.PayloadLimit)
 	api.Archive, _ = eng.(engine.Exporter)
 	m.links = newLinks(eng, &cfg, c.Logger)
+	if cfg.OpenOutbox != nil {
+		m.links.cfg.Outbox = outboxfeed.NewRelay(m.Worker, cfg.OpenOutbox)
+	}
 	api.Lines, m.links.cfg.Console = m.links.accept, m.relay
 	api.Readers = cmp.Or(api.Readers, live.NewMemory())
 	m.links.cfg.Readers = api.Readers

@@ -63,6 +63,9 @@ func (s *sales) register(opts ...pawl.TypeOption) func(*pawl.App) {
 					return "", err
 				}
 			}
+			if err := pawl.Append(ctx, in.Secret); err != nil {
+				return "", err
+			}
 			_, err := pawl.Call(ctx, pawl.Actor[*saleTill]("t"), (*saleTill).Echo, in.Secret, pawl.Undo(pawl.Actor[*saleTill]("t"), (*saleTill).Refund, in.Secret))
 			if err != nil {
 				return "", err
@@ -91,10 +94,10 @@ func ofCustomer(name string) pawl.Erasure {
 func everythingShown(t *testing.T, app *pawl.App) string {
 	t.Helper()
 	var all strings.Builder
-	for _, path := range []string{"invocations?since=2400h", "invocations?only=runs", "events?after=0&follow=false&values=true", "problems", "audit"} {
+	for _, path := range []string{"invocations?since=2400h", "invocations?only=runs", "events?after=0&follow=false&values=true", "problems", "audit", "actors?type=sale", "actors/sale/1/state"} {
 		w := httptest.NewRecorder()
 		app.Console(anOperator).ServeHTTP(w, httptest.NewRequestWithContext(t.Context(), "GET", "http://localhost/v1/"+path, nil))
-		if _, _ = io.Copy(&all, w.Body); w.Code != 200 {
+		if _, _ = io.Copy(&all, w.Body); w.Code != 200 && w.Code != 404 {
 			t.Fatalf("%s gives %d: %s", path, w.Code, &all)
 		}
 	}

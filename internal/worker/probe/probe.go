@@ -78,6 +78,8 @@ var (
 	Origin func(context.Context) (engine.Origin, error)
 	// Worker gives the worker of a *pawl.App that has started.
 	Worker func(app any) *dispatch.Worker
+	// LacksRelay reports whether the app of a context runs on an engine of a test that has no relay of the outbox.
+	LacksRelay func(ctx context.Context, relayType string) bool
 	// FailureOf encodes an error as an outcome keeps it.
 	FailureOf func(error) *engine.Failure
 )

@@ -37,6 +37,13 @@ func Isolate(dir, configured string) string {
 	return urlOf(0)
 }
 
+// IsIsolated reports whether the fixture is in use.
+func IsIsolated() bool {
+	isolation.Lock()
+	defer isolation.Unlock()
+	return isolation.dir != ""
+}
+
 // urlOf returns the URL of the fixture's engine with an index. The mutex is held.
 func urlOf(index int) string {
 	path := filepath.Join(isolation.dir, strconv.Itoa(index+1))

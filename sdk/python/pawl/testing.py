@@ -79,8 +79,8 @@ def explore(
       `actions_only`. Workflows are always explored that way.
     - runs: the most runs of the scenario. Runs with fewer crashes come first.
     - schedule: repeats one failing run. Copy the value from the error.
-    - outbox: the URL of a PostgreSQL database for tests, or a Django connection. Pawl delivers the rows that a run
-      commits to the outbox whenever all code is waiting, so call `advance()` before you check their effects.
+    - outbox: the URL of a PostgreSQL database for tests, or a Django connection. Pawl then also delivers the rows that
+      a trigger or plain SQL commits to the outbox. Call `advance()` before you check the effects of any row.
     """
     flags = ["--explore", f"--failures={failures if schedule is None else 0}", f"--runs={runs}", *(f"--schedule={p}" for p in schedule or ())]
     flags += ["--rests"] if rests else []

@@ -35,8 +35,8 @@ export interface ExploreOptions {
   /** Repeats only one failing execution, for debugging. Copy the value from the failure's message. */
   schedule?: number[]
   /**
-   * The URL of a PostgreSQL database for tests, whose outbox `explore` relays. Committed rows are delivered whenever all code is waiting,
-   * so call `advance()` before you check their effects.
+   * The URL of a PostgreSQL database for tests, from whose outbox `explore` also delivers the rows of triggers and of plain SQL.
+   * Call `advance()` before you check the effects of any row.
    */
   outbox?: string
 }

@@ -28,8 +28,10 @@ import (
 	"github.com/pawl-go/pawl/internal/server/httpapi/v1"
 	"github.com/pawl-go/pawl/internal/server/lines"
 	"github.com/pawl-go/pawl/internal/server/lines/explore"
+	"github.com/pawl-go/pawl/internal/server/member"
 	"github.com/pawl-go/pawl/internal/sys/memory"
 	"github.com/pawl-go/pawl/internal/sys/socket"
+	"github.com/pawl-go/pawl/internal/worker/dispatch"
 	"github.com/pawl-go/pawl/queue"
 )
 
@@ -52,7 +54,8 @@ It opens --engine, by default ./data. If another process has that directory open
 connection on to that process. It ends with its input, and ignores Ctrl-C and SIGTERM, so that
 the parent can finish its running methods. With PAWL_EMBED_STAYS=1 it keeps running while other
 processes use it: it closes its output, and logs to embed.log in the directory.
-With PAWL_EMBED_TEMPORARY=1, which is for tests, it flushes nothing to the disk.
+With PAWL_EMBED_TEMPORARY=1, which is for tests, it flushes nothing to the disk, and sends the rows
+of the outbox that the test announces.
 With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			signal.Notify(make(chan os.Signal, 1), os.Interrupt, syscall.SIGTERM, syscall.SIGPIPE) // on Windows, Ignore has no effect
@@ -65,6 +68,7 @@ With PAWL_OUTBOX=URL it relays the outbox of that database.`,
 				}
 			}
 			if exploring {
+				o.OpenOutbox = databasecmd.Open
 				exploreAndExit(lines.NewConn(parent), o)
 			}
 			return c.embed(cmd.Context(), parent)
@@ -142,7 +146,14 @@ func refuse(parent io.Writer, err error) error {
 }
 
 func (c *commands) linkParent(ctx context.Context, parent io.ReadWriteCloser, eng engine.Engine, dir string, o engine.Options) error {
-	m, err := cli.Join(ctx, eng, o.App, o.Logger)
+	cfg := member.Config{Worker: dispatch.Config{Logger: o.Logger}, API: v1.Config{App: o.App}}
+	if o.Temporary {
+		cfg.OpenOutbox = databasecmd.Open
+	}
+	m, err := member.New(eng, cfg)
+	if err == nil {
+		err = m.Join(ctx)
+	}
 	if err != nil {
 		return err
 	}

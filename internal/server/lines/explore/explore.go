@@ -30,6 +30,8 @@ type Options struct {
 	Unbounded bool
 
 	Outbox *sql.DB // if not nil, the runs relay its outbox
+	// OpenOutbox opens the database of the rows that the application announces. It is used without Outbox, and may be nil.
+	OpenOutbox func(url string) (*sql.DB, error)
 
 	patience time.Duration // for tests
 }
@@ -40,7 +42,7 @@ func Run(t *testing.T, conn lines.Conn, o Options) {
 	app := newApplication(conn, cmp.Or(o.patience, patience))
 	app.unbounded = o.Unbounded
 	defer conn.Close()
-	outbox := newOutbox(o.Outbox)
+	outbox := newOutbox(o)
 	start := time.Now().UTC().Truncate(time.Second).Add(time.Millisecond) // never a time of a cron expression
 	report := &lines.Message{Op: "report"}
 	var warning sync.Once

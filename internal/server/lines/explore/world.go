@@ -86,7 +86,7 @@ func (w *world) run() error {
 		case w.parties.busy():
 			err = w.listen()
 		case w.mayHaveRows:
-			err = w.relay()
+			w.mayHaveRows, err = false, w.relay(false)
 		case w.passed:
 			losses, _ := w.schedule.tally(loss, refusal)
 			return w.parkedAtEnd(losses > 0)
@@ -123,10 +123,14 @@ func (w *world) heard(m *lines.Message) {
 	if _, ofDeadAction := w.delays[m.N]; ofDeadAction { // the application repeats it after a death
 		return
 	}
+	if m.Op == "outbox_row" {
+		w.announceRow(m)
+		return
+	}
 	if !w.noteDelay(m) {
 		w.parties.sent(m)
 	}
-	w.fromApp, w.mayHaveRows = append(w.fromApp, m), w.outbox != nil
+	w.fromApp, w.mayHaveRows = append(w.fromApp, m), w.outbox.mayGetRows()
 }
 
 // listen waits for code of the application that is running.
@@ -158,6 +162,9 @@ func (w *world) sync() error {
 func (w *world) pass() error {
 	m := w.fromApp[0]
 	w.fromApp = w.fromApp[1:]
+	if err := w.relayBefore(m); err != nil {
+		return err
+	}
 	switch m.Op {
 	case "verdict":
 		if w.passed = m.Error == nil; !w.passed {

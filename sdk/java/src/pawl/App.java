@@ -35,6 +35,11 @@ final class App {
     return link != null && (link.failure == null || link != own) ? link : link(List.of());
   }
 
+  /** Returns the URL that the program names for its outbox, or an empty text. */
+  static String configuredOutbox() {
+    return options.outbox != null ? options.outbox : Options.variable("PAWL_OUTBOX", "");
+  }
+
   /** Returns the link if its engine has virtual time, and otherwise null. */
   static VirtualLink virtual() {
     VirtualLink link = exploring;

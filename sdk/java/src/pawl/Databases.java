@@ -18,7 +18,7 @@ final class Databases {
     SOURCES.add(source);
   }
 
-  private static synchronized List<DataSource> all() {
+  static synchronized List<DataSource> all() {
     return List.copyOf(SOURCES);
   }
 

@@ -125,14 +125,20 @@ public final class Outbox {
   }
 
   private static void insert(Connection tx, Row row) throws SQLException {
-    try (var insert = tx.prepareStatement(INSERT)) {
+    boolean isInTest = OutboxInTests.isInTest();
+    try (var insert = tx.prepareStatement(isInTest ? INSERT + OutboxInTests.RETURNING_RECEIPT : INSERT)) {
       insert.setString(1, row.to.get(0));
       insert.setString(2, row.to.get(1));
       insert.setString(3, row.method);
       insert.setString(4, row.input == null ? null : Recorded.text(row.input));
       insert.setString(5, Json.of(row.labels).text());
       insert.setString(6, System.getenv().getOrDefault("PAWL_APP", ""));
-      insert.executeUpdate();
+      if (!isInTest) {
+        insert.executeUpdate();
+        return;
+      }
+      var receipt = insert.executeQuery();
+      if (receipt != null && receipt.next()) OutboxInTests.announce(tx, receipt.getString(1)); // a mock has none
     }
   }
 }

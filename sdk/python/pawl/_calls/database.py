@@ -27,6 +27,7 @@ from .actor import Actor
 from .calls import WorkflowRef
 from .flow import TRANSACTION, AtLeastSix, GivenOption, Option, act, act_on_with, undone_id
 from .many import start_members
+from .outbox_in_tests import RETURNING_RECEIPT, announce, is_in_test
 from .sending import Unsent
 from .target import target_of
 
@@ -400,12 +401,26 @@ def outbox_cancel(tx: object, run: WorkflowRef[..., Any], reason: str = "") -> D
     return _insert("outbox_cancel", tx, row | {"input": dumps(reason and text("a reason", reason))})
 
 
+def _insert_in_test(tx: Any, statement: str, parameters: dict[str, Any]) -> Any:
+    """Is `execute`, and announces the row."""
+    if hasattr(tx, "in_atomic_block"):  # a connection of Django
+        with tx.cursor() as cursor:
+            return _insert_in_test(cursor, statement, parameters)
+    result = execute(tx, statement + RETURNING_RECEIPT, parameters)
+
+    async def finish() -> None:
+        announce(await result)
+
+    return finish() if inspect.isawaitable(result) else announce(tx if result is None else result)
+
+
 def _insert(what: str, tx: object, row: dict[str, Any]) -> Done:
     """Only a statement shows for every driver whether a transaction is open.
 
     A rejection must come before the insert.
     """
-    insert = functools.partial(execute, tx, _INSERT_TELL, row | {"app": os.environ.get("PAWL_APP", "")})
+    in_test, parameters = is_in_test(), row | {"app": os.environ.get("PAWL_APP", "")}
+    insert = functools.partial(_insert_in_test if in_test else execute, tx, _INSERT_TELL, parameters)
     first = execute(tx, "SELECT 1", {})
 
     def check(result: object) -> None:

@@ -115,6 +115,14 @@ class Link:
                 self._writer.add(line_of(m))
                 self._writer.flush()
 
+    def post(self, m: Message) -> None:
+        """Sends a request of a client, also if the engine is still starting, and ignores its answer."""
+        m["n"] = next(self._numbers)
+        self._send_request(None, m, line_of(m))
+        with self._lock:
+            if self._writer:
+                self._writer.flush()
+
     def notify(self, run: Run, m: Message) -> None:
         """Sends a message of a run that gets no answer, unless the run is over."""
         with self._lock:

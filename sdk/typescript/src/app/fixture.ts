@@ -126,6 +126,7 @@ export function installFixture(): () => void {
   const cleanUp = () => rmSync(directory, { recursive: true, force: true, maxRetries: 3 })
   if (!fixture.engines) process.once('exit', cleanUp)
   fixture.engines = engines
+  fixture.outbox ||= process.env['PAWL_OUTBOX'] ?? ''
   Object.assign(process.env, withoutRealWork, { PAWL_TEST_ENGINE: directory, PAWL_ENGINE: directory })
   return cleanUp
 }

@@ -5,6 +5,7 @@ import type { Args, Method } from './calls.js'
 import { act, actOnCopies, isOwner, transaction, undoneId, type ActOption as Option, type Around, type NameIfDecimal, type Owner, type Several, type WithDecimal } from './flow.js'
 import type { DecimalResult } from '../values/decimal.js'
 import { startOf } from './many.js'
+import { announce, isInTest, returningReceipt } from './outboxintests.js'
 import { exploration } from './process.js'
 import { context } from '../running/context.js'
 import { addDatabase } from '../running/databases.js'
@@ -205,7 +206,8 @@ async function insert(tx: object, row: unknown[]): Promise<void> {
     await sql.query('SELECT 1') // a BEGIN that is not awaited may still be in the client's queue
     if (autocommits(tx)) throw misuse('bad_method', problem)
   }
-  await sql.query(insertRow, row)
+  if (isInTest()) announce(tx, (await sql.query(insertRow + returningReceipt, row))?.rows)
+  else await sql.query(insertRow, row)
   if (!autocommits(tx)) return
   if (exploration.link) throw misuse('bad_method', problem)
   logOnce('warn', problem)

@@ -23,7 +23,10 @@ export interface Fixture {
 }
 
 /** @internal */
-export const fixture: { engines?: Fixture } = {}
+export const fixture: { engines?: Fixture; outbox?: string } = {}
+
+/** @internal Returns the URLs that the program names for its outbox. The fixture clears the variable, and keeps its value. */
+export const configuredOutbox = (): string[] => [options.outbox ?? '', process.env['PAWL_OUTBOX'] || (fixture.outbox ?? '')]
 
 /** @internal */
 export function link(): Link {
