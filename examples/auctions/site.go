@@ -12,9 +12,9 @@ import (
 	"os/signal"
 	"slices"
 	"syscall"
-	"time"
 
 	"github.com/pawl-go/pawl"
+	"github.com/pawl-go/pawl/internal/server/httpapi/web"
 )
 
 // Serve is the program of a release, which brings its own wallets. It runs until it gets a signal.
@@ -38,9 +38,7 @@ func Serve(ctx context.Context, version string, registerWallet func(*pawl.App)) 
 	if err != nil {
 		return err
 	}
-	server := &http.Server{Handler: app.Middleware(routes()), ReadHeaderTimeout: 10 * time.Second}
-	defer server.Close()
-	go server.Serve(listener) //nolint:errcheck // it ends with server.Close
+	defer web.Serve(listener, app.Middleware(routes()), web.Config{}).Close() // or any http.Server
 	fmt.Printf("listening on http://%s\n", listener.Addr())
 	return app.Run(ctx)
 }

@@ -125,8 +125,8 @@ public final class Outbox {
   }
 
   private static void insert(Connection tx, Row row) throws SQLException {
-    boolean isInTest = OutboxInTests.isInTest();
-    try (var insert = tx.prepareStatement(isInTest ? INSERT + OutboxInTests.RETURNING_RECEIPT : INSERT)) {
+    boolean isInTest = OutboxRows.isInTest();
+    try (var insert = tx.prepareStatement(isInTest ? INSERT + OutboxRows.RETURNING_RECEIPT : INSERT)) {
       insert.setString(1, row.to.get(0));
       insert.setString(2, row.to.get(1));
       insert.setString(3, row.method);
@@ -138,7 +138,7 @@ public final class Outbox {
         return;
       }
       var receipt = insert.executeQuery();
-      if (receipt != null && receipt.next()) OutboxInTests.announce(tx, receipt.getString(1)); // a mock has none
+      if (receipt != null && receipt.next()) OutboxRows.announce(tx, receipt.getString(1)); // a mock has none
     }
   }
 }

@@ -11,12 +11,12 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /** Tells the engine of a test about each row of the outbox, so that it sends the row after the commit. */
-final class OutboxInTests {
+final class OutboxRows {
   static final String RETURNING_RECEIPT = """
        RETURNING concat_ws(' ', key, pg_current_xact_id(), tableoid, (SELECT oid FROM pg_database WHERE datname = current_database()),
       extract(epoch FROM pg_postmaster_start_time()))""";
 
-  private OutboxInTests() {}
+  private OutboxRows() {}
 
   static boolean isInTest() {
     return App.exploring != null || TestScope.isUsed();
