@@ -172,7 +172,7 @@ func (s *store) awaitFreed() {
 
 func TestOldDataAreFreedBesideAnOpenTransaction(t *testing.T) {
 	s := newStore(t).take()
-	psql(t, s.p)(`BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT txid_current()`)
+	psql(t, s.p)(`BEGIN ISOLATION LEVEL READ COMMITTED; SELECT txid_current()`)
 	expire := s.fill()
 	s.sql(`CHECKPOINT`) // a deletion now logs each page
 	wal, began := s.walMiB(), time.Now()
@@ -188,8 +188,6 @@ func TestOldDataAreFreedBesideAnOpenTransaction(t *testing.T) {
 func TestADumpStopsNoWriteAndHasAllData(t *testing.T) {
 	s := newStore(t).take()
 	expire := s.fill()
-	const digest = `SELECT (SELECT md5(string_agg(md5(frame), '' ORDER BY place)) FROM pawl.log),
-		(SELECT md5(string_agg(name || md5(data), '' ORDER BY name, start)) FROM pawl.files JOIN pawl.chunks USING (id))`
 	want := s.sql(digest)
 	dump := exec.CommandContext(t.Context(), "pg_dump", "--format=custom", "--compress=0", "--dbname", s.p.URL())
 	out, err := dump.StdoutPipe()
@@ -199,11 +197,7 @@ func TestADumpStopsNoWriteAndHasAllData(t *testing.T) {
 		return s.sql(`SELECT FROM pg_stat_activity WHERE application_name = 'pg_dump' AND query LIKE 'COPY%' AND wait_event = 'ClientWrite'`) != ""
 	})
 	expire()
-	s.await("an attempt to truncate", func() bool {
-		s.append([]byte("lease"))
-		s.write("/state/MANIFEST", 10)
-		return s.sql(`SELECT FROM pg_stat_activity WHERE usename = 'shop' AND query LIKE '%truncate_chunks%'`) != ""
-	})
+	s.awaitHindrance(`"pg_dump"`)
 	saved, err := io.ReadAll(out)
 	s.must(err)
 	s.must(dump.Wait())
@@ -234,7 +228,6 @@ func TestWhatPreventsATruncation(t *testing.T) {
 		{"a file", ``, `truncate_chunks(1, '` + ofFile + `')`},
 		{"a later tenure", ``, `truncate_chunks(0, 'pawl.chunks_blob_8')`},
 		{"a reader", `SELECT FROM pawl.chunks`, unused},
-		{"a dump that has no locks yet", `SET LOCAL application_name = 'pg_dump'`, unused},
 		{"the newest frame", ``, `truncate_log('` + ofFrame + `', 9, 1)`},
 		{"a log that has fallen back", ``, `truncate_log('` + ofFrame + `', 9, 9)`},
 	} {

@@ -35,7 +35,13 @@ type Rechecked interface {
 	Recheck(ctx context.Context) []engine.Finding
 }
 
-// keepFindingFaults lists the faults of the shelf and of the keys, until ctx ends.
+// Hindered is a System whose server may keep it from freeing old data.
+type Hindered interface {
+	// Hindrance returns the cause while that has lasted for long, and otherwise nil. It does not block.
+	Hindrance() error
+}
+
+// keepFindingFaults lists the faults of the shelf, of the system and of the keys, until ctx ends.
 func (e *Engine) keepFindingFaults(ctx context.Context, eng *local.Shared, p *part) {
 	key := p.log.DataKey()
 	for backoff.Sleep(ctx, faultsEvery) == nil {
