@@ -34,6 +34,8 @@ type database struct {
 	written     atomic.Pointer[shelfHead] // nil unless this process writes the shelf
 	shelfChecks atomic.Uint64             // counts the calls of checkShelf
 
+	logHindrance, filesHindrance atomic.Pointer[error] // see snapshots.go
+
 	schema    string
 	unsettled bool // the URL says public: see settle
 

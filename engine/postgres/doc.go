@@ -23,6 +23,7 @@
 //   - The tables and their versions: schema.go, schema1.sql.
 //   - Detecting data that is missing, or only partly restored: gone.go, whole.go.
 //   - The tables that are used in rotation and truncated, as internal/ring plans: rings.go, rings.sql.
+//   - The snapshots of other sessions, for which a truncation waits: snapshots.go.
 //   - Statements with payloads: arguments.go.
 //   - The journal, with a row for each frame: tape.go, tape_append.go, tape_trim.go, listen.go.
 //   - The messages of the relay, as notifications: bus.go, bus_conn.go.

@@ -33,6 +33,13 @@ func (d *database) tableOf(ringName string, n int) string {
 	return d.sql("pawl.chunks")
 }
 
+func (d *database) tablesOf(ringName string, numbers []int) (tables []string) {
+	for _, n := range numbers {
+		tables = append(tables, d.tableOf(ringName, n))
+	}
+	return tables
+}
+
 // querier is a connection or a pool.
 type querier interface {
 	QueryRow(ctx context.Context, sql string, args ...any) pgx.Row

@@ -62,9 +62,6 @@ $$;
 CREATE FUNCTION pawl.lock_unused(t regclass) RETURNS boolean LANGUAGE plpgsql AS $$
 BEGIN
     PERFORM pawl.begin_upkeep();
-    -- A dump that has its snapshot, and not yet its locks, would find the table empty.
-    IF EXISTS (SELECT FROM pg_stat_get_activity(NULL) a JOIN pg_database d ON d.oid = a.datid
-        WHERE datname = current_database() AND application_name = 'pg_dump') THEN RETURN false; END IF;
     FOR attempt IN 1..10 LOOP
         BEGIN
             EXECUTE format('LOCK TABLE ONLY %s NOWAIT', t);

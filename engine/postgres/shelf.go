@@ -86,7 +86,11 @@ func (s *files) beginUpkeep(ctx context.Context, newestFirst []string) error {
 	}
 	life, cancel := context.WithCancel(context.Background())
 	var running sync.WaitGroup
-	running.Go(func() { s.keepUp(life, "the state", u.pass) })
+	running.Go(func() {
+		u.snapshots.hindrance = &s.filesHindrance
+		defer u.snapshots.forget()
+		s.keepUp(life, "the state", u.pass)
+	})
 	s.stopUpkeep = func() {
 		cancel()
 		running.Wait()

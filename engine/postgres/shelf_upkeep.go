@@ -24,8 +24,9 @@ type usages [len(fileRings)][ring.Tables + 1]ring.Usage
 // fileUpkeep opens and truncates the tables of the rings of files, for one tenure.
 type fileUpkeep struct {
 	*files
-	plans   [len(fileRings)]ring.Files
-	hasWork bool // the last pass has left work for the next pass
+	plans     [len(fileRings)]ring.Files
+	snapshots snapshotWaits
+	hasWork   bool // the last pass has left work for the next pass
 }
 
 // openFirst gives the writer its tables before the first pass: in each ring, the table that was written last.
@@ -70,11 +71,13 @@ func (u *fileUpkeep) pass(ctx context.Context, trickles bool) (took time.Duratio
 			return err
 		}
 		if !r.areInUse() {
+			u.snapshots.forget()
 			u.places.setOpen([len(fileRings)]string{})
 			return u.deleteAllGarbage(ctx, c.Conn(), all)
 		}
-		var errs []error
-		for i, plan := range u.plan(all) {
+		plans := u.plan(all)
+		errs := []error{u.spareNeeded(ctx, c.Conn(), &plans)}
+		for i, plan := range plans {
 			errs = append(errs, u.carryOut(ctx, c.Conn(), fileRings[i], plan))
 			if trickles {
 				errs = append(errs, u.trickle(ctx, c.Conn(), fileRings[i], all[i]))
@@ -131,6 +134,19 @@ func (u *fileUpkeep) plan(all usages) (plans [len(fileRings)]ring.FilesPlan) {
 	}
 	u.places.setOpen(open)
 	return plans
+}
+
+// spareNeeded takes the tables that a snapshot may need out of the truncations of some plans. After an error those are all tables.
+func (u *fileUpkeep) spareNeeded(ctx context.Context, conn *pgx.Conn, plans *[len(fileRings)]ring.FilesPlan) error {
+	var tables []string
+	for i, ringName := range fileRings {
+		tables = append(tables, u.tablesOf(ringName, plans[i].Truncate)...)
+	}
+	unneeded, err := u.snapshots.unneeded(ctx, u.database, conn, tables)
+	for i, ringName := range fileRings {
+		plans[i].Truncate = slices.DeleteFunc(plans[i].Truncate, func(n int) bool { return !unneeded[u.tableOf(ringName, n)] })
+	}
+	return err
 }
 
 func (u *fileUpkeep) carryOut(ctx context.Context, conn *pgx.Conn, ringName string, plan ring.FilesPlan) error {

@@ -19,8 +19,8 @@ func (s *store) awaitHindrance(session string) {
 	s.await("a long wait for "+session, func() bool {
 		s.append([]byte("lease"))
 		s.must(s.tape.Trim(s.Context(), s.place))
-		h, isHindered := s.sys.(leader.Hindered)
-		return s.sizeMiB() < 40 || isHindered && h.Hindrance() != nil && strings.Contains(h.Hindrance().Error(), session)
+		err := s.sys.(leader.Hindered).Hindrance()
+		return s.sizeMiB() < 40 || err != nil && strings.Contains(err.Error(), session)
 	})
 }
 

@@ -104,7 +104,11 @@ func (w *appender) insert(frame []byte) (at int64, err error) {
 	w.note(tape.Frame{At: at, Data: frame})
 	if w.appended.Add(int64(len(frame))); !w.hasUpkeep {
 		w.hasUpkeep = true
-		w.wg.Go(func() { w.keepUp(w.life, "the journal", (&logUpkeep{table: w.table}).pass) })
+		w.wg.Go(func() {
+			u := &logUpkeep{table: w.table, snapshots: snapshotWaits{hindrance: &w.logHindrance}}
+			defer u.snapshots.forget()
+			w.keepUp(w.life, "the journal", u.pass)
+		})
 	}
 	return at, nil
 }

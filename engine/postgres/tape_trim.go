@@ -59,9 +59,10 @@ func (t *table) deleteFrames(ctx context.Context, before int64, all bool) error 
 // logUpkeep opens and truncates the tables of the journal's ring. It runs from the first append of a tape on.
 type logUpkeep struct {
 	*table
-	plans   ring.Log
-	hasWork bool // the last pass has left work for the next pass
-	before  int64
+	plans     ring.Log
+	snapshots snapshotWaits
+	hasWork   bool // the last pass has left work for the next pass
+	before    int64
 }
 
 func (u *logUpkeep) pass(ctx context.Context, trickles bool) (time.Duration, error) {
@@ -77,6 +78,7 @@ func (u *logUpkeep) pass(ctx context.Context, trickles bool) (time.Duration, err
 		return 0, err
 	}
 	if !r.areInUse() {
+		u.snapshots.forget()
 		return 0, u.open(ctx, r.turn, ring.Parent)
 	}
 	began := time.Now()
@@ -115,9 +117,14 @@ func (u *logUpkeep) survey(ctx context.Context) (tables [ring.Tables + 1]ring.Sp
 
 // truncate stops at the first table that is in use, so that the log has no hole.
 func (u *logUpkeep) truncate(ctx context.Context, tables []int, before int64) error {
-	for _, n := range tables {
+	names := u.tablesOf(logRing, tables)
+	unneeded, err := u.snapshots.unneeded(ctx, u.database, u.readers, names)
+	for _, table := range names {
+		if !unneeded[table] {
+			return err
+		}
 		var done bool
-		err := u.readers.QueryRow(ctx, u.sql(`SELECT pawl.truncate_log($1::text::regclass, $2, $3)`), u.tableOf(logRing, n), before, u.known().At).Scan(&done)
+		err := u.readers.QueryRow(ctx, u.sql(`SELECT pawl.truncate_log($1::text::regclass, $2, $3)`), table, before, u.known().At).Scan(&done)
 		if !done {
 			return err
 		}

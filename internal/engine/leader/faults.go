@@ -21,6 +21,7 @@ import (
 const (
 	causeFull, causeUnsaved = "state_full", "state_unsaved"
 	causeKey                = "key_missing"
+	causeHeld               = "space_held"
 	causeSettings           = "unsafe_settings"
 )
 
@@ -46,6 +47,9 @@ func (e *Engine) keepFindingFaults(ctx context.Context, eng *local.Shared, p *pa
 	key := p.log.DataKey()
 	for backoff.Sleep(ctx, faultsEvery) == nil {
 		listShelfFault(eng, p.watched)
+		if sys, ok := e.sys.(Hindered); ok {
+			listHindrance(eng, sys)
+		}
 		if key != nil {
 			listKeyFault(eng, e.cfg.Keys, key)
 		}
@@ -64,6 +68,14 @@ func listShelfFault(eng *local.Shared, s *watchedShelf) {
 	default:
 		eng.RaiseFault(report.Fault{Cause: causeUnsaved, Error: err.Error(), Since: since, Remedy: consequence + " until the server takes writes again. pawl doctor checks the server."})
 		eng.ClearFault(causeFull)
+	}
+}
+
+func listHindrance(eng *local.Shared, sys Hindered) {
+	if err := sys.Hindrance(); err != nil {
+		eng.RaiseFault(report.Fault{Cause: causeHeld, Error: err.Error(), Remedy: "Calls are served, but the tables grow until then. If it is a dump or a migration, let it finish."})
+	} else {
+		eng.ClearFault(causeHeld)
 	}
 }
 

@@ -2,6 +2,7 @@ package leader_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"strings"
 	"sync/atomic"
@@ -36,8 +37,9 @@ func TestAKeyFileWithoutTheKeyInUseIsAFault(t *testing.T) {
 // ailing is a system whose shelf rejects writes, and whose settings are unsafe, on demand.
 type ailing struct {
 	leader.System
-	refusal  atomic.Pointer[error]
-	isUnsafe atomic.Bool
+	refusal    atomic.Pointer[error]
+	isUnsafe   atomic.Bool
+	isHindered atomic.Bool
 }
 
 func (a *ailing) Shelf(ctx context.Context) (shelf.Shelf, error) {
@@ -50,6 +52,13 @@ func (a *ailing) Recheck(context.Context) []engine.Finding {
 		return []engine.Finding{engine.Found("eviction", engine.Unsafe, "it evicts")}
 	}
 	return []engine.Finding{engine.Found("persistence", engine.Warning, "it has no replica")}
+}
+
+func (a *ailing) Hindrance() error {
+	if a.isHindered.Load() {
+		return errors.New("session 7 holds a snapshot")
+	}
+	return nil
 }
 
 type ailingShelf struct {
@@ -88,4 +97,19 @@ func TestAStateThatCannotBeSavedIsAFault(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestALongWaitForASnapshotIsAFault(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s, a := newEstate(t, 1), &ailing{}
+		s.wrap = func(sys leader.System) leader.System { a.System = sys; return a }
+		first := s.start("first", leader.Yes)
+		defer first.Close()
+		a.isHindered.Store(true)
+		if text := leadertest.AwaitFaults(t, first.App, "space_held"); !strings.Contains(text, "session 7") {
+			t.Errorf("the fault is %s", text)
+		}
+		a.isHindered.Store(false)
+		leadertest.AwaitFaults(t, first.App)
+	})
 }

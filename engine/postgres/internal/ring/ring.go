@@ -2,7 +2,7 @@
 //
 // New rows go into the open table of a ring. A row that is no longer needed stays where it is, as garbage. A table is
 // truncated when it has only garbage. [Log] plans that for the journal, whose frames end in their order, and [Files] for the
-// files of the store, which end in any order.
+// files of the store, which end in any order. [Snapshots] delays a truncation for the readers of the database.
 //
 // The package is pure: it gets the sizes of the tables and the time, and returns a plan.
 package ring
@@ -15,8 +15,8 @@ const (
 	// Parent is the number of the table from which the tables of a ring inherit. Releases up to 0.9 write only there.
 	Parent = 0
 
-	// Grace is the time for which a table has only garbage before it is truncated. TRUNCATE also hides the rows from
-	// older snapshots, and pg_dump takes its snapshot a moment before it locks the tables.
+	// Grace is the time for which a table has only garbage before it is truncated. [Snapshots] cannot see a replica,
+	// where pg_dump takes its snapshot a moment before it locks the tables.
 	Grace = 10 * time.Second
 
 	// leastFull is the size below which a table stays open, so that a quiet application seldom truncates.
