@@ -35,9 +35,9 @@ type store struct {
 	files  map[string][]byte // by name, which is also the id
 }
 
-func newStore(t *testing.T) *store {
+func newStore(t *testing.T, settings ...string) *store {
 	t.Parallel()
-	p := rig.Postgres(t, "")
+	p := rig.Postgres(t, "", settings...)
 	s := &store{T: t, p: p, sql: psql(t, p), url: "postgres://shop@" + p.Addr() + "/postgres?schema=pawl", files: map[string][]byte{}}
 	s.sql(`CREATE ROLE shop LOGIN; CREATE SCHEMA pawl AUTHORIZATION shop`)
 	t.Cleanup(s.close)

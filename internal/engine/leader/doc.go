@@ -68,6 +68,7 @@
 //   - The history, and a full shelf: vault.go, room.go.
 //   - Backups: archive.go, export.go.
 //   - The checks of pawl doctor, and conditions under which no other process could take over: examine.go, faults.go.
+//   - The tables that an operator has to create: tables.go.
 //
 // Shards:
 //   - Opening and checking them: shards.go, shardsopen.go, shardcheck.go, shardurl.go, process.go.
