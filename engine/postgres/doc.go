@@ -21,6 +21,7 @@
 //   - Ending the sessions whose statements timed out: abandoned.go.
 //   - Commits that no replica confirmed: commit.go.
 //   - The tables and their versions: schema.go, schema1.sql.
+//   - The tables that Pawl leaves to an operator, since subscribers need them first: publications.go.
 //   - Detecting data that is missing, or only partly restored: gone.go, whole.go.
 //   - The tables that are used in rotation and truncated, as internal/ring plans: rings.go, rings.sql.
 //   - The snapshots of other sessions, for which a truncation waits: snapshots.go.

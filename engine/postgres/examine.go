@@ -30,6 +30,7 @@ func (d *database) Examine(ctx context.Context) (found []engine.Finding, err err
 			{"", d.tables},
 			{"space", d.disk},
 			{"freeing", d.freeing},
+			{"publications", d.published},
 			{"bloat", d.bloat},
 			{"transactions", d.transactions},
 		} {

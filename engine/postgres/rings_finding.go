@@ -25,7 +25,7 @@ func (d *database) freeing(ctx context.Context, conn *pgx.Conn) (engine.Finding,
 	case !r.isOwner:
 		return engine.Found(check, engine.Fine, "this role does not own the tables, so as a leader it deletes rows; the owner's TRUNCATE would write less WAL"), nil
 	case !r.exist:
-		return engine.Found(check, engine.Fine, "rows are deleted; a leader of this release adds the tables that it frees by TRUNCATE"), nil
+		return engine.Found(check, engine.Fine, "rows are deleted; unless the schema is published, a leader of this release adds the tables that it frees by TRUNCATE"), nil
 	case r.enabled == nil:
 		var size string
 		err := conn.QueryRow(ctx, d.sql(`SELECT pg_size_pretty(pg_total_relation_size('pawl.log') + pg_total_relation_size('pawl.chunks'))`)).Scan(&size)

@@ -4,6 +4,7 @@ import (
 	"context"
 	_ "embed"
 	"fmt"
+	"strings"
 
 	"github.com/jackc/pgx/v5"
 )
@@ -86,22 +87,34 @@ func (d *database) migrate(ctx context.Context, conn *pgx.Conn) error {
 		return err
 	}
 	v, err := d.version(ctx, conn)
-	if err == nil && v == 0 {
-		err = d.create(ctx, conn)
+	if err != nil || v == len(migrations) {
+		return err
 	}
-	isNew := v == 0
-	for ; err == nil && v < len(migrations); v++ {
-		if _, err = conn.Exec(ctx, d.sql(migrations[v])); err == nil {
-			_, err = conn.Exec(ctx, d.sql(`INSERT INTO pawl.versions VALUES ($1, now())`), v+1)
-		}
+	statements := migrationsFrom(v)
+	if v == 0 {
+		statements, err = newTables(), d.create(ctx, conn)
 	}
-	if err == nil && isNew {
-		_, err = conn.Exec(ctx, d.sql(compressLog+"; "+hastenVacuum+"; "+ringsSQL))
+	if err == nil {
+		_, err = conn.Exec(ctx, d.sql(statements))
 	}
 	return err
 }
 
-// create creates the table of versions, and the schema only if it is missing: a role that owns its schema may not
+// migrationsFrom returns the statements that lead from a version to that of this program.
+func migrationsFrom(version int) string {
+	var all strings.Builder
+	for v := version; v < len(migrations); v++ {
+		fmt.Fprintf(&all, "%s\nINSERT INTO pawl.versions VALUES (%d, now());\n", migrations[v], v+1)
+	}
+	return all.String()
+}
+
+// newTables returns the statements that fill an empty schema.
+func newTables() string {
+	return "CREATE TABLE pawl.versions (version int PRIMARY KEY, since timestamptz NOT NULL);\n" + migrationsFrom(0) + compressLog + ";\n" + hastenVacuum + ";\n" + ringsSQL
+}
+
+// create prepares for newTables. It creates the schema only if that is missing: a role that owns its schema may not
 // run CREATE SCHEMA IF NOT EXISTS.
 func (d *database) create(ctx context.Context, conn *pgx.Conn) error {
 	if err := d.checkUnused(ctx, conn); err != nil {
@@ -114,8 +127,10 @@ func (d *database) create(ctx context.Context, conn *pgx.Conn) error {
 		}
 	}
 	if err == nil {
+		err = d.checkUnpublished(ctx, conn)
+	}
+	if err == nil {
 		d.log.Info("creating empty tables: the application starts without data", "schema", d.schema)
-		_, err = conn.Exec(ctx, d.sql(`CREATE TABLE pawl.versions (version int PRIMARY KEY, since timestamptz NOT NULL)`))
 	}
 	return err
 }

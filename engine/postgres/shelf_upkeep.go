@@ -88,11 +88,14 @@ func (u *fileUpkeep) pass(ctx context.Context, trickles bool) (took time.Duratio
 	return took, err
 }
 
-// ringsAdded returns the state of the rings. With mayAdd it first creates them in a schema of an earlier release.
+// ringsAdded returns the state of the rings. With mayAdd it first creates them in a schema of an earlier release, unless that is published.
 func (u *fileUpkeep) ringsAdded(ctx context.Context, conn *pgx.Conn, mayAdd bool) (rings, error) {
 	r, err := u.readRings(ctx, conn)
 	isMissing := err == nil && r.isOwner && !r.exist
 	if !isMissing || !mayAdd {
+		return r, err
+	}
+	if published, err := u.publications(ctx, conn); len(published) > 0 || err != nil {
 		return r, err
 	}
 	if err := u.addRings(ctx, conn); err != nil {

@@ -38,9 +38,15 @@ func (d *database) disk(ctx context.Context, conn *pgx.Conn) (engine.Finding, er
 		}
 	}
 	var size, slots string
+	var isLogical bool
 	err = conn.QueryRow(ctx, `SELECT (SELECT pg_size_pretty(sum(pg_total_relation_size(relid))) FROM pg_stat_user_tables WHERE schemaname = $1),
 		(SELECT coalesce(string_agg(slot_name || ' (' || pg_size_pretty(pg_current_wal_lsn() - restart_lsn) || ')', ', '), '')
-		FROM pg_replication_slots WHERE NOT active)`, d.schema).Scan(&size, &slots)
+		FROM pg_replication_slots WHERE NOT active),
+		EXISTS (SELECT FROM pg_replication_slots WHERE NOT active AND slot_type = 'logical')`, d.schema).Scan(&size, &slots, &isLogical)
+	if isLogical {
+		return engine.Found("space", engine.Warning, "unused replication slots keep WAL until the disk is full: %s. A logical slot is also unused while its subscriber fails, "+
+			"as for a table that it lacks: read the subscriber's log. Drop the slot only if the subscriber is gone, since it would have to copy all data again", slots), err
+	}
 	if slots != "" {
 		return engine.Found("space", engine.Warning, "unused replication slots keep WAL until the disk is full: %s; drop them with pg_drop_replication_slot", slots), err
 	}

@@ -24,8 +24,11 @@ const hasRows = `SELECT EXISTS (SELECT FROM pawl.versions) AND EXISTS (SELECT FR
 const hasWholeRings = `SELECT NOT EXISTS (SELECT FROM pg_proc WHERE pronamespace = n.oid AND proname = 'take_log_turn')
 	OR EXISTS (SELECT FROM pg_trigger JOIN pg_class c ON c.oid = tgrelid WHERE relnamespace = n.oid AND tgname = 'take_turn')
 	AND (SELECT count(*) = $2 FROM pg_constraint JOIN pg_class c ON c.oid = conrelid
-		WHERE relnamespace = n.oid AND contype = 'p' AND relname ~ '^(rings|(log|chunks_blob|chunks_sst|chunks_history)_[1-8])$')
+		WHERE relnamespace = n.oid AND contype = 'p' AND relname ~ '` + ringTablePattern + `')
 	FROM pg_namespace n WHERE nspname = $1`
+
+// ringTablePattern matches the names of the tables that ringTables counts.
+const ringTablePattern = `^(rings|(log|chunks_blob|chunks_sst|chunks_history)_[1-8])$`
 
 // ringTables counts the tables of all rings, and the table rings.
 const ringTables = (1+len(fileRings))*ring.Tables + 1

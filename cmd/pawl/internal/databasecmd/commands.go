@@ -12,6 +12,8 @@ import (
 
 	"github.com/pawl-go/pawl/cmd/pawl/internal/cli"
 	"github.com/pawl-go/pawl/database"
+	"github.com/pawl-go/pawl/internal/contract/engine"
+	"github.com/pawl-go/pawl/internal/engine/leader"
 	"github.com/pawl-go/pawl/outbox"
 )
 
@@ -24,7 +26,8 @@ func Commands(shared *cli.CLI) []*cobra.Command {
 	c := &commands{shared}
 	return []*cobra.Command{
 		cli.Noun("database", "Create and prune the tables for transactions and the outbox in your own PostgreSQL",
-			cli.Ignoring(c.schemaCommand(), cli.ApplicationFlags...), cli.Ignoring(c.createCommand(), cli.ApplicationFlags...), c.pruneCommand()),
+			cli.Ignoring(c.schemaCommand(), cli.ApplicationFlags...), cli.Ignoring(c.createCommand(), cli.ApplicationFlags...), c.pruneCommand(),
+			cli.Ignoring(c.engineTablesCommand(), cli.ApplicationFlags...)),
 	}
 }
 
@@ -55,6 +58,30 @@ func (c *commands) createCommand() *cobra.Command {
 			return nil
 		},
 	}
+}
+
+func (c *commands) engineTablesCommand() *cobra.Command {
+	var forSubscriber bool
+	cmd := &cobra.Command{
+		Use: "engine-tables URL", Short: "Print the statements for the engine's tables in a database with logical replication", Args: cli.Args(1, 1),
+		Long: `Print the statements for the engine's tables in a database with logical replication. A subscriber
+needs each table before the publisher has it, so Pawl does not create those tables by itself.
+The URL is that of the engine. The output begins with the order of the steps.`,
+		Example: "  pawl database engine-tables 'postgres://shop@db/shop?schema=pawl' --subscriber | psql -h copy shop",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			u, err := engine.ParseURL(args[0])
+			if err != nil {
+				return cli.Usagef("%v", err)
+			}
+			script, err := leader.MissingTables(cmd.Context(), u, c.GuestOptions(), forSubscriber)
+			if err == nil {
+				_, err = fmt.Fprint(c.Out, script)
+			}
+			return err
+		},
+	}
+	cmd.Flags().BoolVar(&forSubscriber, "subscriber", false, "print the statements for a subscriber, whose tables begin empty")
+	return cmd
 }
 
 // Open returns a pool for the URL of a database. It does not connect yet.
