@@ -182,7 +182,7 @@ func (e *estate) awaitSource(name string, source core.HostID) {
 		}
 		for _, q := range status.Queues {
 			for _, h := range q.Hosts {
-				ready := h.Trust == "whole" && h.Locked == "" && (h.Host == source || h.State == "live" && *h.Applied == *h.Appended)
+				ready := h.Trust == "whole" && h.Locked == "" && (h.Host == source || h.State == "live" && h.Applied != nil && h.Appended != nil && *h.Applied == *h.Appended)
 				if q.Queue == name && (q.Source != source || e.running[h.Host] != nil && (!h.Reached || !ready)) {
 					return false
 				}
