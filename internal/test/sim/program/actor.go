@@ -156,6 +156,9 @@ func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, arg []b
 	if i.id.Type == inboxType {
 		return i.runInbox(attempt, string(arg))
 	}
+	if i.id.Type == lotType {
+		return i.runLot(string(arg))
+	}
 	if i.id.Type == meterType {
 		return i.runMeter(attempt, string(arg))
 	}

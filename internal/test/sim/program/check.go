@@ -50,6 +50,7 @@ func (w *world) check() error {
 	for key, s := range c.stamps {
 		c.step(key, s)
 	}
+	w.lots.update(func() { c.res.LotCounts = w.lots.counts })
 	if err := errors.Join(c.checkDesks(), c.checkDigests(), c.checkFees(), c.checkMeters(), c.checkBaskets(), w.unlessLeaderEnds(w.checkEndedRuns())); err != nil {
 		return err
 	}

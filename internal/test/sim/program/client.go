@@ -64,6 +64,10 @@ func (a *asking) ask() bool {
 		return a.fillInbox()
 	case EraseCustomer:
 		return a.eraseCustomer()
+	case WriteLots:
+		return a.writeLots()
+	case SearchLots:
+		return a.searchLots()
 	case TendMeters:
 		return a.tendMeters()
 	case Attend:

@@ -116,6 +116,7 @@ func (c *worker) host(t Type) *dispatch.Type {
 		FormerSteps:       map[string]string{renamedPrefix + "*": "*"},
 		Opaque:            t.Opaque,
 		OpenRuns:          c.limitOf(t.Name),
+		Indexes:           c.indexesOf(t.Name),
 	}
 	if t.Name == digestUndoType || t.Name == claimUndoType || t.Name == basketUndoType {
 		hosted.Methods = map[string]*dispatch.Method{engine.UndoMethod: {Name: engine.UndoMethod}}

@@ -187,7 +187,7 @@ func (w *world) open() (list []engine.Info, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if t := in.Request.Actor.Type; isOfDesks(t) || isOfOrders(t) || isOfDigests(t) || isOfClaims(t) || isOfFees(t) || isOfBaskets(t) || t == meterType || t == inboxType { // only their clients cancel those
+		if t := in.Request.Actor.Type; isOfDesks(t) || isOfOrders(t) || isOfDigests(t) || isOfClaims(t) || isOfFees(t) || isOfBaskets(t) || t == meterType || t == lotType || t == inboxType { // only their clients cancel those
 			continue
 		}
 		// A firing waits behind a run that is in memory, and ends at once beside a run that is suspended.

@@ -63,6 +63,8 @@
 //
 // With [WithMeters] chains of reminders panic on one release. Another release resumes each, unless its reminder was removed meanwhile.
 //
+// With [WithLots] a client searches indexes of several fields while another one writes. Each page fits a model of the actors.
+//
 // With [WithBills] a debt spans several calls. With [WithReleases] the runs meet a random walk over builds with random edits,
 // with and without versions, and side by side. No debt is paid twice, and a run is parked only while no release that fits is up.
 // With [WithLapses] the program runs again after the end of Keep, with new keys, and once more on a backup, with the keys that were lost.

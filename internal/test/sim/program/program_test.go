@@ -329,6 +329,9 @@ func runAll(t *testing.T, n int, random func(uint64) *program.Program, run runne
 
 // storingApart is program.WithLargeValues, unless the flag apart says otherwise.
 func storingApart(p *program.Program) *program.Program {
+	if p.HasLots() { // an index does not look into a value that is stored apart
+		return p
+	}
 	p.Apart = cmp.Or(program.Apart(*apart), program.WithLargeValues(p).Apart)
 	return p
 }

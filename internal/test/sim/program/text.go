@@ -22,7 +22,7 @@ func (p *Program) String() string {
 	for i, calls := range p.Clients {
 		fmt.Fprintf(&b, "client %d\n", i+1)
 		for _, c := range calls {
-			if c.Verb == FileClaims || c.Verb == FillPlaces || c.Verb == Browse || c.Verb == ChargeFees || c.Verb == TendMeters || c.Verb == EraseCustomer || c.Verb == FillInbox {
+			if c.Verb == FileClaims || c.Verb == FillPlaces || c.Verb == Browse || c.Verb == ChargeFees || c.Verb == TendMeters || c.Verb == WriteLots || c.Verb == SearchLots || c.Verb == EraseCustomer || c.Verb == FillInbox {
 				fmt.Fprintf(&b, "  %s\n", c.Verb)
 				continue
 			}

@@ -51,6 +51,7 @@ type Result struct {
 
 	RequestEnds map[string]bool // has "reply" and the code of each error with which a request of an order has ended
 	DigestCounts
+	LotCounts
 
 	TurnCases  []string // names the cases that runs which take turns have met
 	MeterCases []string // names the cases that chains of reminders have met
@@ -97,6 +98,7 @@ type world struct {
 	fees     feeWorld
 	meters   meterWorld
 	baskets  basketWorld
+	lots     lotWorld
 	progress map[string]*progress // by the invocation and the key of an action
 
 	p        *Program
