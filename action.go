@@ -31,8 +31,9 @@ import (
 // If the process dies before the result is recorded, f runs again. So pass [StepID] to the service as an idempotency
 // key. If the service takes no key, see [AtMostOnce].
 //
-// Actions cannot be nested. Inside f you also cannot change durable fields, call actors or wait for events: those calls
-// fail with [ErrReadOnly]. Return a value, and do that work after Act.
+// Actions cannot be nested. Inside f you can call read-only methods, [Find], [Count] and [ReadLog], which are no steps
+// and see committed state. You cannot change durable fields, call other methods or wait for events: those calls fail
+// with [ErrReadOnly]. Return a value, and do that work after Act.
 //
 // The name describes the action, such as "ship/"+sku, and has at most 1 KiB. A workflow may repeat a name. In a method
 // each action needs a different name, or Act returns [ErrKeyReused]; the order of the actions does not matter.
@@ -361,7 +362,7 @@ func (a *action) refuseCall(function string) error {
 	case "Act", "ActOn":
 		return a.refuse("started another action", "Actions cannot be nested. Move the inner call")
 	case "":
-		return a.refuse("tried to call or send through Pawl", "An action cannot call actors, start runs or send events. Move that call")
+		return a.refuse("tried to change something through Pawl", "An action may only read: it cannot tell actors, start runs or send events. Move that call")
 	}
 	return a.refuse("called "+function, "An action cannot wait for Pawl or take steps. Move that call")
 }

@@ -184,7 +184,7 @@ func FormerType(was string) TypeOption {
 //	pawl.Register[Account](app, pawl.ReadOnly((*Account).Balance))
 //
 // If the method tries to write or send, it fails with [ErrReadOnly]. It may run any number of times, and you can call
-// it only with [Call] and [Go]. Activate does not run for it.
+// it only with [Call] and [Go], also in an action. Activate does not run for it.
 func ReadOnly[A, In, Out any](m func(A, context.Context, In) (Out, error)) TypeOption {
 	return typeFunc(func(r *registration) {
 		if named, ok := namedMethod(r, "ReadOnly", m); ok {

@@ -34,7 +34,7 @@ import (
 func Call[A, In, Out any](
 	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...CallOption,
 ) (out Out, err error) {
-	r, err := prepare(ctx, to, m)
+	r, err := prepareFor(ctx, originOfRead, to, m)
 	if err != nil {
 		return out, err
 	}
@@ -60,7 +60,7 @@ func Call[A, In, Out any](
 func Go[A, In, Out any](
 	ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...CallOption,
 ) *Future[Out] {
-	r, err := prepare(ctx, to, m)
+	r, err := prepareFor(ctx, originOfRead, to, m)
 	if err == nil {
 		err = r.encode(in)
 	}
@@ -110,7 +110,7 @@ func Tell[A, In, Out any](
 func CallRaw(
 	ctx context.Context, typ, id, method string, in json.RawMessage, opts ...CallOption,
 ) (json.RawMessage, error) {
-	r, _, err := newRequest(ctx, engine.Actor{Type: typ, ID: id}, &methods.Ref{Name: method})
+	r, _, err := newRequestFor(ctx, originOfRead, engine.Actor{Type: typ, ID: id}, &methods.Ref{Name: method})
 	if err != nil {
 		return nil, err
 	}

@@ -63,6 +63,7 @@ type origin struct {
 	app      *App
 	comp     *dispatch.Worker
 	detached bool
+	action   *action // whose code is that client, and may only read; see originOfRead
 }
 
 // caller makes requests: a worker outside of methods, an attempt in one.
@@ -80,6 +81,9 @@ type caller interface {
 func (o *origin) caller() caller {
 	if o.attempt != nil {
 		return o.attempt
+	}
+	if o.action != nil {
+		return actionCaller{o.comp, o.action}
 	}
 	return o.comp
 }

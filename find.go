@@ -86,7 +86,7 @@ func Fields(names ...string) FindOption { return FindOption{fields: &names} }
 //		pawl.Where("seller", "ann"), pawl.Where("status", "open"), pawl.Descending(), pawl.Fields("title", "price"))
 //
 // The actors are sorted by the field, by the later fields of the index, and then by id. An actor that has set no field of the
-// index is not found, and a method does not find its own unrecorded writes. A workflow cannot call Find.
+// index is not found, and a method does not find its own unrecorded writes. A workflow calls Find in an action.
 //
 // Find reads pages of 100 actors, each from a snapshot of the committed state. So an actor whose value changes between
 // two pages may appear twice or not at all.
@@ -155,14 +155,9 @@ func (k Type[A]) Count(ctx context.Context, field string, where ...FindOption) (
 	return counts, nil
 }
 
-// searchOrigin is originOf for a search.
+// searchOrigin is originOfQuery for a search.
 func searchOrigin(ctx context.Context) (origin, error) {
-	o, err := originOf(ctx)
-	if err == nil && o.run() != nil {
-		err = misuse.New(ErrBadMethod, errors.New("a workflow cannot search with Find or Count, because the result could change in a replay: "+
-			"search in a method of an actor, and call that method"))
-	}
-	return o, err
+	return originOfQuery(ctx, "a workflow cannot search with Find or Count, because the result could change in a replay: search in an action")
 }
 
 // searchFor returns the search for a value or a Range.

@@ -28,8 +28,15 @@ type request struct {
 // prepare returns the request for a method expression. The first call of a method also creates
 // its typed thunk. Most of the work is in newRequest, to keep the generic part small.
 func prepare[A, In, Out any](ctx context.Context, to Ref[A], m func(A, context.Context, In) (Out, error)) (request, error) {
+	return prepareFor(ctx, originOf, to, m)
+}
+
+// originFunc is originOf, or originOfRead for a call.
+type originFunc func(context.Context) (origin, error)
+
+func prepareFor[A, In, Out any](ctx context.Context, from originFunc, to Ref[A], m func(A, context.Context, In) (Out, error)) (request, error) {
 	ref := methodOf(m)
-	r, h, err := newRequest(ctx, to.actor(), ref)
+	r, h, err := newRequestFor(ctx, from, to.actor(), ref)
 	if err == nil && h != nil {
 		adopt(h, typedMethod[A, In, Out](m))
 	}
@@ -37,10 +44,14 @@ func prepare[A, In, Out any](ctx context.Context, to Ref[A], m func(A, context.C
 }
 
 func newRequest(ctx context.Context, to engine.Actor, ref *methods.Ref) (request, *methods.Callee, error) {
+	return newRequestFor(ctx, originOf, to, ref)
+}
+
+func newRequestFor(ctx context.Context, from originFunc, to engine.Actor, ref *methods.Ref) (request, *methods.Callee, error) {
 	if ref.Err != nil {
 		return request{}, nil, ref.Err
 	}
-	o, err := originOf(ctx)
+	o, err := from(ctx)
 	if err != nil {
 		return request{}, nil, err
 	}
@@ -58,7 +69,10 @@ func newRequest(ctx context.Context, to engine.Actor, ref *methods.Ref) (request
 		return r, nil, err
 	}
 	h := ref.Callee(to.Type, o.comp)
-	r.readOnly = h.ReadOnly
+	if o.action != nil && h.Method != nil && !h.ReadOnly {
+		return r, nil, o.action.refuseMethod(&r.call)
+	}
+	r.readOnly = h.ReadOnly || o.action != nil // for a method that is hosted elsewhere, the engine decides
 	return r, h, nil
 }
 

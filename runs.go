@@ -296,11 +296,7 @@ func (w Workflow[In, Out]) narrow(q Query) Query {
 
 // originOfView is originOfUnrecorded for a read that neither waits nor has an effect, which an action may make too.
 func originOfView(ctx context.Context) (origin, error) {
-	app, _ := ctx.Value(appKey{}).(*App)
-	if a := actionOf(ctx); a != nil && (app == nil || app == a.app) {
-		return origin{app: a.app, comp: dispatch.From(ctx).Worker()}, nil
-	}
-	return originOfUnrecorded(ctx, "the list of runs and their steps can change between replays, so a workflow cannot read them directly: read them in an action")
+	return originOfQuery(ctx, "the list of runs and their steps can change between replays, so a workflow cannot read them directly: read them in an action")
 }
 
 // originOfUnrecorded is originOf for a request that a replay could not repeat. The code of a workflow gets the advice as an error.

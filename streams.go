@@ -72,8 +72,8 @@ func (u Update[T]) MarshalJSON() ([]byte, error) {
 // cursor is valid in every process, also after a crash. The entries of a step arrive before its reset, and before the
 // previews of the next step.
 //
-// If the engine is down, Follow waits. A slow reader delays nobody, because nothing is queued for it. Methods and
-// workflows cannot call Follow.
+// If the engine is down, Follow waits. A slow reader delays nobody, because nothing is queued for it. Methods,
+// workflows and actions cannot call Follow: see [ReadLog].
 //
 // An error ends the iteration: the cause of ctx, [ErrBadPayload] for a malformed cursor, or [ErrOverloaded] if the App
 // has more than 10,000 readers or stalled readers hold 128 MiB of updates. If ctx belongs to an HTTP request, the
@@ -361,8 +361,11 @@ func (a *App) codecOfLog(typ, log string) (Codec, error) {
 
 // readerOrigin is originOf for a function that methods must not call.
 func readerOrigin(ctx context.Context, what string) (origin, error) {
-	o, err := originOf(ctx)
-	if err == nil && o.attempt != nil {
+	o, err := originOfRead(ctx)
+	switch {
+	case o.action != nil:
+		err = misuse.New(ErrReadOnly, fmt.Errorf("%s never ends, so the action %q cannot use it: read a log with ReadLog, or call the read-only method", what, o.action.Name()))
+	case err == nil && o.attempt != nil:
 		err = misuse.New(ErrBadMethod, fmt.Errorf("%s is for clients, and would hold the actor of a method: subscribe to a Topic instead", what))
 	}
 	return o, err

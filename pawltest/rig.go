@@ -232,3 +232,8 @@ func (r *rig) Reminders(context.Context, engine.Actor) ([]engine.Reminder, error
 func (r *rig) Operator() engine.Operator {
 	panic(fmt.Sprintf("pawltest: %s: an operator, Find or Count needs a world: use pawltest.Run", r.t.Name()))
 }
+
+// Changes implements engine.Session. The rig has no runs, and so no log of one.
+func (r *rig) Changes(context.Context, *engine.Seen) (*engine.Present, error) {
+	return &engine.Present{}, nil
+}

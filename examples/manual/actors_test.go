@@ -109,6 +109,7 @@ func registerActors(app *pawl.App) {
 	pawl.Register[Chat](app, pawl.ReadOnly((*Chat).Count))
 	pawl.Register[Ticket](app)
 	registerListing(app)
+	pawl.RegisterWorkflow(app, ChatExport, chatExport)
 	pawl.Register[Wallet](app)
 	// snippet: one-commit
 	pawl.Register[Meter](app, pawl.ActionsOnly())
@@ -134,6 +135,7 @@ func (s stage) actors() {
 		followSummary(ctx)
 		findTickets(ctx)
 		findListings(ctx)
+		say(must(ChatExport.Start(ctx, "1", "ann").Wait(ctx)))
 		findRuns(ctx)
 		check(eraseCustomer(ctx, w.Admin(), "ann"))
 		must(showDeliveries(ctx, "ann", ""))

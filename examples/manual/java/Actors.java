@@ -58,6 +58,19 @@ class Listing extends Actor {
   // snippet: compound-index
 }
 
+// snippet: action-reads
+class ChatExport extends Workflow {
+  public String run(String id) {
+    return actOn("export", String.class, ChatExport::transcript, id);
+  }
+
+  static String transcript(String id, String key) {
+    var chat = ref(Chat.class, id);
+    long count = chat.call(Chat::count); // a read-only method
+    return count + " messages: " + String.join(" ", chat.readLog("messages", String.class, 1).map(Map.Entry::getValue).toList());
+  }
+}
+
 // snippet: label
 class Delivery extends Workflow {
   public String run(String customer) {
@@ -111,7 +124,7 @@ class Actors {
     // snippet: host
     serve(Trial.class);
     // end of snippet
-    serve(Account.class, Chat.class, Ticket.class, Listing.class, Meter.class, Wallet.class, Delivery.class, Summary.class);
+    serve(Account.class, Chat.class, Ticket.class, Listing.class, Meter.class, Wallet.class, ChatExport.class, Delivery.class, Summary.class);
     // snippet: account
     // In a handler, a workflow or another actor:
     int balance = ref(Account.class, "ann").call(Account::deposit, 500);
@@ -123,6 +136,7 @@ class Actors {
     RunLogs.followSummary();
     findTickets();
     findListings();
+    System.out.println(ref(ChatExport.class, "1").call(ChatExport::run, "ann"));
     findRuns();
     eraseCustomer("ann");
     showDeliveries("ann", null);

@@ -59,6 +59,18 @@ class Listing(pawl.Actor, indexes=[pawl.Index("seller", "ends", where={"status":
         self.ends, self.price = datetime(2030, 1, days, tzinfo=UTC), 10 * days
 
 
+# snippet: action-reads
+@pawl.workflow
+def chat_export(id: str) -> str:
+    return pawl.act_on("export", transcript, id)
+
+
+def transcript(id: str, key: str) -> str:
+    chat = Chat.ref(id)
+    count = chat.count()  # a read-only method
+    return f"{count} messages: " + " ".join(message for _, message in pawl.read_log(chat.messages))
+
+
 # snippet: label
 @pawl.workflow
 async def delivery(customer: str) -> str:
@@ -122,7 +134,7 @@ def main() -> None:
     # snippet: host
     pawl.serve(trial)
     # end of snippet
-    pawl.serve(Account, Chat, Ticket, Listing, Meter, Wallet, delivery, summary)
+    pawl.serve(Account, Chat, Ticket, Listing, Meter, Wallet, chat_export, delivery, summary)
     # snippet: account
     # In a handler, a workflow or another actor:
     balance = Account.ref("ann").deposit(500)
@@ -134,6 +146,7 @@ def main() -> None:
     follow_summary()
     find_tickets()
     find_listings()
+    print(chat_export.ref("1")("ann"))
     find_runs()
     erase_customer("ann")
     show_deliveries("ann")

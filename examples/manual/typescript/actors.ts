@@ -1,6 +1,6 @@
 // The snippets of the other guides, which run on a real engine.
 
-import { act, actOn, Actor, around, backoff, check, close, count, erase, find, follow, log, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
+import { act, actOn, Actor, around, backoff, check, close, count, erase, find, follow, log, readLog, serve, setLabel, start, watch, workflow, type Update } from 'pawl'
 import { complete, streamModel } from './partners.js'
 import { followSummary, summary } from './runlog.js'
 import { trial } from './workflows.js'
@@ -55,6 +55,16 @@ class Listing extends Actor {
   // snippet: compound-index
 }
 
+// snippet: action-reads
+const chatExport = workflow('chatExport', (id: string) => actOn('export', transcript, id))
+
+async function transcript(id: string): Promise<string> {
+  const chat = Chat.ref(id)
+  let text = `${await chat.count()} messages:` // a read-only method
+  for await (const [, message] of readLog(chat.messages)) text += ` ${message}`
+  return text
+}
+
 // snippet: label
 const delivery = workflow('delivery', async (customer: string) => {
   setLabel('customer', customer)
@@ -96,7 +106,7 @@ export async function main(): Promise<void> {
   // snippet: host
   await serve(trial)
   // end of snippet
-  await serve(Account, Chat, Ticket, Listing, Meter, Wallet, delivery, summary)
+  await serve(Account, Chat, Ticket, Listing, Meter, Wallet, chatExport, delivery, summary)
   // snippet: account
   // In a handler, a workflow or another actor:
   const balance = await Account.ref('ann').deposit(500)
@@ -108,6 +118,7 @@ export async function main(): Promise<void> {
   await followSummary()
   await findTickets()
   await findListings()
+  console.log(await chatExport.ref('1')('ann'))
   await findRuns()
   await eraseCustomer('ann')
   await showDeliveries('ann')

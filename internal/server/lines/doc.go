@@ -24,7 +24,7 @@
 //   - One attempt, the effects that are recorded with its outcome, and the bound on concurrent attempts: run.go, effects.go, slots.go.
 //   - Nested calls, and calls back to the same actor: turn.go.
 //   - The clock and the random values of a method: clock.go.
-//   - Searches by index, and live readers: search.go, readers.go.
+//   - Searches by index, live readers, and the reads of actions: search.go, readers.go, actionreads.go.
 //
 // Actions and workflows:
 //   - Actions and waits for events: flow.go.

@@ -33,6 +33,7 @@ type Body struct {
 	LostOp
 	EntriesOp
 	SelectOp
+	ReadOp
 	FollowOp
 	LogOp
 
@@ -202,7 +203,7 @@ type OfferOp struct {
 	NextRun     bool   `json:"next_run,omitempty"`     // the event may start the next run
 	Reply       bool   `json:"reply,omitempty"`
 	Cancels     bool   `json:"cancels,omitempty"`
-	Action      string `json:"action,omitempty"` // with Reply: the key of the action that makes the request, in the run Of
+	Action      string `json:"action,omitempty"` // with Reply: the key of the action that makes the request, in the run Of; of a read, its name
 }
 
 // ScheduleOp has the members of schedule.
@@ -250,6 +251,11 @@ type SelectOp struct {
 	Having     map[string]json.RawMessage `json:"having,omitempty"` // the values of other fields
 	Descending bool                       `json:"descending,omitempty"`
 	Fields     []string                   `json:"fields,omitempty"` // that each actor comes with
+}
+
+// ReadOp has the member of a read, which also has those of the op that it names.
+type ReadOp struct {
+	Inner string `json:"inner,omitempty"` // that op
 }
 
 // FollowOp has the members of follow, watch and forget.

@@ -29,7 +29,7 @@ type outsideRequest struct {
 func (l *link) outside(m *Message) error {
 	switch m.Op {
 	case "check", "console", "call", "start", "attach", "select", "count", "find", "answer", "offer", "schedule", "unschedule", "publish", "subscribe", "unsubscribe":
-	case "holders", "stop", "status", "operate", "rehearse":
+	case "holders", "stop", "status", "operate", "rehearse", "read_log":
 	default:
 		return unknownOp(m)
 	}
@@ -94,6 +94,8 @@ func (l *link) record(request *outsideRequest, alone bool) (waiter, error) {
 		return attach(c, m), nil
 	case "select", "count":
 		return search(c, m), nil
+	case "read_log":
+		return readEntries(c, m), nil
 	case "holders", "stop":
 		return cancelRequest(c, c, m), nil
 	case "operate":

@@ -8,13 +8,13 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// answerLimit bounds the answer to a query, apart from the values of listed runs and actors.
+// answerLimit bounds the answer to a query, apart from the values in a page.
 const answerLimit = 31 << 20
 
 // isQuery reports whether a request only reads, so that a panic in it leaves nothing half changed.
 func (m *Message) isQuery() bool {
 	switch m.Op {
-	case "select", "count", "status", "find", "holders", "get", "scan", "entries", "check":
+	case "select", "count", "status", "find", "holders", "get", "scan", "entries", "check", "read", "read_log":
 		return true
 	}
 	return m.Op == "operate" && m.Name != "redo" && !m.erases() && !m.actsOnSchedule()
@@ -43,9 +43,20 @@ func answerOfQuery(v any) (*engine.Outcome, error) {
 	if err != nil {
 		return nil, errorf(engine.ErrBadPayload, "encode the answer: %v", err)
 	}
-	runs, _ := v.(runPage)
-	if hits, _ := v.(hitPage); len(b) > answerLimit+2*(runs.valueBytes+hits.valueBytes) { // escapes may double them
+	if len(b) > answerLimit+2*valueBytesOf(v) { // escapes may double them
 		return nil, errorf(engine.ErrTooLarge, "the answer has more than %d bytes: ask for fewer items, or read them in pages", answerLimit)
 	}
 	return &engine.Outcome{Value: b}, nil
+}
+
+func valueBytesOf(page any) int {
+	switch page := page.(type) {
+	case runPage:
+		return page.valueBytes
+	case hitPage:
+		return page.valueBytes
+	case entriesPage:
+		return page.valueBytes
+	}
+	return 0
 }

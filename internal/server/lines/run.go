@@ -174,6 +174,14 @@ func (r *run) take(m *Message) error {
 		r.answer(m, attach(r.attempt.Worker(), m))
 	case "select", "count":
 		r.answer(m, search(r.attempt.Worker(), m))
+	case "read":
+		r.answer(m, readInAction(r.attempt.Worker(), m))
+	case "read_log":
+		if r.workflow != nil {
+			r.l.send(done(m.N, nil, errorf(engine.ErrBadMethod, "a log can change between replays, so a workflow cannot read it directly: read it in an action")))
+			break
+		}
+		r.answer(m, readEntries(r.attempt.Worker(), m))
 	case "holders", "stop":
 		r.answer(m, cancelRequest(r.attempt.Worker(), r.attempt, m))
 	case "operate":

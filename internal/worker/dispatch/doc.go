@@ -20,7 +20,7 @@
 //
 // Calls and methods:
 //   - The worker, and its interface to a programming language: worker.go, binding.go.
-//   - Sending a request, and waiting for its outcome: client.go, call.go, once.go, wait.go, labels.go, read.go.
+//   - Sending a request, and waiting for its outcome: client.go, call.go, once.go, wait.go, labels.go, read.go, actionread.go.
 //   - From a delivery to a running method: deliver.go, entry.go, mailbox.go, run.go, attempt.go, early.go.
 //   - Goroutines, turns, and the bounds on running methods: runner.go, runqueue.go, inline.go, turn.go, crowd.go.
 //   - Recording an outcome: finish.go, effects.go, post.go, posts.go.

@@ -9,6 +9,7 @@
 //   - The goroutine of each subject, which waits for the engine and publishes views: feed.go.
 //   - The feed of a log, its readers, and their updates and cursors: follow.go, update.go.
 //   - The end of a run's log: run.go.
+//   - The entries that a log has now, in pages: entries.go.
 //   - The feed of a method, and its readers: watch.go.
 //   - The bytes that readers and feeds may hold, and the size of an update: budget.go, held.go.
 //   - Server-sent events, their data, and their end at a shutdown: sse.go, json.go, shutdown.go.

@@ -70,3 +70,12 @@ func TestPreviewsOfActionsThatTakeTurnsComeInPages(t *testing.T) {
 		t.Error(&text)
 	}
 }
+
+func FuzzParseStretch(f *testing.F) {
+	f.Add("k1.2.9")
+	f.Fuzz(func(t *testing.T, cursor string) {
+		if s, err := ParseStretch(cursor); err == nil && (s.Cursor() != cursor || s.Log == "" || s.From >= s.End) {
+			t.Errorf("%q is read as %+v", cursor, s)
+		}
+	})
+}

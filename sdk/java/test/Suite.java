@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Semaphore;
 import pawl.*;
 
@@ -355,6 +356,7 @@ public class Suite extends Actor {
   public String perform(String how) {
     return act("work", String.class, key -> {
       if (how.equals("key")) return key;
+      if (how.equals("read")) return "" + (B.call(Suite::peek, 0L) + SUMS.count().get(9L) + B.readLog("lines", Integer.class, 2).mapToInt(Map.Entry::getValue).sum());
       if (how.equals("long")) {
         saveProgress(1);
         Thread.sleep(Long.MAX_VALUE);

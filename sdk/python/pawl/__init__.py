@@ -27,6 +27,7 @@ from ._calls.flow import Question, act, act_on, action_key, answer, ask, on_answ
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
 from ._calls.many import delegate, offer, on_all, on_any
 from ._calls.progress import commit_progress, save_progress, saved_progress, undone_progress
+from ._calls.read_log import Entries, read_log
 from ._calls.redo import RedoPlan, RedoStep
 from ._calls.replay import patched, replaying, silent_in_replay
 from ._calls.replay import random as random  # not in __all__, like uuid: `import *` would hide the standard modules
@@ -80,6 +81,7 @@ __all__ = [
     "Database",
     "Declaration",
     "Done",
+    "Entries",
     "Erased",
     "Events",
     "Expired",
@@ -177,6 +179,7 @@ __all__ = [
     "patched",
     "pause_schedule",
     "preview",
+    "read_log",
     "read_only",
     "ready",
     "receive",

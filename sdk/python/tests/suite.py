@@ -312,6 +312,8 @@ def work(how, key):
             raise pawl.Retry("stopped")
         case "tell":
             pawl.tell(b.add, 1)
+        case "read":
+            return str(sum([b.peek(0), *pawl.count(Suite, "sum").values(), *(entry for _, entry in pawl.read_log(b.lines, 2))]))
         case "answer":
             pawl.answer(b, "ok", 1)
         case _:

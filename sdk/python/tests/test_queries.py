@@ -58,7 +58,9 @@ class Queries(Program):
         a, b = pawl.find(Lot, "ends", pawl.Range(stop=NOON), where=where, descending=True, fields=fields)
         self.assertEqual((a.id, a.value, b.id), ("a", NOON.replace(hour=3), "b"))
         self.assertEqual(a.fields, {"title": "lot a", "price": Amount(3), "picture": b"\x00", "sold": None})
-        self.assertEqual([found.id for found in pawl.find(Lot, "ends", pawl.Range(), where=where, after=b.cursor)], ["a"])
+        self.assertEqual(
+            [found.id for found in pawl.find(Lot, "ends", pawl.Range(), where=where, after=b.cursor)], ["a"]
+        )
         self.assertEqual(pawl.count(Lot, "seller", where={"sold": False}), {"ann": 2})
 
     def test_a_wrong_declaration_is_refused(self) -> None:

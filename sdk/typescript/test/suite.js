@@ -194,6 +194,7 @@ class Suite extends pawl.Actor {
         return sleep(600_000, undefined, { signal: pawl.signal() })
       }
       if (how === 'tell') return pawl.tell(b.add, 1)
+      if (how === 'read') return readAll()
       if (how === 'answer') return pawl.answer(b, 'ok', 1)
       throw errors[how]()
     }
@@ -320,3 +321,8 @@ const flow = pawl.workflow('flow', async (how, id) => {
 }, { keep: '1m', limitRuns: pawl.limit('flows', { atOnce: 1000, share: 'tenant', each: 500 }) })
 
 await pawl.serve(Suite, flow)
+
+async function readAll() {
+  const all = [await b.peek(0), ...(await pawl.count(Suite, 'sum')).values(), ...(await Array.fromAsync(pawl.readLog(b.lines, 2))).map(([, entry]) => entry)]
+  return String(all.reduce((sum, n) => sum + n))
+}

@@ -60,7 +60,7 @@ func (ps parties) sent(m *lines.Message) {
 	case p != nil && m.N != 0:
 		ps.byRequest[m.N], p.stalled, p.awaits = p, false, false
 		p.requests++
-		ps.ofAction[m.N] = m.Run != scenario && (m.Op == "find" && !isWorkflow(&m.Target) || m.Op == "answer" || m.Op == "progress")
+		ps.ofAction[m.N] = m.Run != scenario && (m.Op == "find" && !isWorkflow(&m.Target) || m.Op == "answer" || m.Op == "progress" || m.Op == "read")
 		if m.Op == "acted" || ps.ofAction[m.N] {
 			p.actions--
 		}

@@ -2,6 +2,7 @@ package enginetest
 
 import (
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -55,6 +56,28 @@ func (w *World) ends(err, want error) {
 }
 
 var actions = []test{
+	{"an action reads its own actor as a client does, which waits for the commit", func(w *World) {
+		w.On("A.set", func(s *Scene) dispatch.Result { s.Set("v", s.arg); return value("") })
+		w.On("A.get", func(s *Scene) dispatch.Result { return value(s.Get("v")) })
+		w.Reads("A.get")
+		w.On("A.export", func(s *Scene) dispatch.Result {
+			s.Set("v", "unrecorded")
+			return value(s.Act("export", func() string {
+				_, refusal := s.Node.ReadInAction(s.attempt, Call("A/a", "set", "2"))
+				o, err := s.Node.ReadInAction(s.attempt, Call("A/a", "get", ""))
+				if err != nil {
+					return err.Error()
+				}
+				return fmt.Sprint(text(o), ", ", refusal)
+			}))
+		})
+		n := w.Node()
+		n.Ask("A/a", "set", "1")
+		w.gives(n.Ask("A/a", "export", ""), "1, the method is not read-only")
+		if !slices.ContainsFunc(w.Trace(), func(e trace.Event) bool { return e.Kind == trace.Release && e.Op == "read" }) {
+			w.Error("the trace has no release of the read, so nothing checks that it follows the commit")
+		}
+	}},
 	{"results outlast a failure and a crash, but not their step", func(w *World) {
 		w.On("A.main", func(s *Scene) dispatch.Result {
 			got := s.Act("one", s.says("1")) + s.Act("refused", s.says("no"))

@@ -1,12 +1,15 @@
 package pawl;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 
 /** The run, labels and action of the code on a thread. Each may be null. The ActionTry is null outside of actions. */
 record Context(Run run, Map<String, String> labels, String action, ActionTry own, boolean cleansUp) {
   private static final Context OUTSIDE = new Context(null, null, null);
   private static final ThreadLocal<Context> CURRENT = ThreadLocal.withInitial(() -> OUTSIDE);
+  /** The ops that an action may use. The engine refuses those that change something. */
+  private static final Set<String> READS = Set.of("call", "select", "count", "read_log", "status", "operate");
 
   Context(Run run, Map<String, String> labels, String action) {
     this(run, labels, action, null, false);
@@ -84,7 +87,10 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
 
   /** Sends a request, from a method or from outside. */
   static Reply request(Message m) {
-    return request(m, maybeRunning(m.text("op")));
+    var c = get();
+    if (c.action == null || !READS.contains(m.text("op"))) return request(m, maybeRunning(m.text("op")));
+    if (c.run != null) c.run.check();
+    return request(new Message().with(m).with("op", "read").with("inner", m.text("op")).with("action", c.action), c.run);
   }
 
   static Reply request(Message m, Run run) {

@@ -38,6 +38,10 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
   private volatile boolean closed;
 
   Feed(Message request, Function<Message, T> convert) {
+    if (Context.get().action() instanceof String action) {
+      throw Misuse.refused(new PawlError("read_only", request.text("op") + " never ends, so the action \"" + action + "\" cannot use it: "
+          + "read a log with readLog, or call the read-only method"));
+    }
     if (Context.maybeRunning(request.text("op")) != null) {
       throw new PawlError("bad_method", request.text("op") + " cannot be used in a method or a workflow, because it would block the actor: "
           + "subscribe to a Topic instead");
@@ -46,22 +50,9 @@ public final class Feed<T> implements Iterable<T>, AutoCloseable {
     this.convert = convert;
   }
 
-  static <V> Feed<Update<V>> follow(Ref<?> of, String name, Class<V> entries, String after) {
-    var log = new Layout(of.type(), field -> field.getType() != PawlLog.class).logs.stream().filter(cell -> cell.field().getName().equals(name)).findFirst()
-        .orElseThrow(() -> new PawlError("bad_method", of.type().getSimpleName() + " has no PawlLog " + name));
-    if (!entries.isAssignableFrom(log.entry().type)) throw new PawlError("bad_method", "the entries of " + name + " are " + log.entry().type.getName());
-    var was = log.field().getAnnotation(Was.class);
-    return follow(Message.of("follow").with("to", of.to()).with("map", was == null ? name : was.value()), log.entry(), after);
-  }
-
-  static <V> Feed<Update<V>> followRun(Ref<?> of, Class<V> entries, String after) {
-    if (!Workflow.class.isAssignableFrom(of.type())) {
-      throw new PawlError("bad_method", of.type().getSimpleName() + " is not a workflow: pass the name of its PawlLog to follow");
-    }
-    return follow(Message.of("follow").with("to", of.to()), Codec.of(entries), after);
-  }
-
-  private static <V> Feed<Update<V>> follow(Message request, Codec entry, String after) {
+  static <V> Feed<Update<V>> follow(NamedLog log, String after) {
+    Message request = log.message("follow");
+    Codec entry = log.entry();
     return new Feed<>(request.with("cursor", after).with("place", true), u -> switch (u.text("kind")) {
       case "entry" -> new Update.Entry<>(u.text("cursor"), u.number("position"), entry.<V>read("the entry " + u.number("position"), value(u)));
       case "preview" -> new Update.Preview<>(u.text("cursor"), u.text("action"), u.number("try"), u.text("text"), u.has("cut"));

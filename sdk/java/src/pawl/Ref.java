@@ -4,7 +4,9 @@ import java.io.Serializable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /**
  * A reference to an actor or to a run of a workflow, in whichever process it runs. Get one from {@link Pawl#ref}. It is safe for concurrent
@@ -371,7 +373,7 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    *     cursor is valid in every process, and after any failure
    */
   public <V> Feed<Update<V>> follow(String log, Class<V> entries, String after) {
-    return Feed.follow(this, log, entries, after);
+    return Feed.follow(NamedLog.ofActor(this, log, entries), after);
   }
 
   /**
@@ -379,7 +381,20 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
    * It throws the error {@code not_found} if there is no such run.
    */
   public <V> Feed<Update<V>> follow(Class<V> entries, String after) {
-    return Feed.followRun(this, entries, after);
+    return Feed.follow(NamedLog.ofRun(this, entries, "follow"), after);
+  }
+
+  /**
+   * Returns the committed entries of a {@link PawlLog} of this actor with their positions, from a position on. The stream ends with the entry
+   * that was the last one at this call. Clients, methods and actions can use it. A workflow reads a log in an action.
+   */
+  public <V> Stream<Map.Entry<Long, V>> readLog(String log, Class<V> entries, long first) {
+    return NamedLog.ofActor(this, log, entries).entries(first);
+  }
+
+  /** Reads the log of this workflow's run in the same way. It throws the error {@code not_found} if there is no such run. */
+  public <V> Stream<Map.Entry<Long, V>> readLog(Class<V> entries, long first) {
+    return NamedLog.ofRun(this, entries, "readLog").entries(first);
   }
 
   /**

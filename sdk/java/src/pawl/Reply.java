@@ -35,7 +35,7 @@ record Reply(Run run, byte[] line, CompletableFuture<Message> done) {
     Message answer = await(callee);
     if (answer.has("guess")) return Placeholders.of(run, answer, codec);
     T value = codec.read("the result", answer.get("value"));
-    if (callee != null) Readings.checkResult(run, callee, answer.get("value"), value);
+    if (callee != null && Context.get().action() == null) Readings.checkResult(run, callee, answer.get("value"), value);
     return value;
   }
 

@@ -3,7 +3,7 @@ from datetime import datetime
 from typing import Any, Generic, Literal, NamedTuple, ParamSpec, TypeVar, get_args, overload
 
 from .._running.callers import caller, may_await_result
-from .._running.context import hooked, maybe_running, replay_here, running, with_labels
+from .._running.context import context, hooked, maybe_running, replay_here, running, with_labels
 from .._running.placeholder import placeholder
 from .._running.recorded import decode_result
 from .._running.waiting import Done, Pending, Work, block, running_loop, tracked
@@ -22,15 +22,20 @@ R = TypeVar("R")
 P = ParamSpec("P")
 
 
+_READS = ("call", "select", "count", "read_log", "status", "operate")  # the engine refuses those that change something
+
+
 async def request(m: Message, result: Codec | None = None, answer: Message | None = None) -> Any:
     """Makes a request, from a method or from outside, and returns its value. `answer` gets all fields of the answer."""
-    run = maybe_running(m["op"])
+    run = maybe_running(m["op"], only_reads=m["op"] in _READS)
+    if action := context.get().action:
+        m = m | {"op": "read", "inner": m["op"], "action": action}
     reply = await (run.link if run else link()).request(m, run)
     if answer is not None:
         answer.update(reply)
     if run and reply.get("guess"):
         return placeholder(run, reply, result)
-    return decode_result(run, result, reply.get("value")) if result else reply.get("value")
+    return decode_result(None if action else run, result, reply.get("value")) if result else reply.get("value")
 
 
 async def _call(target: Target, m: Message) -> Any:

@@ -8,18 +8,18 @@ from dataclasses import dataclass
 from types import MappingProxyType
 from typing import Any, ClassVar, Generic, Literal, ParamSpec, TypeVar, overload
 
-from .._running.context import maybe_running
+from .._running.context import context, maybe_running
 from .._running.log import Log
+from .._running.misuse import misuse
 from .._running.waiting import Work, block
 from .._values.codec import at
-from .._values.data import codec
 from .._wire.errors import PawlError, PawlException
 from .._wire.marks import restore
 from .._wire.messages import Message, dumps
-from .actor import RemoteLog
 from .calls import WorkflowRef
 from .link import Link
 from .process import link
+from .read_log import log_of
 from .shutdown import Ending, ShutDown, watch_signals
 from .target import target_of
 
@@ -91,6 +91,9 @@ class Stream(Generic[T]):
 
 
 def _outside(what: str) -> None:
+    if action := context.get().action:
+        advice = "read a log with read_log, or call the read-only method"
+        raise misuse("read_only", f'{what} never ends, so the action "{action}" cannot use it: {advice}')
     if maybe_running(what):
         raise PawlError(
             "bad_method",
@@ -120,12 +123,7 @@ def follow(log: object, after: str | None = None, *, of: Any = Any) -> Stream[Up
     Use it in clients, not in methods or workflows.
     """
     _outside("follow")
-    if isinstance(log, RemoteLog):
-        entry, named = log.entry, {"to": log.to, "map": log.cell}
-    elif isinstance(log, WorkflowRef):
-        entry, named = at("the type of the entries", codec, of), {"to": log.to}
-    else:
-        raise TypeError("follow needs a log of a reference: write follow(Type.ref(id).field) or follow(workflow.ref(id))")
+    entry, named = log_of("follow", log, of)
 
     def typed(u: Message) -> Update[Any]:
         value = at(f"the entry {u['position']}", entry.decode, _value(u)) if u["kind"] == "entry" else None

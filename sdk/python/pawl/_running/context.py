@@ -100,8 +100,8 @@ def acting_context() -> Context:
     return (c.own and c.own.continued) or c
 
 
-def maybe_running(what: str) -> "Run | None":
-    """Returns the run of the calling code, if it is part of a method."""
+def maybe_running(what: str, only_reads: bool = False) -> "Run | None":
+    """Returns the run of the calling code, if it is part of a method. An action may only read."""
     run, _, action, _, _, submitter, _ = context.get()
     if submitter and not run:
         submitter.complain("bad_method", stored_texts.thread_without_context(submitter.name, what))
@@ -113,7 +113,7 @@ def maybe_running(what: str) -> "Run | None":
         raise asyncio.CancelledError  # a finally block does its work when a later attempt really leaves it
     if run and (run.over or run.failed):
         raise misuse("ended", f"{what} is used after the end of {run.name}: await it in the method, or start background work in `with outside()`")
-    if action and not leave_action():
+    if action and not leave_action() and not only_reads:
         advice = ", or write outbox(connection, method, input) in its transaction" if what in ("start", "tell") else ""
         raise misuse(
             "read_only",

@@ -175,9 +175,9 @@ export function objectOf(method: Fn, running: object | undefined): object | unde
 }
 
 /** @internal Returns the fields of a message for a log of a reference, or for that of a run. */
-export function logOf(log: object): { to: Target['to']; map?: string; names?: FormerNames } {
+export function logOf(log: object, what = 'follow'): { to: Target['to']; map?: string; names?: FormerNames } {
   const { [target]: named, [owner]: of } = (log ?? {}) as { [target]?: Target; [owner]?: ActorClass }
   if (named?.method === workflowMethod) return { to: named.to }
-  if (typeof log !== 'function' || !named || !of || named.method in of.prototype) throw new TypeError('follow needs a log of a reference: write follow(Type.ref(id).field) or follow(workflow.ref(id))')
+  if (typeof log !== 'function' || !named || !of || named.method in of.prototype) throw new TypeError(`${what} needs a log of a reference: write ${what}(Type.ref(id).field) or ${what}(workflow.ref(id))`)
   return { to: named.to, map: of.was?.[named.method] ?? named.method, names: FormerNames.of(named.method, of.was, of.prototype as unknown as Fields) }
 }

@@ -1,6 +1,7 @@
 // Clients that follow a log, or watch a read-only method.
 
-import { maybeRunning } from '../running/context.js'
+import { context, maybeRunning } from '../running/context.js'
+import { misuse } from '../running/misuse.js'
 import { received, valueOf } from '../values/data.js'
 import { Failure, hasFailureForm, PawlError } from '../wire/errors.js'
 import { logLine } from '../wire/logging.js'
@@ -76,6 +77,8 @@ export class Stream<T> implements AsyncIterable<T> {
   /** @internal */
   constructor(readonly request: Fields, readonly convert: (sent: Sent) => T) {
     const what = String(request['op'])
+    const action = context.getStore()?.action
+    if (action) throw misuse('read_only', `${what} never ends, so the action "${action}" cannot use it: read a log with readLog, or call the read-only method`)
     if (maybeRunning(what)) throw new PawlError('bad_method', `${what} is for clients, because it would block this method or workflow: subscribe to a topic instead`)
   }
 

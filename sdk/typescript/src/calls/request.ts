@@ -4,11 +4,21 @@ import { at } from '../running/place.js'
 import type { Fields, Message, Target } from '../wire/messages.js'
 import { link } from './process.js'
 
+/** The ops that an action may use. The engine refuses those that change something. */
+const reads = ['select', 'count', 'read_log', 'status', 'operate']
+
+/** Returns the form of a request inside an action, or undefined elsewhere. */
+function asRead(m: Fields): Fields | undefined {
+  const action = context.getStore()?.action
+  return action ? { ...m, op: 'read', inner: m['op'], action } : undefined
+}
+
 /** Makes a call, which is nested in the running method if there is one. */
 export function call(m: Fields & Target): Promise<unknown> {
-  const run = maybeRunning('a call')
-  const result = hooked('call', m.to, m.method, () => (run?.link ?? link()).value(m, run)) as Promise<unknown>
-  return run ? run.track(`its call of ${m.to[0]}.${m.method}`, result) : result
+  const run = maybeRunning('a call', true)
+  const read = asRead(m)
+  const result = hooked('call', m.to, m.method, () => (run?.link ?? link()).value(read ?? m, run)) as Promise<unknown>
+  return run && !read ? run.track(`its call of ${m.to[0]}.${m.method}`, result) : result
 }
 
 /** The names, for messages, of the ops that a rollback does not undo. */
@@ -24,9 +34,10 @@ function refusalInTransaction(op: string): Error | undefined {
 /** Makes a request, from a method or from outside. `see` gets the whole answer. */
 export function request<T>(m: Fields, convert = (value: unknown): T | Promise<T> => value as T, see?: (answer: Message) => void): Promise<T> {
   const what = String(m['op'])
-  const run = maybeRunning(what)
+  const run = maybeRunning(what, reads.includes(what))
   const refusal = refusalInTransaction(what)
   if (refusal) return Promise.reject(refusal)
-  const result = (run?.link ?? link()).value(m, run, see).then(convert)
-  return run ? run.track(what, result) : result
+  const read = asRead(m)
+  const result = (run?.link ?? link()).value(read ?? m, run, see).then(convert)
+  return run && !read ? run.track(what, result) : result
 }

@@ -52,13 +52,13 @@ export function leaveAction(): boolean {
   return true
 }
 
-/** @internal Returns the run of the calling code, if it is part of a method. */
-export function maybeRunning(what: string): Run | undefined {
+/** @internal Returns the run of the calling code, if it is part of a method. An action may only read. */
+export function maybeRunning(what: string, onlyReads = false): Run | undefined {
   const c = context.getStore()
   if (c?.run?.inWorkflow && !c.action && mutes(c.run)) return c.run
   if (c?.run?.onDisk) throw misuse('ended', `${what} is used after ${c.run.name} has gone to disk. This happens when a workflow awaits a promise that is not Pawl's: wait with sleep, and do other work in act`)
   if (c?.run?.over || c?.run?.failed) throw misuse('ended', `${what} is used after the end of ${c.run.name}: await it in the method, or wrap background work in outside()`)
-  if (c?.action && leaveAction()) return c.run
+  if (c?.action && (leaveAction() || onlyReads)) return c.run
   if (c?.action) throw misuse('read_only', `${what} is used inside the action "${c.action}", which a replay or retry skips once its result is recorded: move the call out of the action, to after it returns`)
   if (c?.run?.replay?.wokenByOthers()) reportForeignWait(c.run)
   return c?.run
