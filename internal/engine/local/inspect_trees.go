@@ -71,16 +71,16 @@ func (e *Engine) visitBelow(p *flow.Pending, path string, visit func(*flow.Pendi
 		}
 	}
 	var delegates []engine.ID
-	if err == nil && p.Join() != nil {
-		join := p.Request.After.Question
-		err = e.unlocked(func() (err error) {
-			delegates, err = e.ledger.Delegates(join)
+	for joins := p.OpenJoins(); err == nil && len(joins) > 0; joins = joins[1:] {
+		err = e.unlocked(func() error {
+			more, err := e.ledger.Delegates(joins[0])
+			delegates = append(delegates, more...)
 			return err
 		})
 	}
 	for ; err == nil && len(delegates) > 0; delegates = delegates[1:] {
 		var d *flow.Pending
-		if d, err = e.find(delegates[0]); d != nil && d.Request.Delegation != nil {
+		if d, err = e.find(delegates[0]); d != nil && d.Request.Delegation != nil && !d.Request.Shielded {
 			err = e.visitBelow(d, report.Below(path, "delegate", d.Request), visit)
 		}
 		e.shareMutex()
