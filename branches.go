@@ -125,8 +125,7 @@ func (g *Group[T]) Results() iter.Seq2[T, error] {
 // name is returned as Result.Name. If Delegate itself fails, the wait and [Question.Err] return the error. That is
 // [ErrDeadlock] if a caller holds the actor.
 //
-// A method can have up to 10,000 children too, and must then end with [OnAll], [OnAny] or [OnAnswer] for all of them.
-// They all start when the method succeeds. If Pawl stops retrying such a child, its result is [ErrParked].
+// One wait can have up to 10,000 children. In a method of an actor, Delegate returns [ErrBadMethod].
 func Delegate[A, In, Out any](
 	ctx context.Context, name string, to Ref[A], m func(A, context.Context, In) (Out, error), in In, opts ...TellOption,
 ) *Question[Out] {
@@ -152,36 +151,6 @@ func Delegate[A, In, Out any](
 	q, err := r.delegate(ctx, name)
 	r.run().LeaveIfResting()
 	return &Question[Out]{app: r.app, q: q, err: r.app.placed(err)}
-}
-
-// OnAll is [OnAnswer] for several waits or children: it ends the method, and Pawl calls m when all of them have a
-// result. m gets the results in the order of qs, each with its value or its error. In between, the invocation is on
-// disk, and [Future.Status] shows the progress.
-//
-// After a cancellation, m runs once the children have ended, and those that had not finished have [ErrCanceled].
-//
-// Errors and the results below 64 KiB may have 4 MiB in total. Long errors are shortened. A value that is still too
-// large becomes [ErrTooLarge], for which [OutcomeUnknown] is true.
-// A method can have at most 32 open waits for events.
-func OnAll[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, []Result[T]) (Out, error)) (out Out, err error) {
-	r, wait, err := prepareJoin(ctx, "OnAll", qs, m)
-	if err == nil {
-		err = r.tail(ctx, None{}, wait)
-	}
-	return out, err
-}
-
-// OnAny is [OnAnswer] for the first of several waits or children: it ends the method, and Pawl calls m with the first
-// result, which may be an error. Result.Name says which one it is.
-//
-// The other waits are withdrawn, and the other children are canceled. If such a child succeeds anyway, Pawl runs its
-// [Undo], or lists it in `pawl problems` if it has none.
-func OnAny[A, T, Out any](ctx context.Context, qs []*Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
-	r, wait, err := prepareJoin(ctx, "OnAny", qs, m)
-	if err == nil {
-		err = r.tail(ctx, None{}, wait)
-	}
-	return out, err
 }
 
 func (g *Group[T]) startNext() {
@@ -228,27 +197,6 @@ func (r *request) delegate(ctx context.Context, name string) (*dispatch.Question
 	return r.attempt.Delegate(ctx, name, r.call)
 }
 
-// prepareJoin returns the request of the next step, and the option by which it waits.
-func prepareJoin[A, T, In, Out any](
-	ctx context.Context, what string, qs []*Question[T], m func(A, context.Context, In) (Out, error),
-) (request, []TailOption, error) {
-	o, err := stepOrigin(ctx, what)
-	if err != nil {
-		return request{}, nil, err
-	}
-	join := &dispatch.Join{All: what == "OnAll", Parts: make([]*dispatch.Question, len(qs))}
-	for i, q := range qs {
-		if q == nil || q.q == nil && q.err == nil {
-			return request{}, nil, misuse.New(ErrTailMisuse, errors.New(what+" received a pawl.Question that is nil or a zero value: pass the results of Ask or Delegate"))
-		}
-		if join.Parts[i] = q.q; q.err != nil {
-			return request{}, nil, q.err
-		}
-	}
-	r, err := prepare(ctx, Ref[A](o.attempt.Self()), m)
-	return r, []TailOption{tailFunc(func(t dispatch.Tail) dispatch.Tail { t.Join, t.Payload = join, nil; return t })}, err
-}
-
 // resultIn returns a new Result of the type in a slice, or nil if t is no slice of results.
 func resultIn(t reflect.Type) answered {
 	if t.Kind() != reflect.Slice {
@@ -258,11 +206,11 @@ func resultIn(t reflect.Type) answered {
 	return r
 }
 
-// setAnswers decodes the argument of a step after OnAll into the value to which in points.
+// setAnswers decodes the argument of a stored continuation that has waited for many, into the value to which in points.
 func setAnswers(app *App, req *engine.Request, in any) error {
 	results := reflect.ValueOf(in).Elem()
 	if resultIn(results.Type()) == nil {
-		return errors.New("the method continues after OnAll, so it must take a slice of pawl.Result")
+		return errors.New("the method continues after a wait for many, so it must take a slice of pawl.Result")
 	}
 	if f := req.After.Failure; f != nil {
 		return errorOf(f)

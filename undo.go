@@ -45,7 +45,7 @@ type UndoOption struct {
 // and no earlier attempt may have taken effect.
 //
 // An undo also runs at once if the invocation continues without the step's effect. Examples are a child that succeeds
-// after it has lost [OnAny], and a second card after a [Retry] has let the first card pay.
+// after it has lost an [Any], and a second card after a [Retry] has let the first card pay.
 //
 // The undos of a workflow run one after the other. Those of a method run in parallel for different actors, and those
 // for the actor on which the method failed run before its next request. The caller does not wait for undos; see

@@ -71,8 +71,9 @@ type Awaitable interface {
 // All makes a workflow wait until all the given events, timers or children have a result. It returns the results in the
 // order of qs, each with its own value or error, so check each one.
 //
-// The size limits of [OnAll] apply to the children. After a cancellation, All returns [ErrCanceled] once the children
-// have ended.
+// The children's errors and their results below 64 KiB may have 4 MiB in total. Long errors are shortened. A value that
+// is still too large becomes [ErrTooLarge], for which [OutcomeUnknown] is true. After a cancellation, All returns
+// [ErrCanceled] once the children have ended.
 func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 	parts := make([]Awaitable, len(qs))
 	for i, q := range qs {
@@ -111,8 +112,8 @@ func All[T any](ctx context.Context, qs ...*Question[T]) ([]Result[T], error) {
 //		return err
 //	}
 //
-// Children that lose are canceled, as with [OnAny]. Any returns once they have ended, along with their own children and
-// each [Finally].
+// Children that lose are canceled. Any returns once they have ended, along with their own children and each [Finally].
+// If such a child succeeds anyway, Pawl runs its [Undo], or lists it in `pawl problems` if it has none.
 //
 // Timers and waits for events that lose stay open. The next [Ask] with the same name continues such a wait, with the
 // earlier of the two timeouts, and its event also survives a tail call. Call [Question.Close] if you no longer need the
@@ -155,7 +156,7 @@ func (q *Question[T]) Close(ctx context.Context) error {
 // The name follows the rules of [Act]: if your code runs again, it finds the same wait, and the event if that has
 // arrived. If Ask fails, [Question.Wait] and [Question.Err] return the error.
 //
-// A method of an actor can end with [OnAnswer] instead of blocking. Its other open waits are withdrawn when it ends.
+// A method of an actor can have 32 open waits, which are withdrawn when it ends.
 func Ask[T any, N EventName[T]](ctx context.Context, name N, subject any, opts ...AskOption) *Question[T] {
 	return ask[T](ctx, (*dispatch.Attempt).Ask, string(name), subject, opts)
 }
@@ -199,7 +200,7 @@ func (q *Question[T]) ID() string {
 // [ErrCanceled] or the cause of ctx. A [Workflow] waits on disk, for as long as it takes.
 //
 // In a method of an actor, use Wait only for an event that arrives within seconds, because the actor stays locked and
-// the method stays in memory. For longer waits use [OnAnswer]. If the method has made a [Tell], Wait returns
+// the method stays in memory. For longer waits write a workflow. If the method has made a [Tell], Wait returns
 // [ErrDeadlock], because that tell is sent only when the method ends.
 func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 	if q.err != nil {
@@ -219,34 +220,8 @@ func (q *Question[T]) Wait(ctx context.Context) (answer T, err error) {
 	return resultOf[T](q.app, o)
 }
 
-// OnAnswer lets a method of an actor wait for an event without locking the actor. It ends the method as [TailSelf]
-// does, and Pawl calls m when the event arrives or the wait expires. Return its results unchanged:
-//
-//	return pawl.OnAnswer(ctx, pawl.Ask[bool](ctx, "approval", order), (*Order).Decided)
-//
-// In between, the actor serves other requests and the invocation is on disk, for seconds or months. A caller keeps
-// waiting in memory, so start long flows with [Tell].
-func OnAnswer[A, T, Out any](ctx context.Context, q *Question[T], m func(A, context.Context, Result[T]) (Out, error)) (out Out, err error) {
-	if q.q != nil && q.q.IsDelegate() {
-		r, wait, err := prepareJoin(ctx, "OnAnswer", []*Question[T]{q}, m)
-		if err == nil {
-			err = r.tail(ctx, None{}, wait)
-		}
-		return out, err
-	}
-	o, err := stepOrigin(ctx, "OnAnswer")
-	if err = cmp.Or(q.err, err); err != nil {
-		return out, err
-	}
-	r, err := prepare(ctx, Ref[A](o.attempt.Self()), m)
-	if err == nil {
-		err = r.tail(ctx, None{}, []TailOption{tailFunc(func(t dispatch.Tail) dispatch.Tail { t.After = q.q.ID(); return t })})
-	}
-	return out, err
-}
-
-// Result is the value or the error of one wait or branch. [All] returns results, and the method that follows [OnAnswer]
-// or [OnAny] takes one as its argument. Err is [ErrExpired], [ErrCanceled], the error of a child, or [ErrBadPayload]
+// Result is the value or the error of one wait or branch. [All] returns results, and the method of [Defer]
+// takes one as its argument. Err is [ErrExpired], [ErrCanceled], the error of a child, or [ErrBadPayload]
 // for an event that does not decode as T.
 type Result[T any] struct {
 	Value T      `json:"value"`
@@ -305,7 +280,7 @@ func await(ctx context.Context, what string, qs []Awaitable) (answers []engine.A
 	if err != nil {
 		return nil, 0, err
 	}
-	run, err := o.attempt.RunFor("wait for all or any in its code", "continue in another method when the answers are there")
+	run, err := o.attempt.RunFor("wait for all or any in its code", "wait for each event with its Wait")
 	if err != nil {
 		return nil, 0, o.app.placed(err)
 	}

@@ -269,7 +269,7 @@ func OrWait() CancelOption { return CancelOption{waits: true} }
 //   - The context of a running action ends. If the action still returns a value, Pawl records it. An action that has
 //     an undo or is [AtMostOnce], usually finishes its attempt instead; see [Act].
 //   - Otherwise [Act] returns ErrCanceled, unless the action has a recorded result.
-//   - [Question.Wait], or the method that follows [OnAnswer], gets ErrCanceled.
+//   - [Question.Wait] returns ErrCanceled.
 //
 // If your code returns that error or [Retry], the invocation ends as canceled, and Pawl runs its undos. If your code
 // handles the error, it can still write, call, tell and return a value. Pawl then still undoes an action that the

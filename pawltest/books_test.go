@@ -52,29 +52,17 @@ func (p *Payer) Ended(context.Context, pawl.Result[pawl.None]) (string, error) {
 	return p.till.note("deferred")
 }
 
-func (p *Payer) First(_ context.Context, r pawl.Result[string]) (string, error) { return r.Get() }
-
-// All counts the answers by kind, and continues with the code "next" if there is such.
-func (p *Payer) All(ctx context.Context, results []pawl.Result[string]) (string, error) {
-	paid, doubted := 0, 0
-	for _, r := range results {
-		if r.Err == nil {
-			paid++
-		} else if pawl.OutcomeUnknown(r.Err) {
-			doubted++
-		}
-	}
-	if next := p.till.code["next"]; next != nil {
-		return next(ctx)
-	}
-	return fmt.Sprint(paid, " paid, ", doubted, " in doubt"), nil
-}
-
 func newTill(w *pawltest.World, opts ...pawl.TypeOption) (*till, *pawltest.Component) {
 	b := &till{asked: map[string]int{}, charges: map[string]string{}, refunded: map[string]bool{}, code: map[string]func(context.Context) (string, error){}}
 	opts = append(opts, pawl.Limited((*Payer).Limited, pawl.Limit{Name: "desk", AtOnce: 2}))
-	return b, w.Host(func(app *pawl.App) { pawl.RegisterFunc(app, func(string) *Payer { return &Payer{b} }, opts...) })
+	return b, w.Host(func(app *pawl.App) {
+		pawl.RegisterFunc(app, func(string) *Payer { return &Payer{b} }, opts...)
+		pawl.RegisterWorkflow(app, tillRun, (&Payer{b}).Do)
+	})
 }
+
+// tillRun is Payer.Do as a workflow.
+const tillRun pawl.Workflow[string, string] = "till"
 
 func (b *till) note(event string) (string, error) {
 	b.Lock()
@@ -254,7 +242,8 @@ func (b *till) delegating(n int) {
 		for i := range n {
 			all = append(all, pawl.Delegate(ctx, strconv.Itoa(i), payer(strconv.Itoa(i)), (*Payer).Limited, "pay"))
 		}
-		return pawl.OnAll(ctx, all, (*Payer).All)
+		_, err := pawl.All(ctx, all...)
+		return "", err
 	}
 }
 
@@ -263,41 +252,18 @@ func TestCancelOfManyDelegates(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
 			b, _ := newTill(w)
 			b.delegating(60)
-			f := pawl.Go(w.Context(), payer("run"), (*Payer).Do, "run")
+			f := tillRun.Start(w.Context(), "1", "run")
 			w.Advance(1500 * time.Millisecond)
-			want := "4 paid, 0 in doubt"
 			if crash { // the cancel finds the two delegates that were cut off, or two others, at work
 				w.Crash()
-				want = "2 in doubt"
 			}
 			began := len(b.events)
 			_ = f.Cancel(w.Context(), "stop")
-			got, _ := f.Wait(w.Context())
-			if doubted := strings.HasSuffix(got, want) || crash && strings.HasSuffix(got, " 0 in doubt"); !doubted || len(b.events) > began {
-				w.Errorf("%s; %d charges began after the cancel", got, len(b.events)-began)
+			if _, err := f.Wait(w.Context()); !errors.Is(err, pawl.ErrCanceled) || len(b.events) > began {
+				w.Errorf("%v; %d charges began after the cancel", err, len(b.events)-began)
 			}
 		})
 	}
-}
-
-func TestCancelReachesLaterPages(t *testing.T) {
-	pawltest.Run(t, func(w *pawltest.World) {
-		b, _ := newTill(w)
-		b.delegating(5)
-		pages := 1
-		b.code["next"] = func(ctx context.Context) (string, error) {
-			if pages++; pages > 10 {
-				return "", nil
-			}
-			return b.code["run"](ctx)
-		}
-		f := pawl.Go(w.Context(), payer("run"), (*Payer).Do, "run")
-		w.Advance(500 * time.Millisecond)
-		_ = f.Cancel(w.Context(), "stop")
-		if _, _ = f.Wait(w.Context()); len(b.events) != 2 || pages != 11 {
-			w.Errorf("%d were paid in %d pages", len(b.events), pages)
-		}
-	})
 }
 
 func TestLosersOfAnyAreUndoneOrReported(t *testing.T) {
@@ -312,7 +278,7 @@ func TestLosersOfAnyAreUndoneOrReported(t *testing.T) {
 				return "", nil
 			}
 			b.code["trip"] = func(ctx context.Context) (string, error) {
-				var rooms []*pawl.Question[string]
+				var rooms []pawl.Awaitable
 				for _, hotel := range []string{"x", "y", "z"} {
 					var opts []pawl.TellOption
 					if undo {
@@ -320,9 +286,10 @@ func TestLosersOfAnyAreUndoneOrReported(t *testing.T) {
 					}
 					rooms = append(rooms, pawl.Delegate(ctx, hotel, payer(hotel), (*Payer).Do, "book", opts...))
 				}
-				return pawl.OnAny(ctx, rooms, (*Payer).First)
+				_, err := pawl.Any(ctx, rooms...)
+				return "", err
 			}
-			_, err := pawl.Call(w.Context(), payer("trip"), (*Payer).Do, "trip")
+			_, err := tillRun.Start(w.Context(), "1", "trip").Wait(w.Context())
 			got := fmt.Sprint(b.standing(w), ", ", len(w.Pending()), " reports")
 			if want := map[bool]string{true: "room, 0 reports", false: "room room room, 2 reports"}[undo]; err != nil || got != want {
 				w.Errorf("%v; %s, want %s", err, got, want)
@@ -427,7 +394,7 @@ func TestAnEarlyOfferOutlastsTheExpiry(t *testing.T) {
 		b.code["ask"] = func(ctx context.Context) (string, error) {
 			q := pawl.Ask[string](ctx, "paid", nil, pawl.Within(3*time.Second))
 			_, _ = pawl.Act(ctx, "slow", func(context.Context) (int, error) { <-time.After(5 * time.Second); return 0, nil })
-			return pawl.OnAnswer(ctx, q, (*Payer).First)
+			return q.Wait(ctx)
 		}
 		_ = pawl.Offer(w.Context(), payer("a"), "paid", "early")
 		if got, err := pawl.Call(w.Context(), payer("a"), (*Payer).Do, "ask"); got != "early" {

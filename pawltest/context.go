@@ -123,7 +123,7 @@ func Undone[A, In, Out any](ctx context.Context, m func(A, context.Context, In) 
 // Asked returns the subject that the method under test passed to pawl.Ask with this name, and fails the test if there
 // is none. ctx must come from [Context].
 //
-// To simulate the event, call the next method with a pawl.Result. A method that blocks for the event needs a [World].
+// A method that blocks for the event needs a [World].
 func Asked[Subject any, N ~string](ctx context.Context, name N) (subject Subject) {
 	r := rigOf(ctx)
 	r.t.Helper()

@@ -31,8 +31,6 @@ func (s *Script) Note(ctx context.Context, text string) (string, error) {
 	return s.notes.Update(ctx, func(notes string) string { return notes + text }), nil
 }
 
-func (s *Script) Decided(_ context.Context, r pawl.Result[string]) (string, error) { return r.Get() }
-
 func begin(w *pawltest.World, run func(context.Context, *Script) (string, error)) *pawl.Future[string] {
 	w.Host(func(app *pawl.App) { pawl.RegisterFunc(app, func(string) *Script { return &Script{run: run} }) })
 	return pawl.Go(w.Context(), script, (*Script).Run, pawl.None{})
@@ -171,7 +169,7 @@ func asksForMonths(ctx context.Context, _ *Script) (string, error) {
 	if _, err := pawl.Act(ctx, "a", stepID, undone); err != nil {
 		return "", err
 	}
-	return pawl.OnAnswer(ctx, pawl.Ask[string](ctx, "q", 7, pawl.Within(90*24*time.Hour)), (*Script).Decided)
+	return pawl.Ask[string](ctx, "q", 7, pawl.Within(90*24*time.Hour)).Wait(ctx)
 }
 
 func TestMonthsPass(t *testing.T) {
@@ -193,10 +191,16 @@ func TestMonthsPass(t *testing.T) {
 }
 
 func TestFlowByHand(t *testing.T) {
-	s := &Script{run: asksForMonths}
+	s := &Script{run: func(ctx context.Context, _ *Script) (string, error) {
+		_, err := pawl.Act(ctx, "a", stepID, undone)
+		if err = errors.Join(err, pawl.Ask[string](ctx, "q", 7).Err()); err != nil {
+			return "", err
+		}
+		return pawl.TailSelf(ctx, (*Script).Note, "asked")
+	}}
 	ctx := pawltest.Context(t, "s", s)
 	_, err := s.Run(ctx, pawl.None{})
-	pawltest.Tailed(t, err, script, (*Script).Decided)
+	pawltest.Tailed(t, err, script, (*Script).Note)
 	if undos, subject := pawltest.Undone(ctx, (*Script).Note), pawltest.Asked[int](ctx, "q"); len(undos) != 1 || subject != 7 {
 		t.Errorf("undos %q, subject %d", undos, subject)
 	}
@@ -213,10 +217,8 @@ func (l *Lender) Lend(ctx context.Context, _ pawl.None) (int, error) {
 	self := pawl.Self(ctx, l)
 	_, _ = pawl.Call(ctx, script, (*Script).Note, "taken ", pawl.Once("note"), undone)
 	_, _ = pawl.Call(ctx, self, (*Lender).Add, 1, pawl.Once("add"), pawl.Undo(self, (*Lender).Add, -1))
-	return pawl.OnAnswer(ctx, pawl.Ask[int](ctx, "q", nil, pawl.Within(time.Minute)), (*Lender).Decided)
+	return pawl.Receive[int](ctx, "q", pawl.Within(time.Minute))
 }
-
-func (l *Lender) Decided(_ context.Context, r pawl.Result[int]) (int, error) { return r.Get() }
 
 // After the error of a callee, its caller finds everything undone, whichever worker dies.
 func TestUndosComeFirst(t *testing.T) {

@@ -232,24 +232,11 @@ func (e *event) endLines(who string) []line {
 	what := "returns " + result(e.outcome)
 	if t := e.outcome.Tail; t != nil {
 		what = "ends as " + call(t)
-		if t.After != nil {
-			what = "ends until " + awaited(t.After.Join) + " " + t.Method
-		}
 	}
 	if w := writes(e.effects.Writes); w != "" {
 		what += ", and records" + w
 	}
 	return append(lines, line{who: who, what: what})
-}
-
-func awaited(j *engine.Join) string {
-	switch {
-	case j == nil || j.Total == 1:
-		return "the answer begins"
-	case j.All:
-		return fmt.Sprintf("all %d answers begin", j.Total)
-	}
-	return fmt.Sprintf("the first of %d answers begins", j.Total)
 }
 
 func offers(who string, all []engine.Offer) (lines []line) {

@@ -238,7 +238,7 @@ func (w *World) Advance(d time.Duration) {
 const settleLimit = time.Hour
 
 // Settle waits until all pending work, such as tells, has been handled. Call it before you check the effects of that
-// work. It does not wait for invocations that are parked, delayed, or waiting in pawl.OnAnswer. If work is still
+// work. It does not wait for invocations that are parked, delayed, or waiting on disk. If work is still
 // pending after an hour of virtual time, the test fails.
 func (w *World) Settle() {
 	w.Helper()

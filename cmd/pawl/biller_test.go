@@ -15,17 +15,14 @@ import (
 // Invoice is the actor of the program biller.
 type Invoice struct{ notes pawl.Log[string] }
 
-// Run delegates n charges.
-func (*Invoice) Run(ctx context.Context, n int) (pawl.None, error) {
+// invoices delegates n charges.
+func invoices(ctx context.Context, n int) (pawl.None, error) {
 	var all []*pawl.Question[pawl.None]
 	for i := range n {
 		all = append(all, pawl.Delegate(ctx, fmt.Sprint(i), pawl.Actor[*Invoice](fmt.Sprint(i)), (*Invoice).Charge, pawl.None{}))
 	}
-	return pawl.OnAll(ctx, all, (*Invoice).Ran)
-}
-
-func (*Invoice) Ran(context.Context, []pawl.Result[pawl.None]) (pawl.None, error) {
-	return pawl.None{}, nil
+	_, err := pawl.All(ctx, all...)
+	return pawl.None{}, err
 }
 
 // Charge has an action with an undo, and then one that keeps failing.
@@ -50,11 +47,7 @@ type Payment struct {
 
 // Collect waits for a payment.
 func (*Invoice) Collect(ctx context.Context, _ pawl.None) (bool, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[Payment](ctx, "paid", pawl.None{}), (*Invoice).Collected)
-}
-
-func (*Invoice) Collected(_ context.Context, r pawl.Result[Payment]) (bool, error) {
-	p, err := r.Get()
+	p, err := pawl.Ask[Payment](ctx, "paid", pawl.None{}).Wait(ctx)
 	return p.Paid, err
 }
 
@@ -85,6 +78,8 @@ func biller() {
 	app, err := pawl.Open(ctx, "local:./data?durability=process&"+os.Getenv("PARAMETERS"), pawl.Config{App: "billing", DrainTimeout: 100 * time.Millisecond})
 	if err == nil {
 		pawl.Register[Invoice](app, pawl.Limited((*Invoice).Print, pawl.Limit{Name: "printers", AtOnce: 10, Share: "tenant", Each: 1}))
+		pawl.RegisterWorkflow(app, "collect", new(Invoice).Collect)
+		pawl.RegisterWorkflow(app, "invoices", invoices)
 		err = app.Run(ctx)
 	}
 	if stop(); err != nil {

@@ -60,11 +60,8 @@ func (o *Parcel) Audit(ctx context.Context, _ pawl.None) (pawl.None, error) {
 
 // Declare asks for the parcel's value.
 func (*Parcel) Declare(ctx context.Context, content string) (int, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[int](ctx, "value", content, pawl.Within(time.Hour)), (*Parcel).Declared)
+	return pawl.Ask[int](ctx, "value", content, pawl.Within(time.Hour)).Wait(ctx)
 }
-
-// Declared returns the answer.
-func (*Parcel) Declared(_ context.Context, value pawl.Result[int]) (int, error) { return value.Get() }
 
 // customs holds a parcel for a month, and then waits for two payments.
 func customs(ctx context.Context, sum int) (int, error) {

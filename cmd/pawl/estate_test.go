@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -36,9 +37,18 @@ func (e *Estate) Sell(ctx context.Context, _ pawl.None) (int, error) {
 	if err = errors.Join(err, pawl.Schedule(ctx, self, "jubilee", (*Estate).Add, 0, pawl.Every(century))); err != nil {
 		return 0, err
 	}
-	return pawl.OnAnswer(ctx, pawl.Ask[bool](ctx, "consent", nil, pawl.Within(century)), (*Estate).Refuse)
+	return pawl.TailCall(ctx, pawl.Actor[*Estate](self.ID+notary), (*Estate).Consult, pawl.None{})
 }
 
+// notary ends the id of the actor that waits for the consent to a sale.
+const notary = ":notary"
+
+func (e *Estate) Consult(ctx context.Context, _ pawl.None) (int, error) {
+	_, err := pawl.Receive[bool](ctx, "consent", pawl.Within(century))
+	return 0, cmp.Or(err, errors.New("not for sale"))
+}
+
+// Refuse is a stored continuation.
 func (e *Estate) Refuse(context.Context, pawl.Result[bool]) (int, error) {
 	return 0, errors.New("not for sale")
 }
@@ -85,6 +95,11 @@ func hasTankers(t *testing.T) bool { return hasFerries(t) && !strings.Contains(t
 // hasLiners is hasVoyages for liners.
 func hasLiners(t *testing.T) bool { return hasTankers(t) && !strings.Contains(t.Name(), "cda0bb5d") }
 
+// hasContinuations reports whether the release in the name of a test has stored continuations. No later release can.
+func hasContinuations(t *testing.T) bool {
+	return !hasLiners(t) || regexp.MustCompile("c8eb7493|eccc8fce").MatchString(t.Name())
+}
+
 // bequeath leaves unfinished work of every kind that the test's release has.
 func bequeath(t *testing.T, engineURL, id string) {
 	bequeathEstate(t, engineURL, id)
@@ -114,7 +129,7 @@ func bequeathEstate(t *testing.T, engineURL, id string) {
 	shows("", "tell "+e+" Sell")
 	shows("", "tell "+e+" Repair")
 	shows("", "tell "+e+" Add 0 --delay "+century.String())
-	shows("consent", "questions "+e)
+	shows("consent", "questions "+e+notary)
 	shows("Repair", "invocations ls --status parked --type Estate --id "+id)
 	shows("", "schedules pause "+e+" jubilee")
 	shows(id, "actors ls Estate --where worth=1")
@@ -155,7 +170,11 @@ func inheritEstates(t *testing.T, engineURL string, ids ...string) {
 		shows("", "actors unpause "+e)
 		shows("1", "call "+e+" Add 1 --key first") // it must not count again
 		shows("", "invocations resume --yes --status parked --type Estate --id "+id)
-		shows("", "answer "+e+" consent false")
+		asker := e + notary
+		if hasContinuations(t) {
+			asker = e
+		}
+		shows("", "answer "+asker+" consent false")
 		shows("4321", "state get "+e+" worth")
 	}
 }

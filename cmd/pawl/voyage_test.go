@@ -166,9 +166,11 @@ func (v *Voyage) Book(ctx context.Context, _ pawl.None) (string, error) {
 
 // Listen writes down the answer to a question.
 func (v *Voyage) Listen(ctx context.Context, _ pawl.None) (string, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[string](ctx, "news", nil, pawl.Within(century)), (*Voyage).Heard)
+	news, err := pawl.Receive[string](ctx, "news", pawl.Within(century))
+	return v.Heard(ctx, pawl.Result[string]{Value: news, Err: err})
 }
 
+// Heard is also a stored continuation.
 func (v *Voyage) Heard(ctx context.Context, news pawl.Result[string]) (string, error) {
 	if news.Err != nil {
 		return "", news.Err
@@ -176,23 +178,8 @@ func (v *Voyage) Heard(ctx context.Context, news pawl.Result[string]) (string, e
 	return v.Write(ctx, news.Value)
 }
 
-// Convoy waits for a delegate that has ended, one that retries, and one that waits for an answer.
-func (v *Voyage) Convoy(ctx context.Context, _ pawl.None) (string, error) {
-	return pawl.OnAll(ctx, []*pawl.Question[string]{
-		pawl.Delegate(ctx, "first", v.other("-first"), (*Voyage).Write, "arrived"),
-		pawl.Delegate(ctx, "second", v.other("-second"), (*Voyage).Pay, pawl.None{}),
-		pawl.Delegate(ctx, "third", v.other("-third"), (*Voyage).Listen, pawl.None{}),
-	}, (*Voyage).Gathered)
-}
-
-// Recall waits for a delegate that has ended, and one that drifts.
-func (v *Voyage) Recall(ctx context.Context, _ pawl.None) (string, error) {
-	return pawl.OnAll(ctx, []*pawl.Question[string]{
-		pawl.Delegate(ctx, "first", v.other("-first"), (*Voyage).Write, "arrived"),
-		pawl.Delegate(ctx, "second", v.other("-second"), (*Voyage).Drift, pawl.None{}),
-	}, (*Voyage).Gathered)
-}
-
+// Gathered is the stored continuation of two voyages. Convoy waits for a delegate that has ended, one that retries, and one
+// that waits for an answer. Recall is canceled, and waits for a delegate that has ended, and one that drifts.
 func (v *Voyage) Gathered(ctx context.Context, results []pawl.Result[string]) (string, error) {
 	var words []string
 	for _, r := range results {

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -19,34 +20,36 @@ const backlogTells = 40
 // diaries when it has ended.
 var retryingVoyages = map[string]string{
 	"Moor": "moored", "Pay": "paid", "Haggle": "paid", "Insist": "paid", "Order": "ordered", "Reorder": "ordered",
-	"Book": "paid", "Convoy-second": "paid",
+	"Book": "paid",
 }
 
 func waitsLong(inv pawl.Invocation) bool {
 	return time.Until(inv.NextAttempt) > time.Hour //nolint:forbidigo // the server is another process, on real time
 }
 
-// bequeathVoyages leaves pending retries, cancels, offers, delegates and a backlog. Each actor is named
+// bequeathVoyages leaves pending retries, cancels, offers and a backlog. Each actor is named
 // after the method that it is told.
 func bequeathVoyages(t *testing.T, engineURL, id string) {
 	f := hostVoyages(t, engineURL, false)
 	defer f.Close()
 	f.prefix = id + "."
-	for _, method := range []string{"Moor", "Pay", "Haggle", "Insist", "Order", "Reorder", "Drift", "Book", "Convoy", "Recall"} {
+	for _, method := range []string{"Moor", "Pay", "Haggle", "Insist", "Order", "Reorder", "Drift", "Book"} {
 		f.tell(method, method)
 	}
 
-	f.await("Book", "waiting", nil)
-	f.await("Convoy-third", "waiting", nil)
-	f.reads("Convoy-first", "arrived")
-	f.reads("Recall-first", "arrived")
 	eventually(t, func() error {
-		if seen := f.harbor.seen(); seen[f.prefix+"Drift adrift"] == nil || seen[f.prefix+"Recall-second adrift"] == nil {
-			return fmt.Errorf("not all voyages drift: %v", seen)
+		for _, err := range f.Admin().Questions(f.ctx, pawl.QuestionQuery{Type: "Voyage", ID: f.prefix + "Book"}) {
+			return err
+		}
+		return errors.New("the voyage Book does not listen")
+	})
+	eventually(t, func() error {
+		if seen := f.harbor.seen(); seen[f.prefix+"Drift adrift"] == nil {
+			return fmt.Errorf("the voyage does not drift: %v", seen)
 		}
 		return nil
 	})
-	for _, name := range []string{"Drift", "Book", "Recall"} {
+	for _, name := range []string{"Drift", "Book"} {
 		succeeds(t, pawl.Cancel(f.ctx, f.ref(name), "storm"))
 	}
 	for name := range retryingVoyages {
@@ -83,12 +86,9 @@ func inheritVoyages(t *testing.T, engineURL string, ids ...string) {
 			f.reads(name, diary)
 		}
 		f.reads("Drift", "undone")
-		f.reads("Recall-second", "undone")
-		f.reads("Recall", "first=arrived,second=cancelled")
-
-		succeeds(t, pawl.Answer(f.ctx, f.ref("Convoy-third"), "news", "sighted"))
-		f.reads("Convoy", "first=arrived,second=paid,third=sighted")
-		f.reads("Convoy-first", "arrived")
+		if hasContinuations(t) {
+			f.inheritContinuations()
+		}
 
 		for _, key := range []string{"1", "2", "3"} { // the first two keys are known
 			succeeds(t, pawl.Offer(f.ctx, f.ref("Listen"), "news", "new"+key, pawl.Key(key)))
@@ -101,6 +101,16 @@ func inheritVoyages(t *testing.T, engineURL string, ids ...string) {
 		f.inheritBacklog()
 		f.compareKeys()
 	}
+}
+
+func (f *fleet) inheritContinuations() {
+	f.reads("Recall-second", "undone")
+	f.reads("Recall", "first=arrived,second=cancelled")
+
+	succeeds(f.t, f.Admin().TryNow(f.ctx, f.await("Convoy-second", "retrying", waitsLong).ID))
+	succeeds(f.t, pawl.Answer(f.ctx, f.ref("Convoy-third"), "news", "sighted"))
+	f.reads("Convoy", "first=arrived,second=paid,third=sighted")
+	f.reads("Convoy-first", "arrived")
 }
 
 func (f *fleet) inheritBacklog() {
@@ -129,7 +139,11 @@ func (f *fleet) compareKeys() {
 	then, err := pawl.Call(f.ctx, f.ref("Keys"), (*Voyage).Keys, nil)
 	succeeds(f.t, err)
 	want := map[string][]string{}
-	for _, name := range []string{"Pay", "Haggle", "Insist", "Order-bank", "Reorder-bank", "Book", "Convoy-second"} {
+	names := []string{"Pay", "Haggle", "Insist", "Order-bank", "Reorder-bank", "Book"}
+	if hasContinuations(f.t) {
+		names = append(names, "Convoy-second")
+	}
+	for _, name := range names {
 		action := f.prefix + name + " pay"
 		if len(then[action]) == 0 {
 			f.t.Fatalf("the golden data have no key of %s: %v", action, then)

@@ -35,7 +35,7 @@ module Pawl
 
     # These need a running method.
     def tell(target, after: nil, at: nil) = run.effect(op: "tell", **members(target, after:, at:))
-    def tail(target, question: nil) = run.tail({ tail: members(target), inv: question }.compact)
+    def tail(target) = run.tail({ tail: members(target) })
     def once(name, target, undo: nil) = run.value(op: "call", name:, **members(target), undo: undo && members(undo))
     def act(name, undo: nil, &code) = run.act(name, undo && members(undo), &code)
     def ask(name, subject, within: nil) = run.value(op: "ask", name:, input: Values.encode(subject, "the subject"), within:)

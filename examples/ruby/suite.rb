@@ -114,10 +114,7 @@ class Suite < Pawl::Actor
     end
   end
 
-  def inquire(wait)
-    question = Pawl.ask("ok", "subject", within: 60)
-    wait ? Pawl.await(question) : Pawl.tail(me.decided, question:)
-  end
+  def inquire = Pawl.await(Pawl.ask("ok", "subject", within: 60))
 
   def decided(answer)
     answer.call

@@ -80,7 +80,7 @@ func TestNewGuide(t *testing.T) {
 // sketch until a package or testdata has its lines. Package sdk runs the programs in other languages.
 var compiledBlocks = map[string]int{
 	"README.md": 2, "docs/operate/many-hosts.md": 1, "docs/guides/outbox.md": 2, "docs/parts/queue.md": 2, "docs/parts/replication.md": 1,
-	"docs/parts/services.md": 5, "docs/guides/tracing.md": 3, "docs/reference/older-forms.md": 1, "docs/guides/going-back.md": 1,
+	"docs/parts/services.md": 5, "docs/guides/tracing.md": 3, "docs/guides/going-back.md": 1,
 }
 
 func TestCodeIsCompiled(t *testing.T) {

@@ -10,7 +10,7 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/large"
 )
 
-// Join is the wait of a step for several answers, or for a delegate: see [After]. The engine keeps it as one
+// Join is the wait of a run, or of a stored continuation ([After]), for several answers or for a delegate. The engine keeps it as one
 // question without a name, which nobody outside can answer.
 //
 // With All, the payload of the step has all answers ([EncodeAnswers]). Otherwise the first answer is the step's,

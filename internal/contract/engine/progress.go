@@ -18,8 +18,7 @@ type Progress struct {
 	// Abandoned is an action that a cancel has left in doubt. Its undo becomes UndoAlways.
 	Abandoned ID
 	// Ask opens a question. Its answer goes to Handler.Respond under the question's id, also
-	// if it was there before. The end of the step withdraws the question, unless the next step
-	// waits for it (Request.After).
+	// if it was there before. The end of the step withdraws the question.
 	Ask *Ask
 	// Waits is true if the attempt now waits for the answer to Ask, until Session.Detach. The
 	// question then takes an [Offer].
@@ -219,7 +218,8 @@ func (r *Request) Replaces() ID {
 }
 
 // After marks a step that begins with the answer to a question: its payload is the answer.
-// Until then the invocation is on no actor.
+// Until then the invocation is on no actor. Only data of Pawl 0.10 and earlier have such a step, a continuation.
+// A deferred method and a report have an After for its Failure.
 type After struct {
 	Question ID
 	Failure  *Failure // the reason why there is no answer; set by the engine

@@ -366,11 +366,6 @@ func (s *session) Finish(by engine.Attempt, made *engine.Effects, o *engine.Outc
 		return s.finishWithResults(by, *made, o)
 	}
 	e.fireBefore(made.Requests, o.Tail, e.noteArrivals(made.Requests, o.Tail))
-	if t := o.Tail; t != nil && t.After != nil && t.After.Join != nil {
-		if err := e.placeDelegates(by, made); err != nil {
-			return 0, err
-		}
-	}
 	if len(made.Stops) > 0 {
 		return s.recordCancels(by, made, o)
 	}

@@ -13,7 +13,6 @@ import (
 	"github.com/pawl-go/pawl/internal/engine/local/internal/flow"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/ledger"
 	"github.com/pawl-go/pawl/internal/engine/local/internal/record"
-	"github.com/pawl-go/pawl/internal/sys/mutant"
 )
 
 // recordCancels is Send, and Finish (with o), for effects that cancel invocations.
@@ -54,7 +53,7 @@ func (s *session) tryCancels(by engine.Attempt, made *engine.Effects, o *engine.
 		for _, x := range open.Stops {
 			e.spreadOrLeave(x.ID)
 		}
-		if open.Stops != nil && len(e.mu.flow.UntoldJoins) > 0 && !mutant.Is(mutant.LosersBySweep) {
+		if open.Stops != nil && len(e.mu.flow.UntoldJoins) > 0 {
 			e.interruptLosers()
 		}
 	}

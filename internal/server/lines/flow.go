@@ -60,19 +60,13 @@ func (m *Message) labelled(ctx context.Context) context.Context {
 	return dispatch.WithLabels(ctx, labels)
 }
 
-// tail returns the tail call of an end. With inv, it waits for the answer to that question; with all or any, for many.
+// tail returns the tail call of an end.
 func (r *run) tail(m *Message) (*dispatch.Tail, error) {
+	if m.Inv != "" || m.All != nil || m.Any != nil {
+		return nil, errorf(engine.ErrTailMisuse, "a tail call cannot wait for events or children: wait for them in a workflow")
+	}
 	c, err := m.Tail.call()
-	t := &dispatch.Tail{To: c.To, Method: c.Method, Payload: c.Payload, Labels: new(dispatch.LabelsOf(m.labelled(r.attempt)))}
-	if err == nil {
-		t.Join, err = r.join(m)
-	}
-	if err == nil && m.Inv != "" {
-		if t.After, err = engine.ParseID(m.Inv); err != nil {
-			err = engine.NoQuestion(m.Inv)
-		}
-	}
-	return t, err
+	return &dispatch.Tail{To: c.To, Method: c.Method, Payload: c.Payload, Labels: new(dispatch.LabelsOf(m.labelled(r.attempt)))}, err
 }
 
 // step returns the answer to a request about an action or a question.

@@ -21,7 +21,7 @@ type Answered struct {
 	Answers []Answered `json:"answers,omitempty"` // the events of a batch, in place of its value
 }
 
-// delegate takes a delegate of the run. The end names it by its number, from 0.
+// delegate takes a delegate of the run. A wait names it by its number, from 0.
 func (r *run) delegate(m *Message) error {
 	call, err := m.request()
 	if err == nil {
@@ -37,13 +37,13 @@ func (r *run) delegate(m *Message) error {
 	return err
 }
 
-// join returns the wait of an end or a wait for many, or nil. The ids of questions are strings, the numbers of delegates are not.
+// join returns the parts of a wait, or nil. The ids of questions are strings, the numbers of delegates are not.
 func (r *run) join(m *Message) (*dispatch.Join, error) {
 	if m.All == nil && m.Any == nil {
 		return nil, nil
 	}
-	if m.Inv != "" || m.All != nil && m.Any != nil {
-		return nil, errorf(engine.ErrTailMisuse, "an end has one of inv, all and any")
+	if m.All != nil && m.Any != nil {
+		return nil, errorf(engine.ErrTailMisuse, "a wait has either all or any")
 	}
 	j := &dispatch.Join{All: m.All != nil}
 	for _, part := range append(m.All, m.Any...) {
@@ -62,7 +62,7 @@ func (r *run) join(m *Message) (*dispatch.Join, error) {
 	return j, nil
 }
 
-// describeJoin adds the answers of a wait for many to the run of the next step, or the name of the first answer. It
+// describeJoin adds the answers of a wait for many to the run of a stored continuation, or the name of the first answer. It
 // reports whether the answers take the place of the input.
 func describeJoin(m *Message, r *engine.Request) (bool, error) {
 	switch {

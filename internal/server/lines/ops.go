@@ -191,7 +191,7 @@ type AskOp struct {
 	Waits bool            `json:"waits,omitempty"` // the wait for the answer follows at once
 }
 
-// WaitOp has the members of wait, and of a tail call after a wait.
+// WaitOp has the members of wait.
 type WaitOp struct {
 	All []json.RawMessage `json:"all,omitzero"`
 	Any []json.RawMessage `json:"any,omitzero"`

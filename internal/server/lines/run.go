@@ -193,7 +193,7 @@ func (r *run) take(m *Message) error {
 	case "find":
 		r.answer(m, findQuestion(r.attempt.Worker(), m))
 	case "close", "reply", "wait", "sleep", "patched", "drop_undos", "request", "refuse", "began":
-		_, err := r.attempt.RunFor("use "+m.Op, "continue in another method")
+		_, err := r.attempt.RunFor("use "+m.Op, "leave it out")
 		r.l.send(done(m.N, nil, err))
 	case "act", "acted", "ask", "await", "answer":
 		if m.Op == "acted" && m.N == 0 && m.Error == nil {

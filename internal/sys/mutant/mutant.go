@@ -52,7 +52,6 @@ const (
 	AnyRetryRenews       // a time-out gives refused actions new keys
 	FinalRefusalRenewed  // a retry and a resume renew a refusal that an effect has followed
 	OnlySuccessSettles   // an invocation that fails reports no effect of its earlier repetitions
-	LosersBySweep        // a cancel returns before the losers of a wait for any have heard of theirs
 	UnreachedStays       // an effect that the step has not reached again is neither undone nor reported
 	RepetitionHasNewKeys // the actions of a repeated call have new keys
 	UndoneKeyStays       // a repeated call sends a key whose undo was sent
@@ -162,7 +161,7 @@ var names = [end]string{
 	"none", "papers-cancel", "reachable-without-chain", "end-without-join", "no-flush-at-reentry",
 	"tell-before-commit", "failure-before-record", "wait-for-one-callee", "release-on-tail-self",
 	"completion-forgotten", "fenced-write-accepted",
-	"any-retry-renews", "final-refusal-renewed", "only-success-settles", "losers-by-sweep",
+	"any-retry-renews", "final-refusal-renewed", "only-success-settles",
 	"unreached-stays", "repetition-has-new-keys", "undone-key-stays", "doubt-from-code", "delegates-by-sweep",
 	"waiters-unannounced", "losers-stay", "cancel-passes-on", "retry-forgotten", "places-forgotten", "imported-unnamed",
 	"first-below-max", "restarts-are-failures", "offer-expires", "forced-undo-last", "deadline-by-sweep",

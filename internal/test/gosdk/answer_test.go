@@ -27,11 +27,15 @@ func (p *petition) File(ctx context.Context, text string) (string, error) {
 	}); err != nil {
 		return "", err
 	}
-	return pawl.OnAnswer(ctx, q, (*petition).Decided)
+	v, err := q.Wait(ctx)
+	if err != nil {
+		return "", err
+	}
+	return pawl.TailSelf(ctx, (*petition).Decided, v)
 }
 
-func (p *petition) Decided(ctx context.Context, v pawl.Result[verdict]) (string, error) {
-	return v.Value.By + pawl.Label(ctx, "path"), v.Err
+func (p *petition) Decided(ctx context.Context, v verdict) (string, error) {
+	return v.By + pawl.Label(ctx, "path"), nil
 }
 
 // petitioned files a petition, and returns the link in its mail.

@@ -16,25 +16,23 @@ type route struct {
 	TTL int
 }
 
-type router struct{}
+type router struct{ asked chan struct{} }
 
-func (*router) Plan(ctx context.Context, _ pawl.None) (string, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[route](ctx, "route", nil), (*router).Planned)
+func (r *router) Plan(ctx context.Context, _ pawl.None) (string, error) {
+	q := pawl.Ask[route](ctx, "route", nil)
+	if _, err := pawl.Act(ctx, "mail", func(context.Context) (bool, error) { close(r.asked); return true, nil }); err != nil {
+		return "", err
+	}
+	planned, err := q.Wait(ctx)
+	return planned.Hop.Via.String(), err
 }
-
-func (*router) Planned(_ context.Context, r pawl.Result[route]) (string, error) {
-	return r.Value.Hop.Via.String(), r.Err
-}
-
-func (*router) Rest(context.Context, pawl.None) (pawl.None, error) { return pawl.None{}, nil }
 
 func TestTheAskerDecodesAnAnswerFirst(t *testing.T) {
-	_, ctx := open(t, func(app *pawl.App) { pawl.Register[router](app) })
+	asked := make(chan struct{})
+	_, ctx := open(t, func(app *pawl.App) { pawl.RegisterFunc(app, func(string) *router { return &router{asked} }) })
 	r := pawl.Actor[*router]("a")
 	planned := pawl.Go(ctx, r, (*router).Plan, pawl.None{})
-	if _, err := pawl.Call(ctx, r, (*router).Rest, pawl.None{}); err != nil { // it runs after Plan
-		t.Fatal(err)
-	}
+	<-asked
 	err := pawl.Answer(ctx, r, "route", json.RawMessage(`{"ttl":1,"hop":{"via":"next door"}}`))
 	if !errors.Is(err, pawl.ErrBadPayload) || !strings.Contains(err.Error(), "hop.via: ParseAddr") {
 		t.Fatal(err)

@@ -28,7 +28,7 @@ func (t *Talk) Turn(ctx context.Context, how string) (string, error) {
 
 func (t *Talk) Think(ctx context.Context, how string) (string, error) {
 	if how == "ask" {
-		return pawl.OnAnswer(ctx, pawl.Ask[string](ctx, "ok", nil), (*Talk).Heard)
+		return pawl.Receive[string](ctx, "ok")
 	}
 	text, err := pawl.Act(ctx, "reply", func(ctx context.Context) (string, error) {
 		switch how {
@@ -53,8 +53,6 @@ func (t *Talk) Think(ctx context.Context, how string) (string, error) {
 	return text, nil
 }
 
-func (t *Talk) Heard(_ context.Context, r pawl.Result[string]) (string, error) { return r.Get() }
-
 func (t *Talk) Say(ctx context.Context, text string) (pawl.None, error) {
 	t.said.Set(ctx, append(t.said.Get(ctx), text))
 	return pawl.None{}, nil
@@ -69,7 +67,7 @@ func (t *Talk) Show(ctx context.Context, _ pawl.None) (string, error) {
 	return fmt.Sprint(t.busy.Get(ctx), t.said.Get(ctx)), nil
 }
 
-// Hush cancels the turns that wait for answers here.
+// Hush cancels the turn of talk.
 func (t *Talk) Hush(ctx context.Context, _ pawl.None) (pawl.None, error) {
 	return pawl.None{}, pawl.Cancel(ctx, talk, "hush")
 }
@@ -145,7 +143,7 @@ func TestDeadline(t *testing.T) {
 		turn := pawl.Go(ctx, talk, (*Talk).Turn, "ask", pawl.Within(time.Hour), pawl.After(time.Minute))
 		time.Sleep(30 * time.Minute)
 		w.Crash()
-		if inv, err := turn.Status(ctx); inv.Status != pawl.StatusWaiting || inv.Deadline.Sub(began) != 61*time.Minute {
+		if inv, err := turn.Status(ctx); inv.Status.Over() || inv.Deadline.Sub(began) != 61*time.Minute {
 			w.Errorf("%+v, %v", inv, err)
 		}
 		if _, err := turn.Wait(ctx); !errors.Is(err, pawl.ErrCanceled) || !strings.Contains(err.Error(), "deadline") || time.Since(began) != 61*time.Minute {
@@ -163,7 +161,8 @@ func TestCancelInAMethod(t *testing.T) {
 	pawltest.Explore(t, func(w *pawltest.World) {
 		ctx := hostTalk(w)
 		turn := pawl.Go(ctx, talk, (*Talk).Turn, "ask")
-		if _, err := pawl.Call(ctx, talk, (*Talk).Hush, pawl.None{}); err != nil {
+		w.Advance(time.Minute)
+		if _, err := pawl.Call(ctx, pawl.Actor[*Talk]("host"), (*Talk).Hush, pawl.None{}); err != nil {
 			w.Fatal(err)
 		}
 		if _, err := turn.Wait(ctx); !errors.Is(err, pawl.ErrCanceled) || !strings.Contains(err.Error(), "hush") {
@@ -227,9 +226,9 @@ type endlessTalk struct {
 
 func (*endlessTalk) ActorType() string { return "Talk" }
 
-func (t *endlessTalk) Heard(ctx context.Context, r pawl.Result[string]) (string, error) {
+func (t *endlessTalk) Think(ctx context.Context, how string) (string, error) {
 	t.busy.Set(ctx, false)
-	return r.Get()
+	return how, nil
 }
 
 func TestCheckKnowsDeferredMethods(t *testing.T) {

@@ -26,12 +26,15 @@ type sale struct {
 	notes  pawl.Value[string]
 }
 
-func (*sale) ActorType() string                                     { return "Sale" }
-func (*sale) Refund(context.Context, int) (int, error)              { return 0, nil }
-func (*sale) Remind(context.Context, int) (int, error)              { return 0, nil }
-func (*sale) Expire(context.Context, int) (int, error)              { return 0, nil }
-func (*sale) Recall(context.Context, int) (int, error)              { return 0, nil }
-func (*sale) Decide(context.Context, pawl.Result[int]) (int, error) { return 0, nil }
+func (*sale) ActorType() string                        { return "Sale" }
+func (*sale) Refund(context.Context, int) (int, error) { return 0, nil }
+func (*sale) Remind(context.Context, int) (int, error) { return 0, nil }
+func (*sale) Expire(context.Context, int) (int, error) { return 0, nil }
+func (*sale) Recall(context.Context, int) (int, error) { return 0, nil }
+
+func (*sale) Decide(ctx context.Context, _ int) (int, error) {
+	return pawl.Receive[int](ctx, "approval")
+}
 
 func (s *sale) Price(ctx context.Context, p price) (int, error) {
 	s.total.Set(ctx, p)
@@ -52,7 +55,7 @@ func (s *sale) Place(ctx context.Context, cents int) (int, error) {
 	); err != nil {
 		return 0, err
 	}
-	return pawl.OnAnswer(ctx, pawl.Ask[int](ctx, "approval", nil), (*sale).Decide)
+	return pawl.TailSelf(ctx, (*sale).Decide, 0)
 }
 
 // carelessSale is a next release that has changed all of them.
@@ -99,7 +102,6 @@ func TestCheck(t *testing.T) {
 		}
 		w.Advance(time.Second)
 		wantMisfits(w, w.Check(registerCareless),
-			"Sale.Decide must take a pawl.Result",
 			"the durable field Sale.charge is gone, but is named in the state of Sale/17",
 			"Sale.notes has changed between Value and Map",
 			`Sale.total does not fit the state of Sale/17: json: unknown field "cents"`,
@@ -134,20 +136,19 @@ func TestCheckFindsOneAmongMany(t *testing.T) {
 // errand has no state.
 type errand struct{}
 
-func (*errand) Hear(context.Context, int) (int, error)                { return 0, nil }
-func (*errand) Decide(context.Context, pawl.Result[int]) (int, error) { return 0, nil }
+func (*errand) Hear(context.Context, int) (int, error) { return 0, nil }
 
 func (e *errand) Listen(ctx context.Context, _ int) (int, error) {
 	return 0, pawl.Subscribe(ctx, pawl.Topic[int]("news"), pawl.Self(ctx, e), (*errand).Hear)
 }
 
-func (*errand) Request(ctx context.Context, _ int) (int, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[int](ctx, "approval", nil), (*errand).Decide)
+func (e *errand) Request(ctx context.Context, _ int) (int, error) {
+	return 0, pawl.Tell(ctx, pawl.Self(ctx, e), (*errand).Hear, 0, pawl.After(24*time.Hour))
 }
 
 func TestCheckFindsTypesWithoutState(t *testing.T) {
 	for where, m := range map[string]func(*errand, context.Context, int) (int, error){
-		"the subscription": (*errand).Listen, "the step after a wait for an event": (*errand).Request,
+		"the subscription": (*errand).Listen, "a request": (*errand).Request,
 	} {
 		t.Run(where, func(t *testing.T) {
 			pawltest.Run(t, func(w *pawltest.World) {

@@ -45,10 +45,6 @@ type priceClerk struct{ shop *priceShop }
 
 func (c *priceClerk) Do(ctx context.Context, j priceJob) (pawl.None, error) { return c.shop.do(ctx, j) }
 
-func (c *priceClerk) Answered(context.Context, pawl.Result[pawl.None]) (pawl.None, error) {
-	return pawl.None{}, nil
-}
-
 func inPriceShop(t *testing.T, way string, when pawl.Periodic, test func(*priceShop)) {
 	t.Run(way, func(t *testing.T) {
 		pawltest.Run(t, func(w *pawltest.World) {
@@ -146,10 +142,6 @@ func (s *priceShop) do(ctx context.Context, j priceJob) (none pawl.None, err err
 		return priceChild.Delegate(ctx, j.id(), j.by("event")).Wait(ctx)
 	case "parked child":
 		return priceChild.Delegate(ctx, j.id(), j.by("bug")).Wait(ctx)
-	case "waiting call":
-		return pawl.Call(ctx, clerk, (*priceClerk).Do, j.by("question"))
-	case "question":
-		return pawl.OnAnswer(ctx, pawl.Ask[pawl.None](ctx, "never", nil), (*priceClerk).Answered)
 	case "parked undo":
 		_, _ = pawl.Act(ctx, "offer", func(context.Context) (pawl.None, error) { return none, nil }, pawl.Undo(priceChild.Ref(j.id()), priceChild.Run, j.by("bug")))
 		err = errPriceWithdrawn
@@ -196,7 +188,7 @@ func TestFiringsWaitWhileAnEarlierRunWorks(t *testing.T) {
 }
 
 func TestFiringsPassARunThatOnlyWaits(t *testing.T) {
-	for _, way := range []string{"event", "timer", "short timers", "bug", "waiting child", "parked child", "waiting call", "parked undo"} {
+	for _, way := range []string{"event", "timer", "short timers", "bug", "waiting child", "parked child", "parked undo"} {
 		inPriceShop(t, way, everyMinute, func(s *priceShop) {
 			s.Advance(210 * time.Second)
 			s.has("begun", &s.begun, 3)

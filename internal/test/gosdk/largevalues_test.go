@@ -87,24 +87,9 @@ func (*quay) Order(ctx context.Context, c cargo) (cargo, error) {
 	return paid, err
 }
 
-func (*quay) Spread(ctx context.Context, c cargo) (cargo, error) {
-	first, second := pawl.Delegate(ctx, "1", otherQuay, (*quay).Echo, c), pawl.Delegate(ctx, "2", otherQuay, (*quay).Echo, c)
-	return pawl.OnAll(ctx, []*pawl.Question[cargo]{first, second}, (*quay).Gather)
-}
-
-func (*quay) Gather(_ context.Context, all []pawl.Result[cargo]) (cargo, error) {
-	return agreed(all, nil)
-}
-
 func (*quay) Await(ctx context.Context, _ pawl.None) (cargo, error) {
 	return pawl.Ask[cargo](ctx, "cargo", nil).Wait(ctx)
 }
-
-func (*quay) Expect(ctx context.Context, _ pawl.None) (cargo, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[cargo](ctx, "cargo", nil), (*quay).Take)
-}
-
-func (*quay) Take(_ context.Context, r pawl.Result[cargo]) (cargo, error) { return r.Get() }
 
 var mainQuay, otherQuay = pawl.Actor[*quay]("main"), pawl.Actor[*quay]("other")
 
@@ -273,13 +258,11 @@ func undoneCargo(h *harbor) (cargo, error) { return h.undone, nil }
 type cargoWay func(*harbor, cargo) (cargo, error)
 
 var cargoWays = map[string]cargoWay{
-	"call":              byMethod((*quay).Echo),
-	"tail call":         byMethod((*quay).Forward),
-	"retried method":    byMethod((*quay).Order),
-	"children of actor": byMethod((*quay).Spread),
-	"wait of method":    byAnswer((*quay).Await),
-	"next step's event": byAnswer((*quay).Expect),
-	"read":              func(h *harbor, c cargo) (cargo, error) { return pawl.Call(h.ctx, mainQuay, (*quay).Look, c) },
+	"call":           byMethod((*quay).Echo),
+	"tail call":      byMethod((*quay).Forward),
+	"retried method": byMethod((*quay).Order),
+	"wait of method": byAnswer((*quay).Await),
+	"read":           func(h *harbor, c cargo) (cargo, error) { return pawl.Call(h.ctx, mainQuay, (*quay).Look, c) },
 	"future that is read late": func(h *harbor, c cargo) (cargo, error) {
 		f := pawl.Go(h.ctx, mainQuay, (*quay).Echo, c)
 		<-time.After(time.Hour)

@@ -14,123 +14,92 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-// Payer is billed at once, or after its payment.
+// Payer is billed at once.
 type Payer struct{}
 
-func (*Payer) Bill(_ context.Context, size int) (string, error) {
-	return strings.Repeat("x", size), nil
+func (*Payer) Bill(context.Context, pawl.None) (string, error) { return "billed", nil }
+
+func (*Payer) Spread(ctx context.Context, _ pawl.None) (string, error) {
+	return pawl.Delegate(ctx, "one", may, (*Payer).Bill, pawl.None{}).Wait(ctx)
 }
 
-func (*Payer) Await(ctx context.Context, _ int) (string, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[string](ctx, "paid", nil), (*Payer).Paid)
-}
-
-func (*Payer) Paid(_ context.Context, r pawl.Result[string]) (string, error) {
-	return r.Name + ":" + r.Value, r.Err
-}
-
-// Batch bills payers.
-type Batch struct{}
+var may = pawl.Actor[*Payer]("may")
 
 type batch struct {
-	Payers, Size int
-	Await        bool
-	OneActor     bool
+	ID     string
+	Payers int
+	Await  bool // the children are runs that wait for their payments
 }
 
-func (*Batch) Run(ctx context.Context, b batch) (map[string]int, error) {
-	method, bills := (*Payer).Bill, []*pawl.Question[string]{}
-	if b.Await {
-		method = (*Payer).Await
-	}
+const (
+	invoiceRun pawl.Workflow[batch, int]        = "invoices"
+	invoiceDue pawl.Workflow[pawl.None, string] = "due"
+	misusing   pawl.Workflow[string, string]    = "misusing"
+)
+
+// billAll counts the children that have succeeded.
+func billAll(ctx context.Context, b batch) (paid int, _ error) {
+	var bills []*pawl.Question[string]
 	for i := range b.Payers {
-		to := pawl.Actor[*Payer](strconv.Itoa(i))
-		if b.OneActor {
-			to.ID = "0"
+		if id := fmt.Sprint(b.ID, "-", i); b.Await {
+			bills = append(bills, invoiceDue.Delegate(ctx, id, pawl.None{}))
+		} else {
+			bills = append(bills, pawl.Delegate(ctx, id, pawl.Actor[*Payer](id), (*Payer).Bill, pawl.None{}))
 		}
-		bills = append(bills, pawl.Delegate(ctx, strconv.Itoa(i), to, method, b.Size))
 	}
-	return pawl.OnAll(ctx, bills, (*Batch).Count)
+	results, err := pawl.All(ctx, bills...)
+	for _, r := range results {
+		if r.Err == nil {
+			paid++
+		}
+	}
+	return paid, err
 }
 
-// Count counts the results by their codes.
-func (*Batch) Count(_ context.Context, bills []pawl.Result[string]) (map[string]int, error) {
-	counts := map[string]int{}
-	for i, b := range bills {
-		if b.Name != strconv.Itoa(i) {
-			return nil, fmt.Errorf("result %d is that of %s", i, b.Name)
-		}
-		counts[string(engine.CodeOf(b.Err))]++
-	}
-	return counts, nil
-}
-
-func (*Batch) Misuse(ctx context.Context, how string) (string, error) {
-	var opts []pawl.TellOption
+// misuseChild returns the code of the error.
+func misuseChild(ctx context.Context, how string) (string, error) {
 	if how == "key" {
-		opts = append(opts, pawl.Key("k"))
+		return string(engine.CodeOf(pawl.Delegate(ctx, "one", may, (*Payer).Bill, pawl.None{}, pawl.Key("k")).Err())), nil
 	}
-	q := pawl.Delegate(ctx, "one", pawl.Actor[*Payer]("1"), (*Payer).Bill, 2, opts...)
-	switch how {
-	case "wait":
-		return q.Wait(ctx)
-	case "drop":
-		return "", nil
-	case "twice":
-		return pawl.OnAny(ctx, []*pawl.Question[string]{q, q}, (*Batch).First)
-	case "nil":
-		return pawl.OnAny(ctx, []*pawl.Question[string]{q, nil}, (*Batch).First)
-	}
-	return pawl.OnAnswer(ctx, q, (*Batch).First)
+	q := pawl.Delegate(ctx, "one", may, (*Payer).Bill, pawl.None{})
+	_, misused := pawl.Any(ctx, q, q)
+	_, err := q.Wait(ctx)
+	return string(engine.CodeOf(misused)), err
 }
-
-func (*Batch) First(_ context.Context, r pawl.Result[string]) (string, error) {
-	return r.Name + ":" + r.Value, r.Err
-}
-
-var may = pawl.Actor[*Batch]("may")
 
 func batches(t testing.TB) context.Context {
-	_, ctx := open(t, func(app *pawl.App) { pawl.Register[Payer](app); pawl.Register[Batch](app) })
+	_, ctx := open(t, func(app *pawl.App) {
+		pawl.Register[Payer](app)
+		pawl.RegisterWorkflow(app, invoiceRun, billAll)
+		pawl.RegisterWorkflow(app, invoiceDue, func(ctx context.Context, _ pawl.None) (string, error) { return pawl.Receive[string](ctx, "paid") })
+		pawl.RegisterWorkflow(app, misusing, misuseChild)
+	})
 	return ctx
 }
 
 func TestMisuseOfDelegates(t *testing.T) {
 	t.Parallel()
 	ctx := batches(t)
-	if got, err := pawl.Call(ctx, may, (*Batch).Misuse, ""); got != "one:xx" {
-		t.Errorf("one delegate gives %q, %v", got, err)
+	if _, err := pawl.Call(ctx, pawl.Actor[*Payer]("a"), (*Payer).Spread, pawl.None{}); !errors.Is(err, pawl.ErrBadMethod) || !strings.Contains(err.Error(), "write a workflow") {
+		t.Errorf("in a method: %v", err)
 	}
-	for how, want := range map[string]error{
-		"key": pawl.ErrBadMethod, "wait": pawl.ErrDeadlock, "drop": pawl.ErrTailMisuse, "twice": pawl.ErrTailMisuse, "nil": pawl.ErrTailMisuse,
-	} {
-		if _, err := pawl.Call(ctx, may, (*Batch).Misuse, how); !errors.Is(err, want) {
-			t.Errorf("%s: got %v, want %v", how, err, want)
+	for _, how := range []string{"key", "twice"} {
+		if got, err := misusing.Start(ctx, how, how).Wait(ctx); got != "bad_method" {
+			t.Errorf("%s: %q, %v", how, got, err)
 		}
 	}
-	if _, err := pawl.Call(ctx, may, (*Batch).Run, batch{Payers: 10_001}); !errors.Is(err, pawl.ErrTooLarge) {
-		t.Errorf("too many delegates: %v", err)
-	}
-	if err := pawl.Delegate(ctx, "one", may, (*Batch).Misuse, "").Err(); !errors.Is(err, pawl.ErrNotInMethod) {
+	if err := pawl.Delegate(ctx, "one", may, (*Payer).Bill, pawl.None{}).Err(); !errors.Is(err, pawl.ErrNotInMethod) {
 		t.Errorf("outside of methods: %v", err)
 	}
-	for _, err := range []error{pawl.Offer(ctx, may, "", 1), pawl.Offer(ctx, may, "q", 1, pawl.After(time.Hour)), pawl.Offer(ctx, pawl.Actor[*Batch](""), "q", 1)} {
+	for _, err := range []error{pawl.Offer(ctx, may, "", 1), pawl.Offer(ctx, may, "q", 1, pawl.After(time.Hour)), pawl.Offer(ctx, pawl.Actor[*Payer](""), "q", 1)} {
 		if !errors.Is(err, pawl.ErrBadMethod) {
 			t.Errorf("a bad offer: %v", err)
 		}
 	}
 }
 
-func TestAnswersBeyondTheLimit(t *testing.T) {
-	t.Parallel()
-	got, err := pawl.Call(batches(t), may, (*Batch).Run, batch{Payers: 71, Size: 60_000})
-	if got[""] != 69 || got["too_large"] != 2 {
-		t.Errorf("got %v, %v", got, err)
-	}
-}
-
 // waitFor returns when so many delegates of a run have answered.
-func waitFor(ctx context.Context, t testing.TB, run *pawl.Future[map[string]int], answered int) {
+func waitFor(ctx context.Context, t testing.TB, run *pawl.Future[int], answered int) {
 	for {
 		in, err := run.Status(ctx)
 		if err != nil || in.Status.Over() {
@@ -145,12 +114,9 @@ func waitFor(ctx context.Context, t testing.TB, run *pawl.Future[map[string]int]
 
 // payHalfAndCancel has a run wait for n payments, offers half of them, and cancels it.
 func payHalfAndCancel(ctx context.Context, t testing.TB, b batch) {
-	run := pawl.Go(ctx, may, (*Batch).Run, b)
+	run := invoiceRun.Start(ctx, b.ID, b)
 	for i := range b.Payers / 2 {
-		if b.OneActor {
-			i = 0
-		}
-		if err := pawl.Offer(ctx, pawl.Actor[*Payer](strconv.Itoa(i)), "paid", "yes"); err != nil {
+		if err := pawl.Offer(ctx, invoiceDue.Ref(fmt.Sprint(b.ID, "-", i)), "paid", "yes"); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -158,29 +124,29 @@ func payHalfAndCancel(ctx context.Context, t testing.TB, b batch) {
 	if err := run.Cancel(ctx, "enough"); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := run.Wait(ctx); got[""] != b.Payers/2 || got["canceled"] != b.Payers/2 {
+	if got, err := run.Wait(ctx); !errors.Is(err, pawl.ErrCanceled) {
 		t.Errorf("got %v, %v", got, err)
 	}
 }
 
 func TestProgressAndCancelOfARun(t *testing.T) {
 	t.Parallel()
-	payHalfAndCancel(batches(t), t, batch{Payers: 200, Await: true})
-	payHalfAndCancel(batches(t), t, batch{Payers: 200, Await: true, OneActor: true})
+	payHalfAndCancel(batches(t), t, batch{ID: "may", Payers: 200, Await: true})
 }
 
 // BenchmarkInvoiceRun shows that the time and the memory for each delegate do not depend on their number.
 func BenchmarkInvoiceRun(b *testing.B) {
-	for _, kind := range []string{"plain", "paid-and-cancelled", "one-actor"} {
+	for _, kind := range []string{"plain", "paid-and-cancelled"} {
 		for _, n := range []int{1000, 10_000} {
 			b.Run(fmt.Sprint(kind, "/", n), func(b *testing.B) {
 				ctx := batches(b)
 				var before, after runtime.MemStats
 				runtime.ReadMemStats(&before)
-				for b.Loop() {
+				for round := 0; b.Loop(); round++ {
+					id := strconv.Itoa(round)
 					if kind != "plain" {
-						payHalfAndCancel(ctx, b, batch{Payers: n, Await: true, OneActor: kind == "one-actor"})
-					} else if got, err := pawl.Call(ctx, may, (*Batch).Run, batch{Payers: n}); got[""] != n {
+						payHalfAndCancel(ctx, b, batch{ID: id, Payers: n, Await: true})
+					} else if got, err := invoiceRun.Start(ctx, id, batch{ID: id, Payers: n}).Wait(ctx); got != n {
 						b.Fatal(got, err)
 					}
 				}

@@ -12,22 +12,22 @@ import (
 	"github.com/pawl-go/pawl"
 )
 
-// Payroll delegates one payment for each number below its argument.
+// Payroll makes one payment.
 type Payroll struct {
 	pay func(ctx context.Context, n int) (string, error)
 }
 
-func (p *Payroll) Begin(ctx context.Context, count int) (string, error) {
+func (p *Payroll) Pay(ctx context.Context, n int) (string, error) { return p.pay(ctx, n) }
+
+// payday delegates one payment for each number below its input.
+const payday pawl.Workflow[int, string] = "payday"
+
+func payAll(ctx context.Context, count int) (string, error) {
 	var all []*pawl.Question[string]
 	for n := range count {
 		all = append(all, pawl.Delegate(ctx, strconv.Itoa(n), pawl.Actor[*Payroll](strconv.Itoa(n)), (*Payroll).Pay, n))
 	}
-	return pawl.OnAll(ctx, all, (*Payroll).Paid)
-}
-
-func (p *Payroll) Pay(ctx context.Context, n int) (string, error) { return p.pay(ctx, n) }
-
-func (p *Payroll) Paid(_ context.Context, results []pawl.Result[string]) (string, error) {
+	results, err := pawl.All(ctx, all...)
 	var paid, doubted int
 	for _, r := range results {
 		if r.Err == nil {
@@ -36,7 +36,7 @@ func (p *Payroll) Paid(_ context.Context, results []pawl.Result[string]) (string
 			doubted++
 		}
 	}
-	return fmt.Sprint(paid, " paid, ", doubted, " in doubt"), nil
+	return fmt.Sprint(paid, " paid, ", doubted, " in doubt"), err
 }
 
 func payroll(t *testing.T, pay func(ctx context.Context, n int) (string, error)) context.Context {
@@ -47,6 +47,7 @@ func payroll(t *testing.T, pay func(ctx context.Context, n int) (string, error))
 	}
 	t.Cleanup(func() { _ = app.Close() })
 	pawl.RegisterFunc(app, func(string) *Payroll { return &Payroll{pay} }, pawl.Limited((*Payroll).Pay, pawl.Limit{Name: "bank", AtOnce: 8}))
+	pawl.RegisterWorkflow(app, payday, payAll)
 	ctx := app.Context(t.Context())
 	if err := app.Start(ctx); err != nil {
 		t.Fatal(err)
@@ -62,7 +63,7 @@ func TestLongErrorsDoNotPushOutPayments(t *testing.T) {
 		}
 		return "a receipt", nil
 	})
-	if got, err := pawl.Call(ctx, pawl.Actor[*Payroll]("may"), (*Payroll).Begin, 1500); got != "400 paid, 0 in doubt" {
+	if got, err := payday.Start(ctx, "may", 1500).Wait(ctx); got != "400 paid, 0 in doubt" {
 		t.Errorf("%q, %v", got, err)
 	}
 }
@@ -70,7 +71,7 @@ func TestLongErrorsDoNotPushOutPayments(t *testing.T) {
 func TestDroppedValuesAreInDoubt(t *testing.T) {
 	t.Parallel()
 	ctx := payroll(t, func(context.Context, int) (string, error) { return strings.Repeat("x", 60_000), nil })
-	if got, err := pawl.Call(ctx, pawl.Actor[*Payroll]("may"), (*Payroll).Begin, 71); got != "69 paid, 2 in doubt" {
+	if got, err := payday.Start(ctx, "may", 71).Wait(ctx); got != "69 paid, 2 in doubt" {
 		t.Errorf("%q, %v", got, err)
 	}
 }
@@ -87,14 +88,14 @@ func TestNoPaymentBeginsAfterACancel(t *testing.T) {
 			return "", nil
 		})
 	})
-	run := pawl.Go(ctx, pawl.Actor[*Payroll]("may"), (*Payroll).Begin, 10_000)
+	run := payday.Start(ctx, "may", 10_000)
 	<-hundred
 	if err := run.Cancel(ctx, "stop"); err != nil {
 		t.Fatal(err)
 	}
 	atCancel := begun.Load()
-	got, err := run.Wait(ctx)
-	if later := begun.Load() - atCancel; later > 8 || got != fmt.Sprint(begun.Load(), " paid, 0 in doubt") {
-		t.Errorf("%q, %v; %d had begun at the cancel, and %d later", got, err, atCancel, later)
+	_, err := run.Wait(ctx)
+	if later := begun.Load() - atCancel; later > 8 || !errors.Is(err, pawl.ErrCanceled) {
+		t.Errorf("%v; %d had begun at the cancel, and %d later", err, atCancel, later)
 	}
 }

@@ -75,7 +75,7 @@ func TestMessagesOfActors(t *testing.T) {
 		"A method has two actions with one name": paying(func(ctx context.Context) error {
 			return errors.Join(acting("charge", "1")(ctx), acting("charge", "2")(ctx))
 		}),
-		"A method waits for a child that starts only when the method ends": paying(func(ctx context.Context) error {
+		"A method starts a child": paying(func(ctx context.Context) error {
 			_, err := pawl.Delegate(ctx, "open", pawl.Actor[*Kiosk]("2"), (*Kiosk).Open, pawl.None{}).Wait(ctx)
 			return err
 		}),

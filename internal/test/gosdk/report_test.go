@@ -54,13 +54,6 @@ func (*Kitchen) Pass(ctx context.Context, _ int) (int, error) {
 	return pawl.Call(ctx, pawl.Actor[*Kitchen]("oven"), (*Kitchen).Heat, 0)
 }
 
-// Offer waits for an answer.
-func (*Kitchen) Offer(ctx context.Context, _ int) (int, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[int](ctx, "order", nil, pawl.Within(time.Minute)), (*Kitchen).Ordered)
-}
-
-func (*Kitchen) Ordered(context.Context, pawl.Result[int]) (int, error) { return 0, nil }
-
 // Virtual time stands still while a socket listens, so this engine hides its directory.
 func init() {
 	engine.Register("socketless", func(ctx context.Context, u *url.URL, o engine.Options) (engine.Engine, error) {
@@ -119,10 +112,6 @@ func TestReportedTimes(t *testing.T) {
 		}
 		if s := reportOf[report.Stats](k, "stats"); s.Outside.Sum != 10 || s.Methods[0].Method != "Heat" {
 			t.Errorf("%v s from outside, the first method is %s", s.Outside.Sum, s.Methods[0].Method)
-		}
-		pawl.Call(ctx, cook, (*Kitchen).Offer, 0)
-		if !strings.Contains(k.get("/metrics", nil).Body.String(), `line_seconds_sum{type="Kitchen",method="Ordered"} 0`+"\n") {
-			t.Error("the wait for an answer counts as time in line")
 		}
 		pawl.Call(ctx, cook, (*Kitchen).Cook, "stew")
 		k.Admin().Pause(ctx, "Kitchen", "oven")

@@ -33,11 +33,13 @@ func (b *Banquet) Plan(ctx context.Context, _ int) (int, error) {
 	pawl.Call(ctx, pawl.Actor[*Banquet]("band"), (*Banquet).Note, "book", pawl.Once("band"), pawl.Undo(self, (*Banquet).Note, "band"))
 	pawl.Tell(ctx, pawl.Actor[*Banquet]("guest"), (*Banquet).Note, "invite")
 	pawl.Schedule(ctx, self, "flowers", (*Banquet).Note, "flowers", pawl.After(time.Hour))
-	return pawl.OnAnswer(ctx, pawl.Ask[int](ctx, "menu", nil), (*Banquet).Chosen)
+	return pawl.TailCall(ctx, pawl.Actor[*Banquet]("chef"), (*Banquet).Choose, 0)
 }
 
-func (*Banquet) Chosen(context.Context, pawl.Result[int]) (int, error) { return 0, nil }
-func (*Banquet) Note(context.Context, string) (int, error)             { return 0, nil }
+func (*Banquet) Choose(ctx context.Context, _ int) (int, error) {
+	return pawl.Receive[int](ctx, "menu")
+}
+func (*Banquet) Note(context.Context, string) (int, error) { return 0, nil }
 
 func openBanquet(t *testing.T) kitchen {
 	app, err := pawl.Open(t.Context(), "socketless:"+t.TempDir()+"?durability=process", pawl.Config{App: "banquet", Logger: slog.New(slog.DiscardHandler)})
@@ -89,7 +91,7 @@ func TestStoryLinksBothWays(t *testing.T) {
 			}
 		}
 		want := "0 tell june Plan done; 1  band Note done; 1 tell guest Note done; 1 reminder june Note done; " +
-			"0  june Chosen canceled; 1 undo june Note done; 1 undo june Note done; "
+			"0  chef Choose canceled; 1 undo june Note done; 1 undo june Note done; "
 		if got != want {
 			t.Fatalf("the story is\n%s, want\n%s", got, want)
 		}

@@ -10,14 +10,6 @@ import (
 	"github.com/pawl-go/pawl/internal/contract/engine"
 )
 
-func (b *Box) Survey(ctx context.Context, _ pawl.None) (string, error) {
-	return pawl.OnAll(ctx, []*pawl.Question[string]{pawl.Delegate(ctx, "inner", pawl.Actor[*Box]("in"), (*Box).Measure, pawl.None{})}, (*Box).Surveyed)
-}
-
-func (b *Box) Surveyed(_ context.Context, sizes []pawl.Result[string]) (string, error) {
-	return sizes[0].Get()
-}
-
 func TestOffersOverREST(t *testing.T) {
 	do := boxes(t)
 	do(400, "POST", "/v1/actors/Box/a/offers/size", "{")
@@ -75,11 +67,17 @@ func TestEachManualFiringStartsItsOwnRun(t *testing.T) {
 }
 
 func TestDelegatesOverREST(t *testing.T) {
-	do := boxes(t)
-	_, header := do(202, "POST", "/v1/actors/Box/out/tell/Survey", "")
-	do(200, "POST", "/v1/actors/Box/out/call/Calls", "") // runs after it
-	inv := strings.TrimSuffix(header.Get("Location"), "/outcome")
-	got, _ := do(200, "GET", inv, "")
+	do, _ := boxesIn(t, shortDir(t), func(app *pawl.App) {
+		pawl.RegisterWorkflow(app, "survey", func(ctx context.Context, _ pawl.None) (string, error) {
+			return pawl.Delegate(ctx, "inner", pawl.Actor[*Box]("in"), (*Box).Measure, pawl.None{}).Wait(ctx)
+		})
+	})
+	_, header := do(202, "POST", "/v1/workflows/survey/out", "")
+	questionOfBox(t, do, "in")
+	inv, got := "/v1/invocations/"+header.Get("Pawl-Invocation"), ""
+	for !strings.Contains(got, `"progress"`) {
+		got, _ = do(200, "GET", inv, "")
+	}
 	_, rest, ok := strings.Cut(got, `"progress":{"all":true,"total":1,"answered":0,"failed":0,"open":[{"name":"inner","delegate":"`)
 	if !ok {
 		t.Fatal(got)
@@ -113,8 +111,7 @@ func TestADeepValueBreaksNoList(t *testing.T) {
 // Allocations stand for the work, since they do not depend on the load of the machine.
 func TestOffersThatDoNotFitCostLinearWork(t *testing.T) {
 	do := boxes(t)
-	do(202, "POST", "/v1/actors/Box/a/tell/Measure", "")
-	do(200, "POST", "/v1/actors/Box/a/call/Calls", "") // runs after it
+	asks(t, do, "a")
 	allocations := func() float64 {
 		return testing.AllocsPerRun(200, func() {
 			do(204, "POST", "/v1/actors/Box/a/offers/size", `"no number"`)

@@ -15,22 +15,26 @@ import (
 )
 
 func (b *Box) Measure(ctx context.Context, _ pawl.None) (string, error) {
-	return pawl.OnAnswer(ctx, pawl.Ask[int](ctx, "size", "in cm"), (*Box).Measured)
-}
-
-func (b *Box) Measured(ctx context.Context, size pawl.Result[int]) (string, error) {
-	return fmt.Sprint(size.Value, maps.Collect(pawl.Labels(ctx))), size.Err
+	size, err := pawl.Ask[int](ctx, "size", "in cm").Wait(ctx)
+	return fmt.Sprint(size, maps.Collect(pawl.Labels(ctx))), err
 }
 
 // asks makes a box ask, and returns the paths of its question and its invocation.
 func asks(t *testing.T, do func(int, string, string, string, ...string) (string, http.Header), box string) (question, invocation string) {
 	t.Helper()
 	do(202, "POST", "/v1/actors/Box/"+box+"/tell/Measure", "", "traceparent: 00-1-2-01", "baggage: tenant=a%20b")
-	do(200, "POST", "/v1/actors/Box/"+box+"/call/Calls", "") // runs after it
-	text, _ := do(200, "GET", "/v1/questions?type=Box&id="+box, "")
+	return questionOfBox(t, do, box)
+}
+
+// questionOfBox is asks for a box that will ask.
+func questionOfBox(t *testing.T, do func(int, string, string, string, ...string) (string, http.Header), box string) (question, invocation string) {
+	t.Helper()
 	var p v1.Page[v1.Question]
-	if err := json.Unmarshal([]byte(text), &p); err != nil || len(p.Items) != 1 {
-		t.Fatal(text, err)
+	for len(p.Items) == 0 {
+		text, _ := do(200, "GET", "/v1/questions?type=Box&id="+box, "")
+		if err := json.Unmarshal([]byte(text), &p); err != nil {
+			t.Fatal(text, err)
+		}
 	}
 	return "/v1/questions/" + p.Items[0].ID, "/v1/invocations/" + p.Items[0].Invocation
 }
@@ -48,7 +52,7 @@ func TestQuestionsOverREST(t *testing.T) {
 	if got, _ := do(200, "GET", inv+"/outcome?wait=30s", ""); got != `"7 map[tenant:a b traceparent:00-1-2-01]"` {
 		t.Error(got)
 	}
-	if got, _ := do(200, "GET", inv, ""); !strings.Contains(got, `"method":"Measured"`) {
+	if got, _ := do(200, "GET", inv, ""); !strings.Contains(got, `"method":"Measure"`) {
 		t.Error(got)
 	}
 	if got, _ := do(200, "GET", inv+"/story", ""); !regexp.MustCompile(`"answers":\[\{"name":"size",[^}]*"value":7`).MatchString(got) {

@@ -251,10 +251,8 @@ type Tail struct {
 	Method  string
 	Payload []byte
 	Release bool // release the lock although the actor is the same
-	// After is a question of the attempt. The next step, on the same actor, has its answer as the
-	// payload, and the actor is free until then.
-	After  engine.ID
-	Join   *Join          // is After for several questions, or for delegates
+	// After makes the next step a continuation, which needs Release. No SDK sets it: the engine suite does, to store what Pawl 0.10 did.
+	After  *engine.After
 	Labels *engine.Labels // nil: those of the present step
 }
 

@@ -290,9 +290,7 @@ func (attempt *Attempt) collect(o *engine.Outcome) *engine.Failure {
 	attempt.mu.Lock()
 	defer attempt.mu.Unlock()
 	attempt.eff.Effects = engine.Effects{Writes: writes, Reminders: attempt.mu.rems, Requests: attempt.mu.held, Stops: attempt.mu.cancels}
-	if f := attempt.collectExtras(); f != nil {
-		return f
-	}
+	attempt.collectExtras()
 	return attempt.checkSize(o)
 }
 

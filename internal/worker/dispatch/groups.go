@@ -106,11 +106,8 @@ func (attempt *Attempt) checkDelegateGroup(q *Question) error {
 	return attempt.checkGroup("undo", undo.Actor, undo.Method)
 }
 
-// hasLeft reports whether an earlier attempt of the run, which may be nil, has sent a delegate that this attempt need not send again.
+// hasLeft reports whether an earlier attempt of the run has sent a delegate that this attempt need not send again.
 func (r *Run) hasLeft(q *Question) bool {
-	if r == nil {
-		return false
-	}
 	r.c.mu.Lock()
 	defer r.c.mu.Unlock()
 	return len(r.departures()[q.step.Unique]) > 0 && r.renewalOf(q.step.Unique) == nil

@@ -130,7 +130,6 @@ func (attempt *Attempt) Offer(ctx context.Context, o Offer) error {
 // extras are the effects of an outcome that few attempts have. Attempt.mu guards them.
 type extras struct {
 	offers    []engine.Offer
-	delegates []*engine.Request // they are among the held tells too
 	starts    map[engine.ID]startsOfRun
 	givenUp   []engine.Write // see Attempt.dropForeign
 	activated *engine.ActivatedFields
@@ -143,20 +142,10 @@ func (attempt *Attempt) extras() *extras {
 	return attempt.mu.extras
 }
 
-// collectExtras adds the extras to the effects of the outcome, and refuses delegates that no step waits for.
-// Attempt.mu is held.
-func (attempt *Attempt) collectExtras() *engine.Failure {
-	x := attempt.mu.extras
-	if x == nil {
-		return nil
+// collectExtras adds the extras to the effects of the outcome. Attempt.mu is held.
+func (attempt *Attempt) collectExtras() {
+	if x := attempt.mu.extras; x != nil {
+		attempt.eff.Offers, attempt.eff.Activated = x.offers, x.activated
+		attempt.eff.Writes = append(attempt.eff.Writes, x.givenUp...)
 	}
-	attempt.eff.Offers, attempt.eff.Activated = x.offers, x.activated
-	attempt.eff.Writes = append(attempt.eff.Writes, x.givenUp...)
-	for _, r := range x.delegates {
-		if g := r.Delegation; g.Join.IsZero() {
-			return failureOf(attempt.errorf(engine.ErrTailMisuse,
-				"the method ended without waiting for the child %q: end it with a wait for all or any of its children, or use a tell", g.Name))
-		}
-	}
-	return nil
 }

@@ -12,8 +12,7 @@ import (
 	"github.com/pawl-go/pawl/internal/rules/replay"
 )
 
-// Question is a question that an attempt has asked: the rule ask. The step waits for the answer
-// with Wait, or ends with a Tail that has After set.
+// Question is a question that an attempt has asked: the rule ask. The step waits for the answer with Wait.
 type Question struct {
 	attempt  *Attempt
 	ask      engine.Ask
@@ -113,13 +112,9 @@ func (q *Question) Wait(ctx context.Context) (*engine.Outcome, error) {
 	if err := attempt.Check(); err != nil {
 		return nil, err
 	}
-	if q.IsDelegate() {
-		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the child %q, which starts only when the method ends: "+
-			"continue in another method when the child has ended, or replace the child with an ordinary call", q.ask.Name)
-	}
 	if held := attempt.Held(); len(held) > 0 {
 		return nil, attempt.errorf(engine.ErrDeadlock, "the method waits for the event %q, but its tell to %v.%s is sent only when the method ends: "+
-			"continue in another method when the event arrives, or send the tell (a one-way message) after the wait", q.ask.Name, held[0].Actor, held[0].Method)
+			"write a workflow, or send the tell (a one-way message) after the wait", q.ask.Name, held[0].Actor, held[0].Method)
 	}
 	p := &Wait{c: c, id: q.ask.ID, ready: make(chan struct{})}
 	c.mu.Lock()
@@ -198,7 +193,7 @@ func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
 	if err := attempt.checkGroup("tail call", t.To, t.Method); err != nil {
 		return nil, err
 	}
-	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release && t.After.IsZero() && t.Join == nil)
+	r := attempt.req.Tail(t.To, t.Method, t.Payload, !t.Release)
 	if attempt.keepLostTime(r); attempt.run != nil {
 		r.Release = attempt.c.cfg.Version
 	} else if t.Method != engine.WorkflowMethod {
@@ -207,22 +202,6 @@ func (attempt *Attempt) tail(t *Tail) (*engine.Request, error) {
 	if t.Labels != nil {
 		r.Labels = *t.Labels
 	}
-	if t.Join != nil {
-		if t.To != attempt.req.Actor {
-			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor")
-		}
-		var err error
-		r.After, err = attempt.after(t.Join)
-		return r, cmp.Or(err, checkLabels(r.Labels))
-	}
-	if !t.After.IsZero() {
-		attempt.c.mu.Lock()
-		defer attempt.c.mu.Unlock()
-		g := attempt.progress.Load()
-		if g == nil || g.asked[t.After] == "" || t.To != attempt.req.Actor {
-			return nil, attempt.errorf(engine.ErrTailMisuse, "the next step can only wait on the same actor, for an event whose wait this attempt started")
-		}
-		r.After = &engine.After{Question: t.After, Name: g.asked[t.After]}
-	}
+	r.After = t.After
 	return r, cmp.Or(checkActor(t.To), checkLabels(r.Labels))
 }

@@ -402,7 +402,7 @@ func (r *Run) finalRefusals() []engine.ID {
 
 // checkTail returns an error unless a tail call continues the run.
 func (r *Run) checkTail(t *Tail) error {
-	if t.To == r.attempt.req.Actor && t.Method == engine.WorkflowMethod && t.After.IsZero() && t.Join == nil {
+	if t.To == r.attempt.req.Actor && t.Method == engine.WorkflowMethod {
 		return nil
 	}
 	return r.attempt.errorf(engine.ErrTailMisuse, "a workflow can only make a tail call to itself: wait in its code, and return the result of a call")

@@ -48,11 +48,12 @@ class BooksTest {
     int rooms;
 
     public int book(int more) { return rooms += more; }
-    public String won(Result<Integer> first) { return first.name(); }
+  }
 
-    public String race(List<String> ids) {
+  static class Race extends Workflow {
+    public String run(List<String> ids) {
       var bookings = ids.stream().map(id -> ref(Hotel.class, id).target(Hotel::book, 1).delegate(id, null, ref(Hotel.class, id).target(Hotel::book, -1)));
-      return ref(this).onAny(bookings.toList(), Hotel::won);
+      return any(bookings.toList()).name();
     }
   }
 
@@ -98,9 +99,9 @@ class BooksTest {
 
   @Test
   void theLosersOfARaceAreUndone() {
-    Exploration.of(Hotel.class).failures(0).explore(() -> {
+    Exploration.of(Hotel.class, Race.class).failures(0).explore(() -> {
       var ids = List.of("x", "y", "z");
-      String winner = ref(Hotel.class, "trip").call(Hotel::race, ids);
+      String winner = ref(Race.class, "trip").call(Race::run, ids);
       Exploration.advance(Duration.ofMinutes(1));
       assertEquals(List.of(winner), ids.stream().filter(id -> ref(Hotel.class, id).call(Hotel::book, 0) != 0).toList());
     });

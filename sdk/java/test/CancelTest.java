@@ -21,11 +21,10 @@ class CancelTest {
     }
 
     public String think(String prompt) {
-      if (prompt.equals("ask")) return ref(this).onAnswer(ask("ok", String.class, null, null), Chat::heard);
+      if (prompt.equals("ask")) return ask("ok", String.class, null, null).await();
       return said += act("reply", String.class, key -> "reply ");
     }
 
-    public String heard(Answer<String> answer) { return answer.value(); }
     public void ended(Answer<Void> end) { said += end.error() == null ? "ended" : end.error().code(); }
     public String show() { return said; }
   }
@@ -54,7 +53,7 @@ class CancelTest {
     chat().explore(() -> {
       var turn = CHAT.target(Chat::send, "ask").start();
       Exploration.advance(Duration.ofMinutes(1));
-      assertEquals("waiting", turn.status().status());
+      assertEquals("think", turn.status().method());
       CHAT.cancel("stopped");
       assertTrue(assertThrows(PawlError.class, turn::result).getMessage().contains("stopped"));
       assertEquals(List.of("canceled", "canceled"), List.of(turn.status().status(), CHAT.call(Chat::show)));

@@ -24,13 +24,12 @@ class ExplorationTest {
     public void charge() { act("charge", BANK::add); }
     public void refund() { BANK.removeIf(undoneId()::equals); }
     public void stuck() { ask("ok", Boolean.class, null, null).await(); }
-    public boolean decided(Answer<Boolean> answer) { return answer.value(); }
 
     public boolean place() {
       var taking = STOCK.target(Stock::take, 1).go("take", STOCK.target(Stock::take, -1));
       act("charge", BANK::add, ref(this).target(Order::refund));
       taking.result();
-      return ref(this).onAnswer(ask("ok", Boolean.class, null, Duration.ofDays(30)), Order::decided);
+      return ask("ok", Boolean.class, null, Duration.ofDays(30)).await();
     }
   }
 

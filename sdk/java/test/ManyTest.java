@@ -7,36 +7,30 @@ import org.junit.jupiter.api.Test;
 import pawl.*;
 
 class ManyTest {
-  static final Ref<Billing> RUN = ref(Billing.class, "may");
   static final Ref<Customer> ANN = ref(Customer.class, "ann");
 
   static class Customer extends Actor {
-    public int bill() { return ref(this).onAnswer(ask("paid", Integer.class, null, Duration.ofHours(1)), Customer::paid); }
-    public int paid(Answer<Integer> amount) { return amount.value(); }
+    public int bill() { return ask("paid", Integer.class, null, Duration.ofHours(1)).await(); }
     public void greet(String name) {}
+    public void spread() { ANN.delegate("ann", Customer::bill); }
   }
 
-  static class Billing extends Actor {
-    public String begin(List<String> ids) {
-      return ref(this).onAll(ids.stream().map(id -> ref(Customer.class, id).delegate(id, Customer::bill)).toList(), Billing::billed);
-    }
-
-    public String billed(List<Result<Integer>> bills) {
+  static class Billing extends Workflow {
+    public String run(List<String> ids) {
+      var bills = all(ids.stream().map(id -> ref(Customer.class, id).delegate(id, Customer::bill)).toList());
       return String.join(" ", bills.stream().map(b -> b.name() + "=" + (b.error() == null ? b.value() : b.error().code())).toList());
     }
+  }
 
-    public String race() {
-      return ref(this).onAny(List.of(ANN.delegate("ann", Customer::bill), ask("waived", Integer.class, null, null)), Billing::won);
+  static class Race extends Workflow {
+    public String run() {
+      ANN.delegate("greet", Customer::greet, "Ann").await();
+      return any(ANN.delegate("ann", Customer::bill), ask("waived", Integer.class, null, null)).name();
     }
-
-    public String won(Result<Integer> first) { return first.name(); }
-    public void greet() { ref(this).onAll(List.of(ANN.delegate("ann", Customer::greet, "Ann")), Billing::greeted); }
-    public void greeted(List<Result<Void>> all) { all.forEach(Result::value); }
-    public void forget() { ANN.delegate("ann", Customer::bill); }
   }
 
   static Exploration invoices(int failures) {
-    return Exploration.of(Customer.class, Billing.class).failures(failures);
+    return Exploration.of(Customer.class, Billing.class, Race.class).failures(failures);
   }
 
   @Test
@@ -44,30 +38,29 @@ class ManyTest {
     invoices(1).explore(() -> {
       ANN.offer("paid", 30, "evt");
       ANN.offer("paid", 30, "evt");
-      assertEquals("ann=30 eve=expired", RUN.call(Billing::begin, List.of("ann", "eve")));
-      assertEquals("ann=expired", RUN.call(Billing::begin, List.of("ann")));
+      assertEquals("ann=30 eve=expired", ref(Billing.class, "may").call(Billing::run, List.of("ann", "eve")));
+      assertEquals("ann=expired", ref(Billing.class, "june").call(Billing::run, List.of("ann")));
     });
   }
 
   @Test
-  void aRunHasProgressAndACancelKeepsItsResults() {
+  void aRunHasProgressAndACancelEndsItsWait() {
     invoices(0).explore(() -> {
       ANN.offer("paid", 30, null);
-      var run = RUN.target(Billing::begin, List.of("ann", "eve")).start();
+      var run = ref(Billing.class, "may").target(Billing::run, List.of("ann", "eve")).start();
       Exploration.advance(Duration.ofMinutes(1));
       assertEquals(new Invocation.Progress(1, 0, 2), run.status().progress());
-      RUN.cancel(null);
-      assertEquals("ann=30 eve=canceled", run.result());
+      run.cancel("enough");
+      assertEquals("canceled", assertThrows(PawlError.class, run::result).code());
     });
   }
 
   @Test
-  void theFirstAnswerHasANameAndADelegateNeedsAWait() {
+  void theFirstAnswerHasANameAndOnlyAWorkflowHasChildren() {
     invoices(0).explore(() -> {
-      RUN.offer("waived", 0, null);
-      assertEquals("waived", RUN.call(Billing::race));
-      RUN.call(Billing::greet);
-      assertEquals("tail_misuse", assertThrows(PawlError.class, () -> RUN.call(Billing::forget)).code());
+      ref(Race.class, "1").offer("waived", 0, null);
+      assertEquals("waived", ref(Race.class, "1").call(Race::run));
+      assertTrue(assertThrows(PawlError.class, () -> ANN.call(Customer::spread)).getMessage().contains("replace the child with a call"));
     });
   }
 }

@@ -58,6 +58,7 @@ public class Suite extends Actor {
         }
         case "request" -> act("ask", Long.class, key -> ref(Flow.class, "b").request("note", 4, key, Long.class, MINUTE));
         case "receive" -> paid();
+        case "child" -> B.target(Suite::add, 2L).within(MINUTE).delegate("y", null, B.target(Suite::add, -2L)).await();
         case "all" -> all(B.delegate("x", Suite::add, 1L), ref(Flow.class, "b").delegate("y", Flow::run, "nap"))
             .stream().map(r -> r.name() + "=" + (r.error() == null ? r.value() : r.error().code())).toList();
         case "any" -> {
@@ -140,15 +141,6 @@ public class Suite extends Actor {
   public void propose() { ref(Suite.class, "b").offer("paid", 5, "evt"); }
   public Object gathered(List<Result<Long>> results) { return results.stream().map(this::won).toList(); }
   public Object won(Result<Long> r) { return r.name() + "=" + (r.error() == null ? r.value() : r.error().code()); }
-
-  public Object spread(String how) {
-    var b = ref(Suite.class, "b");
-    Question<Long> x = b.delegate("x", Suite::add, 1L);
-    if (how.equals("one")) return ref(this).onAnswer(x, Suite::decided);
-    if (how.equals("undo")) return ref(this).onAny(List.of(x, b.target(Suite::add, 2L).delegate("y", null, b.target(Suite::add, -2L))), Suite::won);
-    var parts = List.of(b.target(Suite::add, 2L).within(Duration.ofMinutes(1)).delegate("y"), ask("ok", Long.class, null, null), x);
-    return how.equals("all") ? ref(this).onAll(parts, Suite::gathered) : ref(this).onAny(parts, Suite::won);
-  }
 
   public Object decided(Answer<Long> answer) { return answer.error() == null ? answer.value() : answer.error().code(); }
   @Limited("BANK") public String limited() { return act("charge", String.class, key -> key, null, BANK); }
@@ -368,10 +360,7 @@ public class Suite extends Actor {
     }, UNDO);
   }
 
-  public Object inquire(boolean wait) {
-    var question = ask("ok", Long.class, "subject", Duration.ofMinutes(1));
-    return wait ? question.await() : ref(this).onAnswer(question, Suite::decided);
-  }
+  public Object inquire() { return ask("ok", Long.class, "subject", Duration.ofMinutes(1)).await(); }
 
   private static RuntimeException error(String how) {
     return switch (how) {

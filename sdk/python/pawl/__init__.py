@@ -23,9 +23,9 @@ from ._calls.doubt import is_refusal, outcome_unknown
 from ._calls.erase import Erased, aerase, erase
 from ._calls.events import arequest, ask_batch, receive_batch, refuse_requests, request
 from ._calls.find import Found, Range, Search, acount, count, find
-from ._calls.flow import Question, act, act_on, action_key, answer, ask, on_answer, undone_id
+from ._calls.flow import Question, act, act_on, action_key, answer, ask, undone_id
 from ._calls.follow import Events, Stream, Update, follow, sse, watch
-from ._calls.many import delegate, offer, on_all, on_any
+from ._calls.many import delegate, offer
 from ._calls.progress import commit_progress, save_progress, saved_progress, undone_progress
 from ._calls.read_log import Entries, read_log
 from ._calls.redo import RedoPlan, RedoStep
@@ -167,9 +167,6 @@ __all__ = [
     "months",
     "now",
     "offer",
-    "on_all",
-    "on_answer",
-    "on_any",
     "once",
     "outbox",
     "outbox_cancel",

@@ -1,6 +1,6 @@
 """Mistakes that mypy and pyright must refuse: both report a comment that ignores nothing. This file is never run."""
 
-from pawl import Actor, Answer, Map, Topic, act, ask, call, later, on_answer, once, schedule, start, tail, tell, undo
+from pawl import Actor, Map, Topic, act, ask, call, later, once, schedule, start, tail, tell, undo
 from pawl import READ_STEP, act_on, all_of, any_of, attach, delegate, offer, receive, sleep, timer, workflow
 
 
@@ -14,11 +14,8 @@ class Shop(Actor):
         self.add(await call(self.add, 1) + len(await once("a", self.title) + await act("a", lambda key: self.title())))
         return tail(self.title)
 
-    def decided(self, answer: Answer[bool]) -> str:
-        return on_answer(ask("a", bool), self.decided)
-
     def counted(self, n: int) -> int:
-        return on_answer(ask("a", int), self.counted) + act(self, "a", len, undo(self.add, n))
+        return ask("a", int).wait() + act(self, "a", len, undo(self.add, n))
 
     async def mistakes(self) -> str:
         shop = Shop.ref("a")
@@ -35,7 +32,6 @@ class Shop(Actor):
         schedule("a", 60, shop.add, "1")  # type: ignore
         Topic[str]("t").subscribe(shop.add)  # type: ignore
         self.seats["a"] = "1"  # type: ignore
-        on_answer(ask("a", str), self.decided)  # type: ignore
         return tail(shop.add, 1)  # type: ignore
 
 

@@ -242,22 +242,11 @@ class Suite(pawl.Actor, was={"sum": "total"}, idle=60, indexes=["sum"]):
     def nightly(self):
         pawl.schedule("nightly", "@daily", self.limited, zone="Europe/Vienna", misfire="none")
 
-    def inquire(self, wait):
-        question = pawl.ask("ok", int, "subject", within=60)
-        return question.wait() if wait else pawl.on_answer(question, self.decided)
+    def inquire(self):
+        return pawl.ask("ok", int, "subject", within=60).wait()
 
     def propose(self):
         pawl.offer(Suite.ref("b"), "paid", 5, key="evt")
-
-    def spread(self, how: str):
-        x = pawl.delegate("x", Suite.ref("b").add, 1)
-        if how == "one":
-            return pawl.on_answer(x, self.decided)
-        if how == "undo":
-            return pawl.on_any([x, pawl.delegate("y", Suite.ref("b").add, 2, undo=pawl.undo(Suite.ref("b").add, -2))], self.won)
-        y = pawl.delegate("y", Suite.ref("b").add, 2, within=60)
-        parts = [y, pawl.ask("ok", int), x]
-        return pawl.on_all(parts, self.gathered) if how == "all" else pawl.on_any(parts, self.won)
 
     def gathered(self, answers: list[pawl.Answer[int]]):
         return [f"{a.name}={a.error.code if a.error else a.value}" for a in answers]
@@ -379,9 +368,8 @@ class AsyncSuite(Suite, type="Suite", was={"sum": "total"}, idle=60, indexes=["s
         except Exception as e:  # an error in doubt is no Failure
             return f"{e}, in doubt" if pawl.outcome_unknown(e) else str(e)
 
-    async def inquire(self, wait):
-        question = await pawl.ask("ok", int, "subject", within=60)
-        return await question.aresult() if wait else pawl.on_answer(question, self.decided)
+    async def inquire(self):
+        return await (await pawl.ask("ok", int, "subject", within=60)).aresult()
 
     async def supervise(self):
         invocation = await pawl.start(b.add, 1, within=timedelta(minutes=5))
@@ -453,6 +441,8 @@ def flow(how: str):
                 return f"paid={pawl.receive('paid', int, within=60)}"
             except pawl.Expired:
                 return "paid=expired"
+        case "child":
+            return pawl.delegate("y", b.add, 2, within=60, undo=pawl.undo(b.add, -2)).wait()
         case "all":
             both = [pawl.delegate("x", b.add, 1), pawl.delegate("y", flow.ref("b"), "nap")]
             return [named(answer) for answer in pawl.all_of(both)]
@@ -520,6 +510,8 @@ async def async_flow(how: str):
                 return f"paid={await pawl.receive('paid', int, within=60)}"
             except pawl.Expired:
                 return "paid=expired"
+        case "child":
+            return await pawl.delegate("y", b.add, 2, within=60, undo=pawl.undo(b.add, -2)).aresult()
         case "all":
             both = [pawl.delegate("x", b.add, 1), pawl.delegate("y", async_flow.ref("b"), "nap")]
             return [named(answer) for answer in await pawl.all_of(both)]

@@ -4,6 +4,7 @@ import unittest
 from dataclasses import dataclass
 
 import pawl
+from pawl._running.method import Method
 from pawl.testing import advance, explore
 
 
@@ -19,26 +20,8 @@ class Amount:
 class Expense(pawl.Actor):
     ends: int = 0
 
-    def submit(self, method: str):
-        question = pawl.ask("ok", bool, within=60)
-        if method == "counted":
-            return pawl.on_all([question], self.counted)
-        return pawl.on_answer(question, getattr(self, method))
-
-    def decided(self, ok: bool):
-        return "approved" if ok else "refused"
-
-    def counted(self, oks: list[bool]):
-        return self.decided(all(oks))
-
-    def tested(self, ok: pawl.Answer[bool]):
-        return self.decided(ok)
-
     def inquire(self):
-        return pawl.on_answer(pawl.ask("amount", Amount), self.paid)
-
-    def paid(self, amount: Amount):
-        return amount.cents
+        return pawl.ask("amount", Amount).wait().cents
 
     def hurry(self, within: int):
         return pawl.ask("now", bool, within=within).wait()
@@ -61,21 +44,19 @@ class Answers(unittest.TestCase):
     def play(self, scenario):
         explore([Expense], scenario, failures=0)
 
-    def test_a_plain_type_gets_the_value_and_an_error_fails_the_step(self):
-        def scenario():
-            for method in "decided", "counted":
-                started = pawl.start(expense.submit, method)
-                advance()
-                pawl.answer(expense, "ok", False)
-                self.assertEqual(started.result(), "refused")
-                with self.assertRaises(pawl.PawlError) as caught:
-                    expense.submit(method)
-                self.assertEqual(caught.exception.code, "expired")
+    def test_a_stored_continuation_with_a_plain_type_gets_the_value_or_fails(self):
+        def decided(_, ok: bool): ...
+        def counted(_, oks: list[bool]): ...
 
-        self.play(scenario)
+        expired = {"name": "ok", "error": {"code": "expired", "message": "late", "pawl": True}}
+        self.assertEqual(Method(decided).arguments({"answer": True, "input": False}), (False,))
+        self.assertEqual(Method(counted).arguments({"answers": [{"name": "ok", "value": False}]}), ([False],))
+        self.assertRaises(pawl.Expired, Method(decided).arguments, {"answer": True} | expired)
+        self.assertRaises(pawl.Expired, Method(counted).arguments, {"answers": [expired]})
+        self.assertRaisesRegex(pawl.PawlError, "must take a list", Method(decided).arguments, {"answers": []})
 
     def test_an_answer_has_no_truth_value(self):
-        self.play(lambda: self.assertRaisesRegex(pawl.PawlException, "no truth value", expense.submit, "tested"))
+        self.assertRaisesRegex(TypeError, "no truth value", bool, pawl.Answer(True))
 
     def test_an_answer_that_a_validator_refuses_leaves_the_question_open(self):
         def scenario():

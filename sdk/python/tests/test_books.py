@@ -48,13 +48,11 @@ class Hotel(pawl.Actor):
         self.rooms += rooms
         return self.rooms
 
-    def race(self, ids: list[str]) -> str:
-        return pawl.on_any(
-            [pawl.delegate(id, Hotel.ref(id).book, 1, undo=pawl.undo(Hotel.ref(id).book, -1)) for id in ids], self.won
-        )
 
-    def won(self, first: pawl.Answer[int]) -> str:
-        return first.name
+@pawl.workflow
+def race(ids: list[str]) -> str:
+    hotels = {id: Hotel.ref(id) for id in ids}
+    return pawl.any_of([pawl.delegate(id, h.book, 1, undo=pawl.undo(h.book, -1)) for id, h in hotels.items()]).name
 
 
 class BooksTest(unittest.TestCase):
@@ -96,8 +94,8 @@ class BooksTest(unittest.TestCase):
 
     def test_losers_are_undone(self):
         def scenario():
-            winner = Hotel.ref("trip").race(list("xyz"))
+            winner = race.ref("trip")(list("xyz"))
             advance(60)
             self.assertEqual([id for id in "xyz" if Hotel.ref(id).book(0)], [winner])
 
-        explore([Hotel], scenario, failures=0)
+        explore([Hotel, race], scenario, failures=0)

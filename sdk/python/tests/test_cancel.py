@@ -20,7 +20,8 @@ class Chat(pawl.Actor):
 
     async def think(self, prompt: str) -> None:
         if prompt == "ask":
-            return pawl.on_answer(await pawl.ask("ok", str), self.heard)
+            self.said.append(await pawl.receive("ok", str))
+            return
 
         async def reply(key: str) -> str:
             text = ""
@@ -31,9 +32,6 @@ class Chat(pawl.Actor):
             return text
 
         self.said.append(await pawl.act(self, "reply", reply))
-
-    def heard(self, answer: pawl.Answer[str]) -> None:
-        self.said.append(answer.value)
 
     def ended(self, end: pawl.Answer[None]) -> None:
         self.busy = False
@@ -65,7 +63,7 @@ class CancelTest(unittest.TestCase):
         def scenario():
             turn = pawl.start(chat.send, "ask")
             advance(60)
-            self.assertEqual(turn.status()[:4], ("waiting", 'waits for the event "ok"', "Chat/c", "heard"))
+            self.assertEqual(turn.status()[2:4], ("Chat/c", "think"))
             pawl.cancel(chat, "stopped")
             with self.assertRaisesRegex(pawl.PawlError, "stopped"):
                 turn.result()

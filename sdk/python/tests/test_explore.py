@@ -28,10 +28,7 @@ class Order(pawl.Actor):
             pawl.call(stock.take, 1, once="take", undo=pawl.undo(stock.take, -1)),
             pawl.act(self, "charge", lambda key: asyncio.to_thread(bank.append, key), pawl.undo(self.refund)),
         )
-        return pawl.on_answer(await pawl.ask("ok", bool, within=timedelta(days=30)), self.decided)
-
-    def decided(self, answer: pawl.Answer[bool]):
-        return answer.value
+        return await pawl.receive("ok", bool, within=timedelta(days=30))
 
     def refund(self):
         bank[:] = [key for key in bank if key != pawl.undone_id()]

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { act, Actor, backoff, delegate, isRefusal, keepStep, onAny, outcomeUnknown, retry, start, undo, undoneId } from 'pawl'
+import { act, Actor, any, backoff, delegate, isRefusal, keepStep, outcomeUnknown, retry, start, undo, undoneId, workflow } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
 let charges, refunded
@@ -35,11 +35,9 @@ class Hotel extends Actor {
   book() { this.rooms++ }
   release() { this.rooms-- }
   booked() { return this.rooms }
-  race(ids) {
-    return onAny(ids.map(id => delegate(id, Hotel.ref(id).book, undefined, { undo: undo(Hotel.ref(id).release) })), this.won)
-  }
-  won({ name }) { return name }
 }
+
+const race = workflow('race', async ids => (await any(ids.map(id => delegate(id, Hotel.ref(id).book, undefined, { undo: undo(Hotel.ref(id).release) })))).name)
 
 const order = Order.ref('1')
 let doubts = 0
@@ -81,9 +79,9 @@ test('records are as large as in production', () => explore([Order], async () =>
   assert.ok((await order.echo(text)) === text)
 }, { failures: 1 }))
 
-test('the losers of a race are undone', () => explore([Hotel], async () => {
+test('the losers of a race are undone', () => explore([Hotel, race], async () => {
   const ids = ['x', 'y', 'z']
-  const winner = await Hotel.ref('trip').race(ids)
+  const winner = await race.ref('trip')(ids)
   await advance('1m')
   for (const id of ids) assert.equal(await Hotel.ref(id).booked(), id === winner ? 1 : 0)
 }, { failures: 0 }))

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { act, Actor, ask, cancel, defer, now, onAnswer, start, tail } from 'pawl'
+import { act, Actor, ask, cancel, defer, now, start, tail } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
 class Chat extends Actor {
@@ -10,11 +10,8 @@ class Chat extends Actor {
     return tail(this.think, prompt)
   }
   async think(prompt) {
-    if (prompt === 'ask') return onAnswer(await ask('ok', null), this.heard)
+    if (prompt === 'ask') return (await ask('ok', null)).wait()
     this.said.push(await act(this, 'reply', () => 'reply'))
-  }
-  heard({ error }) {
-    throw error
   }
   ended({ error }) {
     this.said.push(error?.code ?? 'ended')
@@ -39,7 +36,7 @@ test('a deferred method runs once, with a cancel and a death at every point', as
 test('a cancel by actor ends the wait for an answer', () => explore([Chat], async () => {
   const turn = await start(chat.send, 'ask')
   await advance('1m')
-  assert.equal((await turn.status()).status, 'waiting')
+  assert.equal((await turn.status()).method, 'think')
   await cancel(chat, 'stopped')
   await assert.rejects(turn.result(), /stopped/)
   assert.deepEqual([(await turn.status()).status, await chat.show()], ['canceled', 'canceled'])

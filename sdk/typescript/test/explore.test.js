@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict'
 import { test } from 'node:test'
-import { act, Actor, answer, ask, Failure, limit, now, onAnswer, once, retry, schedule, start, undo, undoneId } from 'pawl'
+import { act, Actor, answer, ask, Failure, limit, now, once, retry, schedule, start, undo, undoneId } from 'pawl'
 import { advance, explore } from 'pawl/testing'
 
 let bank
@@ -23,10 +23,8 @@ class Order extends Actor {
     return this.inquire()
   }
   async inquire() {
-    return onAnswer(await ask('ok', null, { within: '30d' }), this.decided)
-  }
-  decided({ value, error }) {
-    if (!value) throw new Failure(error?.code ?? 'refused')
+    const question = await ask('ok', null, { within: '30d' })
+    if (!(await question.wait().catch(e => Promise.reject(new Failure(e.code))))) throw new Failure('refused')
   }
   refund() {
     bank.delete(undoneId())

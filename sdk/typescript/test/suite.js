@@ -100,14 +100,6 @@ class Suite extends pawl.Actor {
   gathered(results) { return results.map(r => `${r.name}=${r.error ? r.error.code : r.value}`) }
   won(r) { return `${r.name}=${r.error ? r.error.code : r.value}` }
 
-  async spread(how) {
-    const x = pawl.delegate('x', Suite.ref('b').add, 1)
-    if (how === 'one') return pawl.onAnswer(x, this.decided)
-    if (how === 'undo') return pawl.onAny([x, pawl.delegate('y', Suite.ref('b').add, 2, { undo: pawl.undo(Suite.ref('b').add, -2) })], this.won)
-    const parts = [pawl.delegate('y', Suite.ref('b').add, 2, { within: '1m' }), await pawl.ask('ok'), x]
-    return how === 'all' ? pawl.onAll(parts, this.gathered) : pawl.onAny(parts, this.won)
-  }
-
   decided({ value, error }) { return error ? error.code : value }
 
   about() {
@@ -248,9 +240,8 @@ class Suite extends pawl.Actor {
   nightly() {
     pawl.schedule('nightly', { cron: '@daily', zone: 'Europe/Vienna', misfire: 'none' }, this.limited)
   }
-  async inquire(wait) {
-    const question = await pawl.ask('ok', 'subject', { within: '1m' })
-    return wait ? question.wait() : pawl.onAnswer(question, this.decided)
+  async inquire() {
+    return (await pawl.ask('ok', 'subject', { within: '1m' })).wait()
   }
 }
 
@@ -296,6 +287,8 @@ const flow = pawl.workflow('flow', async (how, id) => {
         if (e instanceof pawl.Expired) return 'paid=expired'
         throw e
       }
+    case 'child':
+      return pawl.delegate('y', b.add, 2, { within: '1m', undo: pawl.undo(b.add, -2) }).wait()
     case 'all':
       return (await pawl.all([pawl.delegate('x', b.add, 1), pawl.delegate('y', flow.ref('b'), 'nap')])).map(described)
     case 'any': {

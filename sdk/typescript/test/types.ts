@@ -1,6 +1,6 @@
 // Mistakes that the type checker must refuse. This file is checked, and never run.
 
-import { act, actOn, Actor, all, any, ask, defer, delegate, receive, serve, sleep, workflow, find, follow, log, watch, later, map, onAnswer, once, schedule, start, tail, tell, topic, undo, undoFunction, readStep, type Answer } from 'pawl'
+import { act, actOn, Actor, all, any, ask, defer, delegate, receive, serve, sleep, workflow, find, follow, log, watch, later, map, once, schedule, start, tail, tell, topic, undo, undoFunction, readStep, type Answer } from 'pawl'
 
 export class Shop extends Actor {
   seats = map<number>()
@@ -43,7 +43,7 @@ export class Shop extends Actor {
     // @ts-expect-error: wrong value
     this.seats.set('a', '1')
     // @ts-expect-error: wrong answer
-    onAnswer(await ask<number>('a'), this.decided)
+    this.decided({ value: await (await ask<number>('a')).wait() })
     // @ts-expect-error: wrong result of the tail call
     return tail(shop.add, 1)
   }

@@ -27,7 +27,6 @@ class Box extends pawl.Actor {
   run(index) { return scripts[index](this) }
   echo(value) { return value }
   hear(value) { this.heard.push(value) }
-  decided({ value }) { return value }
 }
 
 const scripts = []
@@ -78,7 +77,7 @@ test('generated values come back equal, wherever they travel', async () => {
     same(await inside(id, async box => {
       const question = await pawl.ask('q', value)
       await pawl.act(box, 'answer', () => pawl.answer(question.id, value))
-      return pawl.onAnswer(question, box.decided)
+      return question.wait()
     }), 'answer')
     await assert.rejects(inside(id, box => pawl.act(box, 'a', () => {}, pawl.undo(Box.ref(`undo ${id}`).hear, value)).then(() => Promise.reject(new pawl.Failure('no')))))
     await pawl.topic(id).subscribe(box.hear)

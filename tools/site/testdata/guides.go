@@ -5,11 +5,9 @@ package guides
 import _ "github.com/pawl-go/pawl/engine/postgres"
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
-	"time"
 
 	"github.com/pawl-go/pawl"
 	"github.com/pawl-go/pawl/outbox"
@@ -20,33 +18,18 @@ import (
 )
 
 var (
-	ctx        context.Context
-	app        *pawl.App
-	use        func(...any)
-	ErrRefused error
+	ctx context.Context
+	app *pawl.App
+	use func(...any)
 )
 
 type (
-	Order    struct{ Item string }
-	Purchase struct{}
-	Decision struct{ OK bool }
-	Invoice  struct {
+	Order   struct{ Item string }
+	Invoice struct {
 		Number int
 		Item   string
 	}
 )
-
-func (o *Order) Place(ctx context.Context, purchase Purchase) (string, error) {
-	approval := pawl.Ask[Decision](ctx, "approval", purchase, pawl.Within(72*time.Hour))
-	return pawl.OnAnswer(ctx, approval, (*Order).Decided)
-}
-
-func (o *Order) Decided(ctx context.Context, d pawl.Result[Decision]) (string, error) {
-	if !d.Value.OK {
-		return "", cmp.Or(d.Err, ErrRefused) // d.Err is pawl.ErrExpired after three days
-	}
-	return "approved", nil
-}
 
 func _() {
 	app, err := pawl.Open(ctx, "postgres://shop@db/shop", pawl.Config{App: "shop"})
@@ -139,30 +122,6 @@ func _(name string) {
 	app.Start(ctx)
 	n, err := pawl.Call(app.Context(ctx), pawl.Actor[*Greeter](name), (*Greeter).Greet, pawl.None{})
 	use(n, err)
-}
-
-type (
-	Customer struct{}
-	Run      struct{}
-)
-
-func (*Customer) Bill(context.Context, string) (_ int, _ error) { return }
-
-func (r *Run) Begin(ctx context.Context, customers []string) ([]string, error) {
-	var bills []*pawl.Question[int]
-	for _, id := range customers {
-		bills = append(bills, pawl.Delegate(ctx, id, pawl.Actor[*Customer](id), (*Customer).Bill, "may"))
-	}
-	return pawl.OnAll(ctx, bills, (*Run).Billed)
-}
-
-func (r *Run) Billed(_ context.Context, bills []pawl.Result[int]) (unpaid []string, _ error) {
-	for _, b := range bills {
-		if b.Err != nil {
-			unpaid = append(unpaid, b.Name)
-		}
-	}
-	return unpaid, nil
 }
 
 func _(door string, locks struct {

@@ -183,10 +183,9 @@ func TestSchedulesPauseAndPurge(t *testing.T) {
 func TestAnswerQuestions(t *testing.T) {
 	s := served(t, true)
 	stored, caller := s.tell("Order/1", "Refund", "the bag was torn"), s.tell("Cart/jun", "Return", "2")
-	s.until("invocations:count", `{"waiting":3}`)
-	p := s.openAs("alice", "waits")
-	p.Shows(".band", "waits for an event")
-	p.Click("a", "Send its event")
+	s.until("questions", "the bag was torn")
+	s.until("questions", "stale beans")
+	p := s.openAs("alice", "questions?type=Order&id=2")
 	p.Click("td button", "Answer…")
 	p.Shows("dialog pre", "stale beans")
 	p.Click("dialog [type=checkbox]", "")
@@ -196,8 +195,7 @@ func TestAnswerQuestions(t *testing.T) {
 	p.Shows(".say", "Nothing waits for an event.")
 	s.until("invocations/"+caller, "with our apologies")
 
-	p.Go(s.url + "/ui/invocations/" + stored)
-	p.Click("a", "Send its event")
+	p.Go(s.url + "/ui/questions")
 	p.Click("td button", "Answer…")
 	p.Click("dialog button", "Answer")
 	s.until("invocations/"+stored, "no refund")
@@ -209,5 +207,5 @@ func TestAnswerQuestions(t *testing.T) {
 	p.Click(".waterfall a", "action label")
 	p.Shows(".side", "undone by Send Mailbox/desk")
 	p.Click(".side a", "Send Mailbox/desk")
-	p.Shows(".side", "an undo of Decided Order/1")
+	p.Shows(".side", "an undo of Refund Order/1")
 }

@@ -28,17 +28,14 @@ func (r *Run) Announce(ctx context.Context, n int) (int, error) {
 	return n, nil
 }
 
-func (*Run) Bill(ctx context.Context, n int) (int, error) {
-	pawl.Defer(ctx, (*Run).Ended)
+func bill(ctx context.Context, n int) (int, error) {
 	var bills []*pawl.Question[int]
 	for i := range n {
 		bills = append(bills, pawl.Delegate(ctx, fmt.Sprint("c", i), pawl.Actor[*Customer](fmt.Sprint("c", i)), (*Customer).Bill, i))
 	}
-	return pawl.OnAll(ctx, bills, (*Run).Billed)
+	all, err := pawl.All(ctx, bills...)
+	return len(all), err
 }
-
-func (*Run) Billed(_ context.Context, all []pawl.Result[int]) (int, error) { return len(all), nil }
-func (*Run) Ended(context.Context, pawl.Result[pawl.None]) (int, error)    { return 0, nil }
 
 // Adjust takes any input.
 func (*Run) Adjust(_ context.Context, in any) (any, error) { return in, nil }
@@ -70,6 +67,7 @@ func billing(t *testing.T) *shop {
 	t.Cleanup(func() { app.Close() })
 	pawl.Register[Run](app)
 	pawl.Register[Customer](app)
+	pawl.RegisterWorkflow(app, "bill", bill)
 	pawl.RegisterWorkflow(app, "trial", trial)
 	pawl.RegisterWorkflow(app, "parcel", parcel())
 	pawl.RegisterWorkflow(app, "render", render())
@@ -101,32 +99,24 @@ func TestStoryOfABillingRun(t *testing.T) {
 	p.Shows(".side", "told by Announce Run/may")
 	picture(p, "billing-trace")
 
-	billed := s.tell("Run/may", "Bill", 40)
-	s.until("invocations/"+billed, `"answered":39`)
 	s.do("POST", "actors/Run/may/offers/audit", `{"ok": true}`)
 	p.Go(s.url + "/ui/actors/Run/may")
-	p.Shows(".say", "39 of 40 answered, 1 with an error")
 	p.Shows(".side", "Events not yet received audit")
 	p.Shows(".state", `a log with 30 entries`)
 	p.Shows(".state tr", `30 "region 30 is told"`)
-	p.Shows(".waterfall .entry", "delegate Bill × 40")
 	picture(p, "billing-actor")
 	p.Click(".state button", "Older")
 	p.Shows(".state tr", `1 "region 1 is told"`)
 
-	p.Click(".waterfall a", "then Billed")
-	p.Shows(".side", "No answer from c3 Errors from c5")
-	p.Click(".side a", "c3")
-	p.Shows(".side", "a child of Bill Run/may")
+	billed := s.tell("bill/may", "@workflow", 40)
+	s.until("invocations/"+billed, `"answered":39`)
 	p.Go(s.url + "/ui/invocations/" + billed)
-	p.Click(".side button", "Cancel…")
-	p.Shows("dialog", "Ended Run/may is deferred")
+	p.Shows("main", "39 of 40 answered, 1 with an error")
+	p.Click("button", "Cancel…")
 	p.Shows("dialog .reach", "delegate Customer.Bill × 1")
 	p.Wait(`[...document.querySelectorAll("*")].every(x => getComputedStyle(x).fontVariantLigatures === "none")`)
-	p.Click("dialog button", "Cancel 1 invocation")
-	p.Shows(".waterfall .entry", "deferred Ended")
-	p.Click(".facts a", "c3")
-	p.Shows(".say", "was canceled") // the delegate may end before the sweep records its cancel, and then has no note
+	p.Click("dialog button", "Cancel 1")
+	s.until("invocations?type=Customer&id=c3", `"canceled"`)
 	picture(p, "billing-canceled")
 	p.Press("g", "q")
 	p.Shows("section", "audit Run/may")

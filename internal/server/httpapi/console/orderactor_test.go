@@ -41,17 +41,16 @@ func (o *orderActor) Place(ctx context.Context, p orders.Purchase) (string, erro
 	if p.Amount < orders.NeedsApproval {
 		return "shipped", nil
 	}
-	approval := pawl.Ask[orders.Decision](ctx, "approval", p, pawl.Within(72*time.Hour))
 	if _, err := o.post(ctx, "mail", "manager"); err != nil {
 		return "", err
 	}
 	o.status.Set(ctx, "waiting")
-	return pawl.OnAnswer(ctx, approval, (*orderActor).Decided)
+	return pawl.TailSelf(ctx, (*orderActor).Decide, p)
 }
 
-func (o *orderActor) Decided(_ context.Context, d pawl.Result[orders.Decision]) (string, error) {
-	if !d.Value.OK {
-		return "", cmp.Or(d.Err, orders.ErrRefused)
+func (o *orderActor) Decide(ctx context.Context, p orders.Purchase) (string, error) {
+	if d, err := pawl.Ask[orders.Decision](ctx, "approval", p, pawl.Within(72*time.Hour)).Wait(ctx); !d.OK {
+		return "", cmp.Or(err, orders.ErrRefused)
 	}
 	return "shipped", nil
 }

@@ -67,7 +67,8 @@ func badDayOfOrders(t *testing.T, traffic time.Duration) (*shop, *partners) {
 		place(1000+i, 30)
 		work(20 + i*37%160)
 	}
-	s.until("invocations/"+place(17, 5000), `waits for the event`)
+	place(17, 5000)
+	s.until("questions", `"approval"`)
 	outside.down.Store(true)
 	for order := 20; order < 32; order++ {
 		place(order, 30)
@@ -123,7 +124,7 @@ func TestQuestionsAboutOrders(t *testing.T) {
 	})
 	o.ask("why is order 17 not shipped", func() {
 		o.search("17")
-		o.Shows(".say", "Order/17 waits for the event approval.")
+		o.Shows(".say", "Order/17 runs Decide")
 		o.Shows(".question-card", "amount 5000")
 	})
 	o.ask("was it charged, and under which key", func() {

@@ -66,14 +66,11 @@ func (*Order) Refund(ctx context.Context, reason string) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	return pawl.OnAnswer(ctx, pawl.Ask[Decision](ctx, "approval", map[string]any{"reason": reason, "cents": 1500}, pawl.Within(72*time.Hour)), (*Order).Decided)
-}
-
-func (*Order) Decided(_ context.Context, d pawl.Result[Decision]) (string, error) {
-	if !d.Value.Approved {
-		return "", errors.New("no refund")
+	d, err := pawl.Ask[Decision](ctx, "approval", map[string]any{"reason": reason, "cents": 1500}, pawl.Within(72*time.Hour)).Wait(ctx)
+	if err == nil && !d.Approved {
+		err = errors.New("no refund")
 	}
-	return d.Value.Note, nil
+	return d.Note, err
 }
 
 type Stock struct{ grams pawl.Value[int64] }

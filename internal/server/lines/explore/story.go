@@ -241,12 +241,6 @@ func ending(m *lines.Message) string {
 	switch {
 	case m.Retry:
 		parts[0] = "asks for another attempt, after " + result(m)
-	case m.Tail != nil && m.All != nil:
-		parts[0] = fmt.Sprintf("leaves all %d answers to %s", len(m.All), name(m.Tail))
-	case m.Tail != nil && m.Any != nil:
-		parts[0] = "leaves the first answer to " + name(m.Tail)
-	case m.Tail != nil && m.Inv != "":
-		parts[0] = "leaves the answer to " + name(m.Tail)
 	case m.Tail != nil:
 		parts[0] = "continues as " + call(m.Tail)
 	}

@@ -8,35 +8,41 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// Join ends a step with a wait for all or any of some parts, and continues in the method joined. A part is the name of a
+// Join stores the continuation joined, which waits for all or any of some parts, as Pawl 0.10 did. A part is the name of a
 // question, or a delegate such as "B/x.work", whose name and argument are the id of its actor.
-func (s *Scene) Join(all bool, parts ...string) dispatch.Result {
-	j := &dispatch.Join{All: all}
-	for _, part := range parts {
-		var q *dispatch.Question
-		var err error
-		if to, method, delegated := strings.Cut(part, "."); delegated {
-			_, id, _ := strings.Cut(to, "/")
-			q, err = s.attempt.Delegate(s.attempt, id, parse(to, method, id))
-		} else {
-			q, err = s.attempt.Ask(s.attempt, part, nil, nil, 0)
+func (s *Scene) Join(all bool, within time.Duration, parts ...string) dispatch.Result {
+	id, j := s.attempt.Session().NewID(), &engine.Join{All: all, Total: len(parts)}
+	for i, part := range parts {
+		to, method, delegated := strings.Cut(part, ".")
+		if !delegated {
+			q, err := s.attempt.Ask(s.attempt, part, nil, nil, 0)
+			if err != nil {
+				return dispatch.Result{Failure: engine.FailureOf(err)}
+			}
+			j.Questions = append(j.Questions, engine.Part{ID: q.ID(), Name: part, Index: i})
+			continue
 		}
+		_, name, _ := strings.Cut(to, "/")
+		call := parse(to, method, name)
+		call.Within = within
+		told, err := s.attempt.Tell(s.attempt, call)
 		if err != nil {
 			return dispatch.Result{Failure: engine.FailureOf(err)}
 		}
-		j.Parts = append(j.Parts, q)
+		s.attempt.Held()[len(j.Delegates)].Delegation = &engine.Delegation{For: s.attempt.ID(), Join: id, Name: name, Index: i, Any: !all}
+		j.Delegates = append(j.Delegates, told)
 	}
 	if s.attempt.Self().ID == "slow" {
 		s.Pass("joining")
 	}
-	return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: "joined", Join: j}}
+	return s.continuation("joined", &engine.After{Question: id, Join: j})
 }
 
 // Joiners adds the methods A.all and A.any, which wait for the parts in their argument and return "name=answer" for each,
 // and methods of B for delegates: work passes the gate of its actor's id, and ask waits for a question.
 func (w *World) Joiners() {
-	w.On("A.all", func(s *Scene) dispatch.Result { return s.Join(true, strings.Fields(s.arg)...) })
-	w.On("A.any", func(s *Scene) dispatch.Result { return s.Join(false, strings.Fields(s.arg)...) })
+	w.On("A.all", func(s *Scene) dispatch.Result { return s.Join(true, 0, strings.Fields(s.arg)...) })
+	w.On("A.any", func(s *Scene) dispatch.Result { return s.Join(false, 0, strings.Fields(s.arg)...) })
 	w.On("A.say", sayArg)
 	w.On("A.joined", func(s *Scene) dispatch.Result {
 		after := s.attempt.Request().After
@@ -108,11 +114,6 @@ var joins = []test{
 		if err != nil || st.Parked+st.Questions > 0 {
 			w.Errorf("at the end: %+v, %v", st, err)
 		}
-	}},
-	{"a wait for all of nothing goes on at once", func(w *World) {
-		n := joiner(w)
-		w.gives(n.Ask("A/a", "all", ""), "")
-		w.gives(n.Ask("A/a", "any", ""), "!tail_misuse")
 	}},
 	{"answers that come before the end of the step count", func(w *World) {
 		n := joiner(w)
@@ -201,21 +202,16 @@ var joins = []test{
 		w.gives(w.Wait(p), "x=!parked y=done")
 	}},
 	{"a delegate has a deadline", func(w *World) {
-		w.On("A.hurry", func(s *Scene) dispatch.Result {
-			call := parse("B/x", "ask", "")
-			call.Within = 50 * time.Millisecond
-			q, _ := s.attempt.Delegate(s.attempt, "x", call)
-			return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: "joined", Join: &dispatch.Join{Parts: []*dispatch.Question{q}}}}
-		})
+		w.On("A.hurry", func(s *Scene) dispatch.Result { return s.Join(false, 50*time.Millisecond, "B/x.ask") })
 		w.gives(joiner(w).Ask("A/a", "hurry", ""), "x=!canceled")
 	}},
-	{"a delegate that no step waits for does not leave", func(w *World) {
+	{"a method cannot delegate", func(w *World) {
 		w.On("A.forget", func(s *Scene) dispatch.Result {
-			_, _ = s.attempt.Delegate(s.attempt, "x", parse("A/b", "say", "left"))
-			return value("")
+			_, err := s.attempt.Delegate(s.attempt, "x", parse("A/b", "say", "left"))
+			return dispatch.Result{Failure: engine.FailureOf(err)}
 		})
 		n := joiner(w)
-		w.gives(n.Ask("A/a", "forget", ""), "!tail_misuse")
+		w.gives(n.Ask("A/a", "forget", ""), "!bad_method")
 		n.Ask("A/b", "say", "last")
 		w.Expect("last")
 	}},
@@ -225,7 +221,6 @@ var joins = []test{
 		w.On("B.back", func(s *Scene) dispatch.Result { return value(s.Call("M/m", "say", "never")) })
 		n := joiner(w)
 		w.gives(n.Ask("M/m", "main", "B/x.echo"), "x=x")
-		w.gives(n.Ask("M/m", "main", "M/m.say"), "!deadlock")
 		w.gives(n.Ask("M/m", "main", "B/x.back"), "x=!deadlock")
 	}},
 }

@@ -72,7 +72,7 @@ var offers = []test{
 		})
 		w.On("A.number", func(s *Scene) dispatch.Result {
 			q, _ := s.attempt.Ask(s.attempt, "q", nil, []byte("0"), 0)
-			return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: "decided", After: q.ID()}}
+			return s.continuation("decided", &engine.After{Question: q.ID(), Name: q.Name()})
 		})
 		n := asker(w, 0)
 		p := n.Start("A/a", "idle", "")

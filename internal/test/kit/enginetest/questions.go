@@ -9,7 +9,7 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/dispatch"
 )
 
-// OnAnswer asks the question "q", passes gates, and continues in a method with the answer.
+// OnAnswer asks the question "q", passes gates, and stores a continuation for the answer, as Pawl 0.10 did.
 func (s *Scene) OnAnswer(method string, within time.Duration, gates ...string) dispatch.Result {
 	q, err := s.attempt.Ask(s.attempt, "q", []byte(s.arg), nil, within)
 	if err != nil {
@@ -18,7 +18,12 @@ func (s *Scene) OnAnswer(method string, within time.Duration, gates ...string) d
 	for _, name := range gates {
 		s.Pass(name)
 	}
-	return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: method, After: q.ID()}}
+	return s.continuation(method, &engine.After{Question: q.ID(), Name: q.Name()})
+}
+
+// continuation ends a step as no SDK can any more. The scenes with it check that such stored steps still get their answers.
+func (s *Scene) continuation(method string, after *engine.After) dispatch.Result {
+	return dispatch.Result{Tail: &dispatch.Tail{To: s.attempt.Self(), Method: method, Release: true, After: after}}
 }
 
 // AwaitAnswer is a script that asks the question "q", says "asked", and returns the answer.

@@ -72,10 +72,10 @@ func parsePayload(b []byte) (script int, cause string, err error) {
 
 // scriptOf returns the script of a request; -1 for one that cleans up.
 func scriptOf(r *engine.Request) int {
-	n, err := strconv.Atoi(r.Method)
-	if r.Method == "run" || r.Method == engine.WorkflowMethod {
-		n, _, err = parsePayload(r.Payload)
+	if r.Method != "run" && r.Method != engine.WorkflowMethod {
+		return -1
 	}
+	n, _, err := parsePayload(r.Payload)
 	if err != nil || reportsEvent(r) {
 		return -1
 	}
@@ -201,7 +201,6 @@ func (i *instance) Invoke(attempt *dispatch.Attempt, m *dispatch.Method, arg []b
 	defer w.over(r)
 	defer r.reportPanic()
 	attempt.StartTimeout()
-	r.hear()
 	hasSucceeded := false
 	defer func() { w.attemptEnds(r, hasSucceeded) }()
 	res := r.do()

@@ -2,7 +2,6 @@ package program
 
 import (
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -326,7 +325,7 @@ func (c *checker) checkBooks() {
 // checkUsed checks that nothing is taken back on which a completed step relies, and that no
 // delegate of it has succeeded unnoticed.
 func (c *checker) checkUsed(s *stamp) {
-	id, step, _ := strings.Cut(s.Key, "/")
+	id, _, _ := strings.Cut(s.Key, "/")
 	v := c.invocations[id]
 	for _, key := range s.Paid {
 		x := c.bank.of(key)
@@ -343,17 +342,12 @@ func (c *checker) checkUsed(s *stamp) {
 			c.wrong("rule 2: %s has used %s, which was taken back", v.name, x.name)
 		}
 	}
-	n, _ := strconv.Atoi(step)
-	next := c.stamps[fmt.Sprintf("%s/%d", id, n+1)]
-	if v.isRun { // it has waited in the same step
-		next = s
-	}
 	for _, d := range s.Delegates {
 		by := c.invocations[d.ID]
-		if next == nil || by == nil || by.origin != v && by.isRun || !c.done[d.ID] || by.undone || c.reported[d.ID] {
+		if by == nil || by.origin != v && by.isRun || !c.done[d.ID] || by.undone || c.reported[d.ID] {
 			continue
 		}
-		if !slices.ContainsFunc(next.Won, func(key string) bool { return strings.HasPrefix(key, d.ID+"/") }) && !c.exempt(resumedAlone, by.id, by.parked) {
+		if !slices.ContainsFunc(s.Won, func(key string) bool { return strings.HasPrefix(key, d.ID+"/") }) && !c.exempt(resumedAlone, by.id, by.parked) {
 			c.wrong("rule 2: the delegate %s has succeeded, and is neither used, undone nor reported", by.name)
 		}
 	}

@@ -68,7 +68,7 @@ func TestStoredTimersFire(t *testing.T) {
 // not asked anew, with or without a restart.
 func TestUnseenExpiry(t *testing.T) {
 	p := calm([]Request{{Verb: Tell, Key: "k"}}, []Moment{{At: 30 * time.Minute, Trouble: Restart}},
-		Script{Acts: []Act{{Verb: Ask, Within: time.Minute}, {Verb: Await, Within: 2 * time.Minute}}, Again: 1, After: longWait, End: All, Next: 1},
+		Script{Acts: []Act{{Verb: Ask, Within: time.Minute}, {Verb: Await, Within: 2 * time.Minute}}, Again: 1, After: longWait, End: Release, Next: 1},
 		Script{End: Value})
 	p.Scripts[1].Actor = 0
 	if r := RunTwins(t, p); r.Err != nil {

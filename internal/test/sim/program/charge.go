@@ -22,9 +22,8 @@ var (
 // The methods that clean up. They are no scripts, and any other method is one.
 const (
 	methodRefund   = "refund"   // an undo
-	methodDelegate = "delegate" // an undo that delegates its work to methodRepay, and continues in methodRepaid
+	methodDelegate = "delegate" // an undo that leaves its work to a call of methodRepay
 	methodRepay    = "repay"
-	methodRepaid   = "repaid"
 	methodEnded    = "ended" // a deferred method
 )
 
@@ -243,11 +242,11 @@ func (i *instance) cleanUp(attempt *dispatch.Attempt, arg []byte) dispatch.Resul
 	}
 	switch attempt.Method() {
 	case methodDelegate:
-		q, err := attempt.Delegate(attempt, "repay", dispatch.Call{To: i.id, Method: methodRepay, Payload: []byte(of)})
+		o, err := attempt.Call(attempt, dispatch.Call{To: i.id, Method: methodRepay, Payload: []byte(of), Once: "repay"})
 		if err != nil {
 			return again(-1)
 		}
-		return dispatch.Result{Tail: &dispatch.Tail{To: i.id, Method: methodRepaid, Join: &dispatch.Join{All: true, Parts: []*dispatch.Question{q}}}}
+		return dispatch.Result{Failure: o.Failure}
 	case methodRefund, methodRepay, engine.UndoMethod:
 		action, err := attempt.BeginAction(attempt, "refund", nil)
 		if err == nil && action.Kept == nil {
@@ -265,6 +264,6 @@ func (i *instance) cleanUp(attempt *dispatch.Attempt, arg []byte) dispatch.Resul
 	return dispatch.Result{}
 }
 
-var cleanUpMethods = []string{methodRefund, methodDelegate, methodRepay, methodRepaid, methodEnded, engine.UndoMethod}
+var cleanUpMethods = []string{methodRefund, methodDelegate, methodRepay, methodEnded, engine.UndoMethod}
 
 func cleansUp(method string) bool { return slices.Contains(cleanUpMethods, method) }

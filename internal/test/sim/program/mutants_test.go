@@ -25,7 +25,7 @@ func TestMutantsOfBooks(t *testing.T) {
 	byTwins := []mutant.Fault{mutant.ImportedUnnamed}
 	catch(t, byTwins, program.RandomTwin, program.RunTwins)
 	byBank := slices.DeleteFunc(mutant.OfBooks(), func(f mutant.Fault) bool { return slices.Contains(byTwins, f) || program.HasRareCase(f) })
-	byHabits := []mutant.Fault{mutant.FinalRefusalRenewed, mutant.OnlySuccessSettles}
+	byHabits := []mutant.Fault{mutant.FinalRefusalRenewed, mutant.OnlySuccessSettles, mutant.DelegatesBySweep, mutant.LosersStay}
 	catch(t, byHabits, inTurns(program.RandomBooks, program.RandomWorkflows), program.Run)
 	catch(t, slices.DeleteFunc(byBank, func(f mutant.Fault) bool { return slices.Contains(byHabits, f) }), program.RandomBooks, program.Run)
 }

@@ -204,14 +204,14 @@ const (
 	TellNow Verb = "tell now" // whatever becomes of the attempt
 	Remind  Verb = "remind"   // a reminder of the actor of the script, recorded with the outcome
 
-	Charge   Verb = "charge"   // an action on the bank
-	Ask      Verb = "ask"      // a question for which the end All or Any waits
-	Await    Verb = "await"    // a question for which the method waits
-	Delegate Verb = "delegate" // for the end All or Any
-	Defer    Verb = "defer"    // a deferred method
-	Append   Verb = "append"   // an entry of a log, which is a map to the engine
+	Charge Verb = "charge" // an action on the bank
+	Await  Verb = "await"  // a question for which the method waits
+	Defer  Verb = "defer"  // a deferred method
+	Append Verb = "append" // an entry of a log, which is a map to the engine
 
-	// Only runs have the verbs that follow. Their Ask and Delegate are for the next wait.
+	// Only runs have the verbs that follow.
+	Ask       Verb = "ask"      // a question for the next wait
+	Delegate  Verb = "delegate" // for the next wait
 	Sleep     Verb = "sleep"
 	Timer     Verb = "timer" // a sleep for the next wait
 	AwaitAll  Verb = "await all"
@@ -268,8 +268,6 @@ const (
 	Panic   End = "panic"   //
 	Tail    End = "tail"    // to Next; in place if it is the same actor
 	Release End = "release" // to Next, giving the lock up although it is the same actor
-	All     End = "all"     // to Next, when all questions and delegates have answered
-	Any     End = "any"     // to Next, at the first answer
 	Stumble End = "stumble" // a panic the first time, as of a release that is then corrected; later a value
 )
 
@@ -333,9 +331,7 @@ func (p *Program) stepFails(script int) bool {
 	return slices.ContainsFunc(s.Acts, func(a Act) bool { return a.Pass && a.has() && p.fails(a.Script) })
 }
 
-func (s *Script) tails() bool { return s.End == Tail || s.End == Release || s.joins() }
-
-func (s *Script) joins() bool { return s.End == All || s.End == Any }
+func (s *Script) tails() bool { return s.End == Tail || s.End == Release }
 
 // endsBeforeCallBack reports whether a script leaves a call out that calls back to its actor. An instance that does not track its writes
 // has them recorded at a call back, so the step waits for that call before it writes its stamp.

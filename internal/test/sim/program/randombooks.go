@@ -94,24 +94,26 @@ func (g *booksGenerator) deadline() time.Duration {
 func (g *booksGenerator) script(actor int, nested bool) int {
 	n := g.add(Script{})
 	s := Script{Actor: actor, End: Value}
+	handsOver := false
 	switch g.budget--; {
 	case g.chance(15):
 		s.End = Fail
 	case g.chance(8):
 		s.End = Stumble
 	case g.budget > 0 && g.chance(50):
-		s.End = []End{Tail, Release, All, All, Any, Any}[g.IntN(6)]
+		way := g.IntN(6)
+		s.End, handsOver = []End{Tail, Release}[min(way, 1)], way > 1
 	}
 	for range 1 + g.IntN(3) {
 		s.Acts = append(s.Acts, g.act(actor, nested)...)
 	}
-	if s.joins() {
+	if handsOver {
 		for range 1 + g.IntN(3) {
-			s.Acts = slices.Insert(s.Acts, g.IntN(len(s.Acts)+1), g.part(actor)...)
+			s.Acts = slices.Insert(s.Acts, g.IntN(len(s.Acts)+1), g.partOfMethod(actor)...)
 		}
 	}
 	if g.p.Calm { // a delay counts from the attempt that makes the request, so no wait may follow
-		sent := func(a Act) bool { return a.Verb == Tell || a.Verb == Delegate || a.Verb == Remind }
+		sent := func(a Act) bool { return a.Verb == Tell || a.Verb == Remind }
 		s.Acts = append(slices.DeleteFunc(slices.Clone(s.Acts), sent), slices.DeleteFunc(s.Acts, func(a Act) bool { return !sent(a) })...)
 	}
 	if s.tails() {
@@ -195,6 +197,16 @@ func (g *booksGenerator) part(actor int) []Act {
 	}
 	a.Script = g.scriptOrRun(30, to, false)
 	return []Act{a}
+}
+
+// partOfMethod is part for a method, which waits for its question at once, and tells instead of delegating.
+func (g *booksGenerator) partOfMethod(actor int) []Act {
+	acts := g.part(actor)
+	for i := range acts {
+		a := &acts[i]
+		a.Verb, a.Undo = map[Verb]Verb{Ask: Await, Delegate: Tell}[a.Verb], false
+	}
+	return acts
 }
 
 // moments adds the troubles that happen at a time.

@@ -107,7 +107,7 @@ func (g *booksGenerator) actOfRun(after int) []Act {
 	return append(parts, a)
 }
 
-// startOfRun makes the act with which a method starts a run, apart from a delegate.
+// startOfRun makes the act with which a method starts a run.
 func (g *booksGenerator) startOfRun(actor int) []Act {
 	a, to := Act{Verb: []Verb{Call, Call, Tell, Remind}[g.IntN(4)]}, g.actor(actor)
 	if to < 0 || g.budget <= 0 {

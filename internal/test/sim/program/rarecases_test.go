@@ -16,7 +16,6 @@ import (
 // rule makes up for it so that the books still balance. Each function returns an error if it sees the fault.
 var rareCases = map[mutant.Fault]func(t *testing.T, seed uint64) error{
 	mutant.AnyRetryRenews:  timeOutKeepsARefusal,
-	mutant.LosersBySweep:   loserStopsAtACancel,
 	mutant.UndoneKeyStays:  undoneKeyIsSpent,
 	mutant.ForcedUndoLast:  deferredMethodGoesFirst,
 	mutant.PlacesForgotten: callAfterACancelAndARestore,
@@ -72,19 +71,6 @@ func undoneKeyIsSpent(t *testing.T, seed uint64) error {
 		}
 	}
 	return r.Err
-}
-
-// A delegate loses a method's wait for any while it waits for its next attempt. The method is canceled before the sweep has reached the loser.
-// The program begins late, since the join of a worker would end the wait of the action.
-func loserStopsAtACancel(t *testing.T, seed uint64) error {
-	const winnerEnds, cancelComes = 5 * time.Second, 8500 * time.Millisecond // the sweep needs sweepDelay to see the winner
-	p := calm([]Request{{Verb: Tell, After: time.Minute}}, []Moment{{At: time.Minute + cancelComes, Trouble: Stop}},
-		Script{Acts: []Act{{Verb: Delegate, Script: 1}, {Verb: Delegate, Script: 3, After: winnerEnds}}, End: Any, Next: 2},
-		Script{Acts: slices.Repeat([]Act{{Verb: Charge, After: cancelComes + 300*time.Millisecond}}, 8), End: Value},
-		Script{Acts: []Act{{Verb: Await, Within: longWait}}, End: Value},
-		Script{End: Value})
-	p.Seed, p.Calm, p.Scripts[2].Actor = seed, false, 0
-	return Run(t, p).Err
 }
 
 // A method with a deferred method is canceled by force. The deferred method runs before the actor's next request.

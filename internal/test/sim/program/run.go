@@ -29,7 +29,7 @@ type run struct {
 	sights     []*sight             // all that it has received so far
 	endedAt    time.Time            // when its code has ended
 	actedLate  bool                 // it has begun an attempt after its cancel
-	parts      []*dispatch.Question // the questions and delegates for which its end, or the next wait of a run, waits
+	parts      []*dispatch.Question // the questions and delegates for which the next wait of a run waits
 
 	// hasSuccess is true once an attempt has succeeded. The announcement of the next attempt records that at the latest.
 	hasSuccess, hasRecordedSuccess bool

@@ -19,7 +19,7 @@ func WithLimitedRuns(p *Program) *Program {
 	p.OpenRuns = map[string]*engine.Limit{workflowType: l, claimType: l}
 	for n, s := range p.Scripts {
 		for i, a := range s.Acts {
-			if (a.nests() || a.Verb == Delegate) && !p.inWorkflow(n) && p.inWorkflow(a.Script) {
+			if a.nests() && !p.inWorkflow(n) && p.inWorkflow(a.Script) {
 				s.Acts[i] = Act{Verb: Tell, Script: a.Script}
 			}
 		}

@@ -60,57 +60,22 @@ func (r *run) ask(index int, a Act) *dispatch.Result {
 
 // delegate does the act Delegate.
 func (r *run) delegate(a Act) *dispatch.Result {
-	if !r.script.joins() && r.attempt.Run() == nil {
-		return nil
-	}
 	q, err := r.attempt.Delegate(r.scope(a), strconv.Itoa(a.Script), r.request(a))
 	if err != nil {
 		return r.broken(err)
 	}
-	if r.attempt.Run() != nil {
-		r.w.seals(r)
-		r.w.mu.Lock()
-		r.invocation.delegatedAt[q.ID().String()] = r.attempt.Step()
-		r.w.mu.Unlock()
-	}
+	r.w.seals(r)
+	r.w.mu.Lock()
+	r.invocation.delegatedAt[q.ID().String()] = r.attempt.Step()
+	r.w.mu.Unlock()
 	r.parts, r.stamp.Delegates = append(r.parts, q), append(r.stamp.Delegates, told{q.ID().String(), a.Script})
 	return nil
 }
 
-// tail returns the tail call with which the script ends. A step that begins with answers has no
-// argument, so its method names the script.
+// tail returns the tail call with which the script ends.
 func (r *run) tail() *dispatch.Tail {
 	s := r.script
-	t := &dispatch.Tail{To: r.w.actorOf(s.Next), Method: r.w.p.methodOf(s.Next), Payload: payload(s.Next, ""), Release: s.End == Release}
-	if !s.joins() || len(r.parts) == 0 {
-		return t
-	}
-	t.Method, t.Payload = strconv.Itoa(s.Next), nil
-	if q := r.parts[0]; s.End == Any && len(r.parts) == 1 && !q.IsDelegate() {
-		t.After = q.ID()
-	} else {
-		t.Join = &dispatch.Join{All: s.End == All, Parts: r.parts}
-	}
-	return t
-}
-
-// hear takes the answers with which a step begins.
-func (r *run) hear() {
-	req := r.attempt.Request()
-	after := req.After
-	switch {
-	case after == nil:
-	case after.Join == nil || !after.Join.All:
-		r.heard(engine.Answered{Name: after.Name, Outcome: engine.Outcome{Value: req.Payload, Failure: after.Failure}})
-	default:
-		all, err := engine.DecodeAnswers(req.Payload)
-		if err != nil {
-			r.w.fail("%s: %w", r.text(), err)
-		}
-		for _, a := range all {
-			r.heard(a)
-		}
-	}
+	return &dispatch.Tail{To: r.w.actorOf(s.Next), Method: r.w.p.methodOf(s.Next), Payload: payload(s.Next, ""), Release: s.End == Release}
 }
 
 // heard notes the answer of a question or a delegate.

@@ -51,7 +51,7 @@ record ActorMethod(ActorType owner, Method reflected, Codec input, Class<?> wrap
   }
 
   private Object argument(Message run) {
-    if (run.has("answers") != (wrapper == List.class)) throw new PawlError("bad_payload", name() + " must take a List<Result<...>> if, and only if, it continues after onAll");
+    if (run.has("answers") != (wrapper == List.class)) throw new PawlError("bad_payload", name() + " must take a List<Result<...>> if, and only if, it continues after a wait for many");
     if (wrapper == List.class) return run.<List<Message>>get("answers").stream().map(one -> result(one, "value")).toList();
     if (wrapper == Result.class) return result(run, "input");
     if (run.has("error")) {

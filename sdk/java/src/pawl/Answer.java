@@ -1,10 +1,10 @@
 package pawl;
 
 /**
- * The outcome of a wait, as a method gets it from {@link Ref#onAnswer}: either a value or an error.
+ * The outcome of an invocation, as a method gets it from {@link Ref#defer}: either a value or an error.
  *
- * @param value the event
- * @param error why there is no value, such as {@link Expired}; null if there is a value
+ * @param value null for a deferred method
+ * @param error why there is no value; null after a success
  */
 public record Answer<T>(T value, PawlException error) {
   /** Returns the value, or throws the error if there is one. */

@@ -70,7 +70,8 @@ record Context(Run run, Map<String, String> labels, String action, ActionTry own
     if (run.isWorkflow()) return run;
     String instead = switch (use) {
       case "sleep" -> "end this method and schedule the next one with ref(this).later";
-      case "all", "any" -> "end this method with ref(this).onAll or onAny";
+      case "all", "any" -> "await each event by itself";
+      case "delegate" -> "replace the child with a call, or with a tell if you need no result";
       case "parallel" -> "start several calls with target(...).go()";
       default -> "";
     };

@@ -69,15 +69,14 @@ public final class Question<T> {
    */
   public String id() {
     if (id != null) return id;
-    throw new PawlError("bad_method", run.isWorkflow() ? "the handle of a child workflow has no id: wait for the child with await, all or any"
-        : "a child starts only when the method ends: wait for it with onAll, onAny or onAnswer");
+    throw new PawlError("bad_method", "the handle of a child workflow has no id: wait for the child with await, all or any");
   }
 
   /**
    * Waits for the value and returns it, or throws the error, such as {@link Expired}.
    *
    * <p>A {@link Workflow} waits on disk, for any length of time. A method of an actor blocks its actor while it waits, so use it there only
-   * for waits of seconds. For longer waits, use {@link Ref#onAnswer}.
+   * for waits of seconds. For longer waits, write a workflow.
    */
   public T await() {
     Run waiting = Context.running("await");
@@ -184,10 +183,10 @@ public final class Question<T> {
     return id == null;
   }
 
-  /** Returns its name in a wait, or in the end of a run. */
+  /** Returns its name in a wait. */
   Object part(Run of) {
     if (!isDelegate()) return id;
-    if (of != run) throw new PawlError("tail_misuse", "the next step cannot wait for a child that another attempt of the method started");
+    if (of != run) throw new PawlError("tail_misuse", "the workflow cannot wait for a child that another attempt started");
     return (long) number;
   }
 }

@@ -163,21 +163,7 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
   public void later(Duration after, Void0<A, ?> method) { target(method).later(after); }
 
   /**
-   * Ends the running method, and continues with the given method when the event arrives or the wait expires. The actor can serve other
-   * requests in the meantime. Return the value of this call immediately, as with {@link #tail}. A workflow calls {@link Question#await}
-   * instead.
-   */
-  public <T, O, X extends Exception> O onAnswer(Question<T> question, Method1<A, Answer<T>, O, X> method) throws X {
-    return target(method, null).onAnswer(question);
-  }
-
-  /** Ends the running method, and continues with a void method when the wait ends. See {@link #onAnswer(Question, Method1)}. */
-  public <T, X extends Exception> void onAnswer(Question<T> question, Void1<A, Answer<T>, X> method) throws X {
-    target(method, null).onAnswer(question);
-  }
-
-  /**
-   * Starts a child workflow or method, and returns a handle for its result. In a workflow, wait for it with {@link Question#await},
+   * In a workflow: starts a child workflow or method, and returns a handle for its result. Wait for it with {@link Question#await},
    * {@link Workflow#all} or {@link Workflow#any}. See {@link Target#delegate(String)}.
    */
   public <I, O> Question<O> delegate(String name, Method1<A, I, O, ?> method, I input) { return target(method, input).delegate(name); }
@@ -190,38 +176,6 @@ public record Ref<A extends Actor>(Class<A> type, String id) {
 
   /** Starts a child workflow or method, and returns a handle for its result. See {@link Target#delegate(String)}. */
   public Question<Void> delegate(String name, Void0<A, ?> method) { return target(method).delegate(name); }
-
-  /**
-   * Ends the running method, and continues with the given method when all events and children are done. That method gets their results in the
-   * given order. In the meantime the invocation waits on disk, and the actor can serve other requests. A workflow calls {@link Workflow#all}
-   * instead.
-   *
-   * <p>After a cancellation, the method runs when the children have ended. A child that did not finish has the error {@code canceled}.
-   */
-  public <T, O, X extends Exception> O onAll(List<Question<T>> questions, Method1<A, List<Result<T>>, O, X> method) throws X {
-    return target(method, null).waitFor("all", questions);
-  }
-
-  /** Ends the running method, and continues with a void method when all waits end. See {@link #onAll(List, Method1)}. */
-  public <T, X extends Exception> void onAll(List<Question<T>> questions, Void1<A, List<Result<T>>, X> method) throws X {
-    target(method, null).waitFor("all", questions);
-  }
-
-  /**
-   * Ends the running method, and continues with the given method when the first event or child is done. That result may be an error. A
-   * workflow calls {@link Workflow#any} instead.
-   *
-   * <p>The other waits are closed, and the other children are canceled. If such a child succeeds anyway, Pawl runs its undo, or lists it in
-   * {@code pawl problems} if it has none.
-   */
-  public <T, O, X extends Exception> O onAny(List<Question<T>> questions, Method1<A, Result<T>, O, X> method) throws X {
-    return target(method, null).waitFor("any", questions);
-  }
-
-  /** Ends the running method, and continues with a void method when the first wait ends. See {@link #onAny(List, Method1)}. */
-  public <T, X extends Exception> void onAny(List<Question<T>> questions, Void1<A, Result<T>, X> method) throws X {
-    target(method, null).waitFor("any", questions);
-  }
 
   /**
    * Sends an event (signal) to this run or actor. Pawl buffers the event until the code waits for its name, as with {@link Workflow#receive}.

@@ -1,7 +1,7 @@
 package pawl;
 
 /**
- * The outcome of one of several waits, from {@link Workflow#all}, {@link Ref#onAll} or {@link Ref#onAny}: either a value or an error.
+ * The outcome of one of several waits, from {@link Workflow#all}: either a value or an error.
  *
  * @param name the name of the event, the child or the timer
  * @param value the event, or the child's result

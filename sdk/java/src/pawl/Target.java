@@ -121,24 +121,18 @@ public final class Target<O, X extends Exception> {
    * <p>It returns a placeholder (0, false or null), which you must return immediately: write {@code return target.tail();}. Any use of Pawl
    * after it fails with the error {@code tail_misuse}.
    */
+  @SuppressWarnings("unchecked")
   public O tail() throws X {
-    return tail(new Message());
-  }
-
-  /** Ends the running method, and continues with this one when the event arrives or the wait expires. See {@link Ref#onAnswer}. */
-  public O onAnswer(Question<?> question) throws X {
-    return question.isDelegate() ? waitFor("any", List.of(question)) : tail(new Message().with("inv", question.id()));
+    Context.running("tail").tail(new Message().with("tail", members));
+    return (O) Shape.zero(MethodType.methodType(method.result().type).unwrap().returnType());
   }
 
   /**
    * Starts this workflow or method as a child, and returns a handle for its result. Unlike with {@link #call}, the parent can wait on disk. If
-   * the child fails, its error becomes the result of the handle. One step can start at most 10,000 children.
+   * the child fails, its error becomes the result of the handle. One wait can have at most 10,000 children.
    *
-   * <p>In a {@link Workflow}, the child starts at the run's next wait of any kind. Get its result with {@link Question#await},
+   * <p>Only a {@link Workflow} has children. The child starts at the run's next wait of any kind. Get its result with {@link Question#await},
    * {@link Workflow#all} or {@link Workflow#any}.
-   *
-   * <p>In a method of an actor, the child starts when the method succeeds. The method must end with {@link Ref#onAll}, {@link Ref#onAny} or
-   * {@link Ref#onAnswer} for all its children.
    */
   public Question<O> delegate(String name) {
     return delegate(name, null);
@@ -151,19 +145,13 @@ public final class Target<O, X extends Exception> {
 
   /**
    * Starts a child, like {@link #delegate(String)}, with an undo (compensation). Pawl runs the undo if the child succeeds when the parent no
-   * longer waits for it, as after {@link Ref#onAny}. It also runs the undo if the parent later fails with a declared error or is canceled. The
+   * longer waits for it, as after {@link Workflow#any}. It also runs the undo if the parent later fails with a declared error or is canceled. The
    * delay and the undo may be null.
    */
   public Question<O> delegate(String name, Duration after, Target<?, ?> undo) {
-    Run run = Context.running("delegate");
+    Run run = Context.inWorkflow("delegate");
     run.effect(message("delegate").with("name", Objects.requireNonNull(name)).with("after", after).with("undo", undoOf(undo, members.get("input"))));
     return Question.delegate(name, method, run);
-  }
-
-  /** Ends the running method with a wait for all or any of some questions and delegates. */
-  O waitFor(String member, List<? extends Question<?>> questions) {
-    Run run = Context.running("a wait for many");
-    return tail(new Message().with(member, questions.stream().map(q -> q.part(run)).toList()));
   }
 
   /**
@@ -321,12 +309,6 @@ public final class Target<O, X extends Exception> {
     checkTransaction();
     Reply reply = Context.request(m);
     return () -> Hooks.around(Hook.Kind.CALL, to, method.name(), () -> reply.value(method.result(), method));
-  }
-
-  @SuppressWarnings("unchecked")
-  private O tail(Message m) {
-    Context.running("tail").tail(m.with("tail", members));
-    return (O) Shape.zero(MethodType.methodType(method.result().type).unwrap().returnType());
   }
 
   private Message newRun(String key) {

@@ -36,7 +36,7 @@ from .calls import WorkflowRef, request
 from .declaration import Declaration, Hint, declared_members_of_action
 from .process import link
 from .sending import sending
-from .target import Target, Undo, described, target_of, undo_members
+from .target import Target, Undo, described, undo_members
 
 T = TypeVar("T")
 R = TypeVar("R")
@@ -290,7 +290,7 @@ class Question(Done, Generic[T]):
     def wait(self) -> T:
         """Waits for the value and returns it, or raises the error, such as Expired. In async code, use `aresult`.
 
-        A workflow waits on disk. A method blocks its actor meanwhile, so use `on_answer` for more than a few seconds.
+        A workflow waits on disk. A method blocks its actor meanwhile, so write a workflow for more than a few seconds.
         """
         return block(self.aresult(), "await question.aresult()")
 
@@ -350,7 +350,7 @@ def _batch_of(events: list[Message], answers: list[Answer[Any]], name: str) -> A
 
 
 class Delegated(Question[T]):
-    """The wait for a child. The end of its parent's run names it by its number."""
+    """The wait for a child. A wait names it by its number."""
 
     def __init__(self, run: Run, number: int, answer: Codec) -> None:
         super().__init__(None, answer)
@@ -358,15 +358,7 @@ class Delegated(Question[T]):
 
     @property
     def id(self) -> str:
-        if self.run.is_workflow:
-            raise PawlError(
-                "bad_method", "the result of delegate has no id: wait for it with its wait or aresult, all_of or any_of"
-            )
-        raise PawlError(
-            "bad_method",
-            "the result of delegate has no id, because the child starts only when the method ends: wait for it with "
-            "on_all, on_any or on_answer",
-        )
+        raise PawlError("bad_method", "the result of delegate has no id: wait for it with its wait or aresult, all_of or any_of")
 
 
 def parts_of(what: str, run: Run, questions: Iterable[object]) -> list[int | str]:
@@ -374,23 +366,15 @@ def parts_of(what: str, run: Run, questions: Iterable[object]) -> list[int | str
     parts: list[int | str] = []
     for q in questions:
         if not isinstance(q, Question):
-            makers = "ask, timer and delegate" if run.is_workflow else "ask and delegate"
-            raise TypeError(f"{what} needs the results of {makers}, but received a {type(q).__name__}")
+            raise TypeError(f"{what} needs the results of ask, timer and delegate, but received a {type(q).__name__}")
         if isinstance(q, Delegated) and q.run is not run:
             raise PawlError(
                 "tail_misuse",
-                f"{what} received a child that another attempt of the method or workflow created: call delegate "
+                f"{what} received a child that another attempt of the workflow created: call delegate "
                 "again, and do not keep its result between attempts",
             )
         parts.append(q.number if isinstance(q, Delegated) else q.id)
     return parts
-
-
-def wait_for(what: str, member: str, questions: Iterable[object], method: object) -> Any:
-    """Ends the method with a wait for all or any of some questions and delegates."""
-    run = running(what)
-    parts = parts_of(what, run, questions)
-    return run.tail({"tail": target_of(method).named(), member: parts})
 
 
 def ask(name: str, answer: type[T] | Adapter[T], subject: object = None, *, within: Duration | None = None, example: T | None = None) -> Question[T]:
@@ -423,25 +407,6 @@ def ask_members(name: str, answer: Any, subject: object, within: Duration | None
     if example is not None:
         m["value"] = at("the example", kind.encode, example)
     return m, kind
-
-
-@overload
-def on_answer(question: Question[T], method: Callable[[Answer[T]], Work[R]]) -> R: ...
-@overload
-def on_answer(question: Question[T], method: Callable[[Answer[T]], R]) -> R: ...
-@overload
-def on_answer(question: Question[T], method: Callable[[T], Work[R]]) -> R: ...
-@overload
-def on_answer(question: Question[T], method: Callable[[T], R]) -> R: ...
-def on_answer(question: Question[T], method: object) -> Any:
-    """Ends this method, and continues in another when the event arrives: `return on_answer(question, self.decided)`.
-
-    Unlike `question.wait()`, it leaves the actor free for other calls meanwhile. If the next method takes an
-    `Answer[T]`, it also receives errors, such as Expired. If it takes a plain T, an error fails that step.
-    """
-    if isinstance(question, Delegated):
-        return wait_for("on_answer", "any", [question], method)
-    return running("on_answer").tail({"tail": target_of(method).named(), "inv": question.id})
 
 
 @overload

@@ -1,22 +1,21 @@
-"""Answers that come early, and waits for many."""
+"""Events that may come early, and children."""
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable
 from typing import Any, TypeVar, cast, overload
 
-from .._running.context import maybe_running, running
-from .._running.method import Answer
+from .._running.context import maybe_running
 from .._running.waiting import Done, Work
 from .._values.data import loose
 from .._wire.messages import Duration, Message, moment, text
 from .actor import Actor
 from .calls import After, WorkflowRef, deadline_members, request
 from .declaration import Declaration, declared_members
-from .flow import Delegated, Question, wait_for
+from .flow import Delegated, Question
 from .sending import sending
 from .target import Undo, target_of, undo_members
+from .waits import in_workflow
 
 I = TypeVar("I")
-T = TypeVar("T")
 R = TypeVar("R")
 
 
@@ -142,60 +141,23 @@ def delegate(
     undo: Undo | None = None,
     declared: Declaration | None = None,
 ) -> Question[Any]:
-    """Starts a child workflow or method, and returns a `Question` for its result. Do not await `delegate` itself.
+    """In a workflow: starts a child workflow or method, and returns a `Question` for its result. Do not await this call.
 
         parts = [delegate(f"ship {id}", shipment.ref(id), address) for id in ids]
         results = await all_of(parts)
 
-    In a workflow, the child starts at the parent's next wait of any kind. In a method, the child starts when the method
-    succeeds, and the method must end with `on_all`, `on_any` or `on_answer` for all of its children. One step can have
-    up to 10,000 children. If a child fails, its error is its answer.
+    The child starts at the parent's next wait of any kind. One wait can have up to 10,000 children. If a child fails,
+    its error is its answer.
 
     - after: a delay or a time before which the child does not run.
     - within: a deadline, after which Pawl cancels the child.
-    - undo: compensates for a child that succeeded, if the parent no longer waits for it (as after `on_any`), or if the
+    - undo: compensates for a child that succeeded, if the parent no longer waits for it (as after `any_of`), or if the
       parent fails.
     - declared: says whether the child may be repeated when the parent is rewound. See `Declaration`.
     """
-    run, target = running("delegate"), target_of(method)
+    run, target = in_workflow("delegate", "a call, or tell if you need no result"), target_of(method)
     m = {"op": "delegate", "name": text("the name of a child", name), **target.members(input)}
     m |= moment(after) | deadline_members(within) | undo_members(run, undo, m, target.method.result_type)
     run.effect(m | declared_members(declared))
     run.delegates += 1
     return Delegated(run, run.delegates - 1, target.method.result)
-
-
-@overload
-def on_all(questions: Iterable[Question[T]], method: Callable[[list[Answer[T]]], Work[R]]) -> R: ...
-@overload
-def on_all(questions: Iterable[Question[T]], method: Callable[[list[Answer[T]]], R]) -> R: ...
-@overload
-def on_all(questions: Iterable[Question[T]], method: Callable[[list[T]], Work[R]]) -> R: ...
-@overload
-def on_all(questions: Iterable[Question[T]], method: Callable[[list[T]], R]) -> R: ...
-def on_all(questions: Iterable[Question[T]], method: object) -> Any:
-    """Ends this method, and continues in another when all answers have arrived: `return on_all(bills, self.billed)`.
-
-    The next method receives the answers as a list, in the order of `questions`. Meanwhile the actor is free for other
-    calls, and the invocation waits on disk. After a cancellation, the next method runs once the children have ended;
-    unfinished children have the error `canceled`. In a workflow, use `all_of`.
-    """
-    return wait_for("on_all", "all", questions, method)
-
-
-@overload
-def on_any(questions: Iterable[Question[T]], method: Callable[[Answer[T]], Work[R]]) -> R: ...
-@overload
-def on_any(questions: Iterable[Question[T]], method: Callable[[Answer[T]], R]) -> R: ...
-@overload
-def on_any(questions: Iterable[Question[T]], method: Callable[[T], Work[R]]) -> R: ...
-@overload
-def on_any(questions: Iterable[Question[T]], method: Callable[[T], R]) -> R: ...
-def on_any(questions: Iterable[Question[T]], method: object) -> Any:
-    """Ends this method, and continues in another with the first answer: `return on_any(quotes, self.chosen)`.
-
-    The first answer may be an error, and its `name` says which wait it belongs to. Pawl closes the other waits, and
-    cancels the other children. If such a child succeeds anyway, Pawl runs its undo, or lists it in `pawl problems` if
-    it has none. In a workflow, use `any_of`.
-    """
-    return wait_for("on_any", "any", questions, method)

@@ -19,7 +19,7 @@ from .flow import Question, answer_of, ask_members, parts_of
 T = TypeVar("T")
 
 
-def _in_workflow(what: str, instead: str) -> Run:
+def in_workflow(what: str, instead: str) -> Run:
     run = maybe_running(what)
     if run is None or not run.is_workflow:
         advice = f", because {run.name} would block its actor meanwhile: use {instead}, or" if run else ":"
@@ -29,7 +29,7 @@ def _in_workflow(what: str, instead: str) -> Run:
 
 
 def _sleep_request(what: str, name: str, when: Duration | datetime) -> Message:
-    _in_workflow(what, "later(delay, self.method)")
+    in_workflow(what, "later(delay, self.method)")
     return {"op": "sleep", "name": text("the name of a sleep", name), **moment(when)}
 
 
@@ -144,7 +144,7 @@ def all_of(questions: Iterable[Question[Any]]) -> Answers[Any]:
     Pass results of `ask`, `timer` and `delegate`. A failed child does not raise here: its `Answer` holds the error. If
     the run is canceled, `all_of` raises the error `canceled` once the children have ended. In async code, await it.
     """
-    run, listed = _in_workflow("all_of", "on_all"), list(questions)
+    run, listed = in_workflow("all_of", "the wait of each Question"), list(questions)
     m = {"op": "wait", "all": parts_of("all_of", run, listed)}
 
     async def work() -> list[Answer[Any]]:
@@ -167,7 +167,7 @@ def any_of(questions: Iterable[Question[Any]]) -> First[Any]:
     Pawl cancels the other children, and waits until they have ended. The other waits for events and the
     other timers stay open, so you can wait for them again, or `close` them.
     """
-    run, listed = _in_workflow("any_of", "on_any"), list(questions)
+    run, listed = in_workflow("any_of", "ask(...).wait() with a timeout"), list(questions)
     if not listed:
         raise misuse(
             "bad_method",

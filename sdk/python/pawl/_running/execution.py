@@ -208,7 +208,7 @@ class Execution(Run):
             raise self.mistake
         for tail in self._tails:
             if tail is not value:
-                raise PawlError("tail_misuse", f"{self.name} makes a tail call and does not return it: write return tail(...) or return on_answer(...)")
+                raise PawlError("tail_misuse", f"{self.name} makes a tail call and does not return it: write return tail(...)")
         for what, place, work in self.awaitables:
             if inspect.getcoroutinestate(work) == inspect.CORO_CREATED:
                 remedy = "add await" if running_loop() else "make the method async and add await"

@@ -28,14 +28,13 @@ UNDO = "@undo"  # that of an undo function's
 class Answer(Generic[T]):
     """The outcome of one wait for an event, a timer or a child: either a `value` or an `error`.
 
-    `all_of` returns a sequence of them. The method that `on_answer` or `on_any` continues with can take one, and the
-    method of `on_all` a list.
+    `all_of` returns a sequence of them. The method of `defer` can take one.
     """
 
     def __init__(self, value: T | None = None, error: PawlException | None = None, name: str = "") -> None:
         self._value = value
         self.name = name
-        """After `on_all` and `on_any`: the name of the wait or the child that this answer belongs to."""
+        """The name of the wait or the child that this answer belongs to."""
         self.error = error
         """The error, or None. If the wait timed out, it is a PawlError with the code `expired`."""
 
@@ -138,7 +137,7 @@ class Method:
 
     def _answers(self, answers: list[Message]) -> Any:
         if not self._takes_many:
-            raise PawlError("bad_payload", f"{self.name} continues after on_all, so it must take a list")
+            raise PawlError("bad_payload", f"{self.name} continues after a wait for many, so it must take a list")
         if not self._plain:
             return [decode_answer(self.parameter_codec, one) for one in answers]
         for one in answers:

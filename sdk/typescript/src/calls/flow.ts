@@ -1,11 +1,10 @@
 // Flows from top to bottom: actions and questions.
 
-import * as stored from '../values/storedtexts.js'
-import { Actor, actorOf, targetOf } from './actor.js'
+import { Actor, actorOf } from './actor.js'
 import { link } from './process.js'
 import { Undo, undoOf } from './calls.js'
 import { Declaration, declaredOfAction } from './declaration.js'
-import { parts, questionOf, type Answer, type Question } from './question.js'
+import { parts, questionOf, type Question } from './question.js'
 import { request } from './request.js'
 import { UndoFunction } from './undofunction.js'
 import { awaitOne, closeOne, replyTo } from './waits.js'
@@ -23,7 +22,7 @@ import { Backoff, defaults, withDefaults } from '../running/backoff.js'
 import { Limit } from '../running/limit.js'
 import type { Run } from '../running/run.js'
 import { parsed, validatorOf, type AnswerSchema, type Schema } from '../values/shape.js'
-import { text, type Duration, type Fields, type Fn } from '../wire/messages.js'
+import { text, type Duration, type Fn } from '../wire/messages.js'
 
 /** In an undo: returns the idempotency key of the action that is being undone, so that you can cancel that request. Elsewhere it returns ''. */
 export const undoneId = (): string => context.getStore()?.run?.message.key ?? ''
@@ -232,19 +231,18 @@ function hasTimer(run: Run): boolean {
   return !!method && racing.get(method)!
 }
 
-/** @internal The `Question` that has the outcome of a child. The end of its run names it by its number. */
+/** @internal The `Question` that has the outcome of a child. A wait names it by its number. */
 export class Delegated implements Question<never> {
   constructor(readonly run: Run, name: string, readonly number: number) {
     parts.set(this, { run, name, id: number })
   }
 
   get id(): never {
-    if (this.run.inWorkflow) throw new PawlError('bad_method', 'the result of delegate(...) has no id: wait for it with its wait(), or with all or any')
-    throw new PawlError('bad_method', 'the child of delegate(...) starts only when the method ends: wait for it with onAll, onAny or onAnswer')
+    throw new PawlError('bad_method', 'the result of delegate(...) has no id: wait for it with its wait(), or with all or any')
   }
 
   wait(): Promise<never> {
-    return this.run.inWorkflow ? awaitOne(this) : this.id
+    return awaitOne(this)
   }
 
   close(): Promise<void> {
@@ -254,29 +252,6 @@ export class Delegated implements Question<never> {
   reply(value: unknown): Promise<void> {
     return replyTo(this, value)
   }
-}
-
-/** Returns the tail call to a method that takes the answers to some questions. A schema is code, so only that method can keep it. */
-function continuation(run: Run, method: Fn, questions: object[]): Fields {
-  const tail = targetOf(method)
-  const isDeclared = run.link.types.get(tail.to[0])?.of.input?.[tail.method]
-  if (!isDeclared && questions.some(q => parts.get(q)?.validator)) {
-    run.complain('bad_method', stored.lostSchemaOfAnswers(run.type.name, tail.method))
-  }
-  return { tail }
-}
-
-/** @internal Ends the method with a wait for all or any of some questions and delegates. */
-export function waitFor(what: string, member: 'all' | 'any', questions: Iterable<Question<unknown>>, method: Fn): unknown {
-  const run = running(what)
-  const all = [...questions]
-  const listed = all.map(q => {
-    if (q instanceof Delegated && q.run !== run) throw new PawlError('tail_misuse', `${what} got a child of another attempt of the method: call delegate(...) in the same method, and keep its result in a local variable`)
-    if (q instanceof Delegated) return q.number
-    if (!q?.id) throw new TypeError(`${what} needs the results of delegate(...) and of await ask(...)`)
-    return q.id
-  })
-  return run.tail({ ...continuation(run, method, all), [member]: listed })
 }
 
 /**
@@ -291,8 +266,6 @@ export function waitFor(what: string, member: 'all' | 'any', questions: Iterable
  *
  * Operators see `subject` with the wait. If an `answer` does not match `schema` (or, without a schema, the shape of `example`), Pawl
  * rejects it and the wait stays open. Your code gets the value as the schema parses it.
- *
- * If you continue with `onAnswer`, also put the schema in the next method's `static input`, or the method fails.
  */
 export function ask<T>(name: string, subject?: unknown, options: { within?: Duration; example?: T; schema?: AnswerSchema<T> } = {}): Promise<Question<T>> {
   const [run, validator] = [running('ask'), validatorOf(options.schema)]
@@ -303,17 +276,6 @@ export function ask<T>(name: string, subject?: unknown, options: { within?: Dura
     parts.set(question, { run, name, id: question.id, validator })
     return question
   })
-}
-
-/**
- * In a method: ends this method, and calls another when the event arrives: `return onAnswer(await ask('approval'), this.decided)`. The
- * actor can serve other calls meanwhile. In a workflow, use `await question.wait()` instead.
- */
-export function onAnswer<T, O>(question: Question<T>, method: (answer: Answer<T>) => O): Awaited<O> {
-  if (question instanceof Delegated) return waitFor('onAnswer', 'any', [question], method) as Awaited<O>
-  if (!question?.id) throw new TypeError('onAnswer needs the result of ask: write onAnswer(await ask(...), this.method)')
-  const run = running('onAnswer')
-  return run.tail({ ...continuation(run, method, [question]), inv: question.id }) as Awaited<O>
 }
 
 /**

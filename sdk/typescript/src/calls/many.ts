@@ -1,13 +1,13 @@
-// Answers that come early, and waits for many.
+// Events that may come early, and children.
 
-import { context, maybeRunning, running } from '../running/context.js'
+import { context, maybeRunning, runningWorkflow } from '../running/context.js'
 import { present } from '../values/data.js'
 import { moment, seconds, text, workflowMethod, type Fields, type Fn, type Target } from '../wire/messages.js'
 import { actorOf, targetOf } from './actor.js'
 import { undoOf, type Args, type Method, type StartOptions, type Undo } from './calls.js'
 import { declaredOf, type Declaration } from './declaration.js'
-import { Delegated, waitFor } from './flow.js'
-import type { Question, Result } from './question.js'
+import { Delegated } from './flow.js'
+import type { Question } from './question.js'
 import { request } from './request.js'
 
 /** The options of `offer`. */
@@ -65,49 +65,26 @@ export function offerOf(actor: object, name: string, value: unknown, options: Of
 
 /** The options of `delegate`. */
 export interface DelegateOptions extends Omit<StartOptions, 'key'> {
-  /** Compensates for a child that succeeded, if the parent later fails or no longer waits for the child, as after losing an `any` or `onAny`. */
+  /** Compensates for a child that succeeded, if the parent later fails or no longer waits for the child, as after losing an `any`. */
   undo?: Undo
   /** `readStep`, `repeatStep` or `keepStep`, which says whether the child runs again when the parent rewinds past it. */
   declared?: Declaration
 }
 
 /**
- * Starts a child workflow or method call, and returns a handle for its outcome. Do not await `delegate` itself:
+ * In a workflow: starts a child workflow or method call, and returns a handle for its outcome. Do not await `delegate` itself:
  *
  * ```ts
  * const children = parcels.map(parcel => delegate(parcel.id, ship.ref(parcel.id), parcel))
  * const results = await all(children) // each has a value or an error
  * ```
  *
- * In a workflow, the child starts at the next wait of any kind. In a method, it starts after the method succeeds, and the method must end
- * with `onAll`, `onAny` or `onAnswer` for all of its children. One step can have at most 10,000 children.
+ * The child starts at the next wait of any kind. One wait can have at most 10,000 children.
  */
 export function delegate<I extends unknown[], O>(name: string, method: Method<I, O>, ...input: Args<I, [options?: DelegateOptions]>): Question<Awaited<O>>
 export function delegate(name: string, method: Fn, input?: unknown, { after, within, undo, declared }: DelegateOptions = {}): Question<unknown> {
-  const run = running('delegate')
+  const run = runningWorkflow('delegate', 'replace the child with a call, or with a tell if you need no result')
   const deadline = within === undefined ? undefined : seconds(within)
   run.effect({ op: 'delegate', name: text('the name of a child', name), ...targetOf(method, input), ...moment(after), within: deadline, undo: undoOf(run, undo), declared: declaredOf(declared), clean_up: context.getStore()?.cleansUp })
   return new Delegated(run, name, run.delegates++)
-}
-
-/**
- * In a method: ends this method, and calls another with the results of all these children and waits, in the given order:
- * `return onAll(bills, this.billed)`. In a workflow, use `all`.
- *
- * Meanwhile the actor can serve other calls, and the wait is stored on disk. After a cancellation, the method is called once the children
- * have ended; unfinished children have the error `canceled`.
- */
-export function onAll<T, O>(questions: Iterable<Question<T>>, method: (results: Result<T>[]) => O): Awaited<O> {
-  return waitFor('onAll', 'all', questions, method) as Awaited<O>
-}
-
-/**
- * In a method: ends this method, and calls another with the first result of these children and waits, which may be an error. In a workflow,
- * use `any`.
- *
- * Pawl closes the other waits and cancels the other children. If such a child succeeds anyway, Pawl runs its undo, or lists it in
- * `pawl problems` if it has none.
- */
-export function onAny<T, O>(questions: Iterable<Question<T>>, method: (result: Result<T>) => O): Awaited<O> {
-  return waitFor('onAny', 'any', questions, method) as Awaited<O>
 }

@@ -13,7 +13,7 @@ export interface Question<T> {
   /** The id to pass to `answer`. Put it in a link, or give it to a webhook. The result of `delegate` has no id, and throws. */
   readonly id: string
   /**
-   * Waits for the value. A workflow can wait for months. A method blocks its actor meanwhile, so use `onAnswer` there unless the value
+   * Waits for the value. A workflow can wait for months. A method blocks its actor meanwhile, so write a workflow unless the value
    * arrives within seconds.
    */
   wait(): Promise<T>
@@ -42,11 +42,11 @@ export interface AskOptions<T> {
   schema?: AnswerSchema<T>
 }
 
-/** The outcome of a wait: either `value` or `error`. The method that you pass to `onAnswer` gets it. After a timeout, `error.code` is `expired`. */
+/** The outcome of a wait: either `value` or `error`. The method that you pass to `defer` gets one too. After a timeout, `error.code` is `expired`. */
 export type Answer<T> = { value: T; error?: undefined } | { value?: undefined; error: Failure }
 
 /**
- * One outcome of `all`, `any`, `onAll` or `onAny`: the `name` of the wait or child, and either `value` or `error`. Check `error`, because
+ * One outcome of `all` or `any`: the `name` of the wait or child, and either `value` or `error`. Check `error`, because
  * it is not thrown.
  */
 export type Result<T> = Answer<T> & { name: string }

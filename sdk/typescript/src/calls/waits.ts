@@ -99,7 +99,7 @@ export function sleep(name: string, until: Duration | Time): Wait<void> {
  * It throws `Expired` if no event arrives within `within`. To wait for the first of several things, use `any`.
  */
 export function receive<T = unknown>(name: string, options: AskOptions<T> = {}): Wait<T> {
-  const run = runningWorkflow('receive', 'write return onAnswer(await ask(name), this.method)')
+  const run = runningWorkflow('receive', 'use the wait() of ask if the event comes within seconds')
   if (typeof options !== 'object' || !options || '~standard' in options) throw new TypeError(`receive takes a name and options: write receive(name, { within: '7d', schema })`)
   for (const other in options) if (!['within', 'schema', 'example'].includes(other)) throw new TypeError(`receive has no option ${other}: use within, schema and example`)
   // The wait for the event then shares one record with its request. Beside open work, the run might go to disk before that wait, and lose the time limit.
@@ -125,7 +125,7 @@ export function all<const W extends readonly Awaitable[]>(waits: W): Promise<{ -
  */
 export function all<W extends Awaitable>(waits: Iterable<W>): Promise<Result<ValueOf<W>>[]>
 export function all(waits: Iterable<Awaitable>): Promise<unknown> {
-  const run = runningWorkflow('all', 'write return onAll(questions, this.method)')
+  const run = runningWorkflow('all', 'use the wait() of each question')
   if (!isIterable(waits)) throw new TypeError('all needs an array: write all([first, second])')
   const listed = listenTo(run, 'all', [...waits])
   return wait(run, 'all', listed, ({ answers = [] }, ids) => Promise.all(listed.map((part, i) => resultOf(part, ids[i]!, answers[i]!))))
@@ -142,7 +142,8 @@ export function all(waits: Iterable<Awaitable>): Promise<unknown> {
  *
  * Prefer it to `Promise.race`, whose losers keep running. With `any`:
  *
- * - Losing children are canceled, as in `onAny`. `any` returns only after they have ended.
+ * - Losing children are canceled. `any` returns only after they have ended. If such a child succeeds anyway, Pawl runs its undo, or lists it
+ *   in `pawl problems` if it has none.
  * - Losing sleeps and receives stay open, and consume no event. You can wait for them again, or call `receive` again with the same name. A
  *   new `sleep` with the same name starts its time again.
  */
@@ -153,7 +154,7 @@ export function any<W extends Record<string, Awaitable>>(waits: W): Promise<{ [K
  */
 export function any<W extends Awaitable>(waits: Iterable<W>): Promise<Result<ValueOf<W>>>
 export function any(waits: Iterable<Awaitable> | Record<string, Awaitable>): Promise<unknown> {
-  const run = runningWorkflow('any', 'write return onAny(questions, this.method)')
+  const run = runningWorkflow('any', 'use the wait() of one question, with a timeout')
   if (typeof waits !== 'object' || !waits || parts.has(waits)) throw new TypeError('any needs an object or an array: write any({ paid, late })')
   const keys = isIterable(waits) ? undefined : Object.keys(waits)
   const listed = listenTo(run, 'any', isIterable(waits) ? [...waits] : Object.values(waits))

@@ -157,7 +157,7 @@ export class Execution extends Run {
     if (this.ended || !this.link.counts(this)) return
     try {
       if (this.tails?.some(tail => tail !== value)) {
-        throw new PawlError('tail_misuse', `${this.name} makes a tail call and does not return it: write return tail(...) or return onAnswer(...)`)
+        throw new PawlError('tail_misuse', `${this.name} makes a tail call and does not return it: write return tail(...)`)
       }
       if (this.inWorkflow) for (const complaint of this.unawaited) this.complain('bad_method', complaint())
       if (this.mistake) throw this.mistake

@@ -17,9 +17,6 @@ export const schemaOfAnswer = 'the schema of the answer'
 export const lostField = (name: string): string => `member ${name}`
 export const fieldWithDefault = (name: string, value: unknown): string => `default ${name} ${isData(value) ? textOf(data('', value)) : ''}`
 
-export const lostSchemaOfAnswers = (type: string, method: string): string =>
-  `the schema of the answers for ${type}.${method} is lost when the process ends: declare static input = { ${method}: schema }, and pass the same schema to ask`
-
 export const unawaitedWait = (run: string, what: string, place: string): string => `${run} does not await ${what}${place}: add await, or pass it to all or any`
 
 export const changeInAction = (action: string, type: string, field: string, place: string): string =>

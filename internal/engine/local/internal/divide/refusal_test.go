@@ -50,19 +50,19 @@ func TestTreesThatSpanGroupsAreRefused(t *testing.T) {
 	for want, leave := range map[string]func(*shop){
 		"Desk/a.Call: Desk/b.Write is called by Desk/a.Call":                 call((*Desk).Call),
 		"Desk/a.CallDetached: Desk/b.Write is called by Desk/a.CallDetached": call((*Desk).CallDetached),
-		"Desk/a.Heard: Desk/a.Heard has an undo for Desk/b": func(s *shop) {
+		"Desk/a.Listen: Desk/a.Listen has an undo for Desk/b": func(s *shop) {
 			s.tell("a", (*Desk).Listen, "b")
-			s.has("Desk", "a", pawl.StatusWaiting)
+			s.listens("a")
 		},
-		"Desk/a.Gathered: Desk/b:second.Heard is a child of Desk/a.Gathered": func(s *shop) {
+		"gather/a: Desk/b:second.Listen is a child of gather/a": func(s *shop) {
 			s.pause("b:first")
-			s.tell("a", (*Desk).Gather, "b")
-			s.has("Desk", "b:second", pawl.StatusWaiting)
+			must(s.T, Gather.Start(s.ctx, "a", "b").Err())
+			s.listens("b:second")
 			must(s.T, s.Admin().Cancel(s.ctx, s.has("Desk", "b:first", pawl.StatusQueued), ""))
 		},
-		"Desk/a.Gathered has the result of a child, with an undo or a report for Desk/b:first": func(s *shop) {
+		"gather/a has the result of a child, with an undo or a report for Desk/b:first": func(s *shop) {
 			s.pause("b:second") // a stored delegate would be named first
-			s.tell("a", (*Desk).Gather, "b")
+			must(s.T, Gather.Start(s.ctx, "a", "b").Err())
 			s.has("Desk", "b:first", pawl.StatusDone)
 		},
 		"Desk/a.Insist: Desk/a.Insist has the parked call Desk/b.Panic": func(s *shop) {
@@ -94,7 +94,7 @@ func TestRefusalNamesTwentyTrees(t *testing.T) {
 	whole := copyAfter(t, func(s *shop) {
 		for i := range 23 {
 			s.tell(fmt.Sprint(i), (*Desk).Listen, "b")
-			s.has("Desk", fmt.Sprint(i), pawl.StatusWaiting)
+			s.listens(fmt.Sprint(i))
 		}
 	})
 	refuses(t, whole, 2, "23 open trees", "\n  and 3 more\n")

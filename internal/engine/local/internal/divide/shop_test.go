@@ -54,17 +54,14 @@ func (d *Desk) Listen(ctx context.Context, undoneBy string) (string, error) {
 	if _, err := pawl.Act(ctx, "book", succeed, pawl.Undo(desk(undoneBy), (*Desk).Write, "undone")); err != nil {
 		return "", err
 	}
-	return pawl.OnAnswer(ctx, pawl.Ask[string](ctx, "news", nil, pawl.Within(year)), (*Desk).Heard)
+	news, err := pawl.Receive[string](ctx, "news", pawl.Within(year))
+	if err != nil {
+		return "", err
+	}
+	return d.Write(ctx, news)
 }
 
 func succeed(context.Context) (int, error) { return 1, nil }
-
-func (d *Desk) Heard(ctx context.Context, news pawl.Result[string]) (string, error) {
-	if news.Err != nil {
-		return "", news.Err
-	}
-	return d.Write(ctx, news.Value)
-}
 
 func (d *Desk) Call(ctx context.Context, other string) (string, error) {
 	return pawl.Call(ctx, desk(other), (*Desk).Write, "called", pawl.Once("call"))
@@ -92,16 +89,12 @@ func (d *Desk) Forward(ctx context.Context, other string) (string, error) {
 	return pawl.TailCall(ctx, desk(other), (*Desk).Write, "arrived")
 }
 
-// Gather waits for a delegate that ends, and for one that listens.
-func (d *Desk) Gather(ctx context.Context, other string) (string, error) {
-	return pawl.OnAll(ctx, []*pawl.Question[string]{
+// gather waits for a delegate that ends, and for one that listens.
+func gather(ctx context.Context, other string) (string, error) {
+	results, err := pawl.All(ctx,
 		pawl.Delegate(ctx, "first", desk(other+":first"), (*Desk).Write, "first", pawl.Undo(desk(other+":first"), (*Desk).Write, "undone")),
-		pawl.Delegate(ctx, "second", desk(other+":second"), (*Desk).Listen, other+":second"),
-	}, (*Desk).Gathered)
-}
-
-func (d *Desk) Gathered(ctx context.Context, results []pawl.Result[string]) (string, error) {
-	return d.Write(ctx, fmt.Sprint(results))
+		pawl.Delegate(ctx, "second", desk(other+":second"), (*Desk).Listen, other+":second"))
+	return fmt.Sprint(results), err
 }
 
 const (
@@ -111,6 +104,7 @@ const (
 	Nap     pawl.Workflow[string, string]   = "nap"     // retries an action, and then sleeps
 	Saga    pawl.Workflow[[]string, string] = "saga"    // fails, with an undo for each desk
 	Manager pawl.Workflow[string, string]   = "manager" // has a failed delegate
+	Gather  pawl.Workflow[string, string]   = "gather"  // has an open wait for two delegates
 	Sale    pawl.Workflow[string, string]   = "sale"    // ends with an undo that it has not sent
 )
 
@@ -183,6 +177,7 @@ func openShop(t *testing.T, url string, fixed bool) *shop {
 	pawl.RegisterWorkflow(app, Chat, chat)
 	pawl.RegisterWorkflow(app, Saga, saga)
 	pawl.RegisterWorkflow(app, Manager, manager)
+	pawl.RegisterWorkflow(app, Gather, gather)
 	pawl.RegisterWorkflow(app, Sale, sale)
 	pawl.RegisterWorkflow(app, Nap, func(ctx context.Context, key string) (string, error) {
 		return pawl.Act(ctx, "pay", func(context.Context) (string, error) {
@@ -224,6 +219,18 @@ func (s *shop) has(typ, id string, status pawl.Status) (invocation string) {
 			if in.Status == status {
 				invocation = in.ID
 			}
+		}
+		return invocation != ""
+	})
+	return invocation
+}
+
+// listens waits until a desk has an open wait for an event, and returns the id of its invocation.
+func (s *shop) listens(id string) (invocation string) {
+	s.Helper()
+	s.until(id+" listens", func() bool {
+		for q := range s.Admin().Questions(s.ctx, pawl.QuestionQuery{Type: "Desk", ID: id}) {
+			invocation = q.Invocation
 		}
 		return invocation != ""
 	})

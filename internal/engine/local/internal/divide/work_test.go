@@ -25,7 +25,7 @@ func (s *shop) leaveWork(t string) {
 	s.tell(t+":broken", (*Desk).Repair, "")
 	s.tell(t+":listener", (*Desk).Listen, t, pawl.Key("listen"), pawl.Within(year))
 	s.tell(t+":answered", (*Desk).Listen, t)
-	s.tell(t+":gatherer", (*Desk).Gather, t)
+	must(s.T, Gather.Start(ctx, t, t).Err())
 	must(s.T, Long.Start(ctx, t, t).Err(), Chat.Start(ctx, t, "").Err(), Nap.Start(ctx, t, "").Err(), Manager.Start(ctx, t, t+":managed").Err(),
 		Saga.Start(ctx, t, []string{t + ":saga", t + ":paused"}).Err(), pawl.Offer(ctx, Long.Ref(t), "news", "one"))
 	_, err = Sale.Start(ctx, t, t+":sale").Wait(ctx)
@@ -37,7 +37,7 @@ func (s *shop) leaveWork(t string) {
 	if _, err := pawl.Request[string](impatient, Chat.Ref(t), "say", t, pawl.Key("2")); !pawl.OutcomeUnknown(err) {
 		s.Fatal(err)
 	}
-	s.has("Desk", t+":answered", pawl.StatusWaiting)
+	s.listens(t+":answered")
 	must(s.T, pawl.Answer(ctx, desk(t+":answered"), "news", "yes"))
 	s.diary(t+":answered", "yes")
 	s.diary(t+":first", "first")
@@ -45,8 +45,10 @@ func (s *shop) leaveWork(t string) {
 	s.has("Desk", t+":saga", pawl.StatusScheduled)
 	s.has("Desk", t+":managed", pawl.StatusFailed)
 	s.has("nap", t, pawl.StatusRetrying)
-	for _, a := range [][2]string{{"Desk", t + ":listener"}, {"Desk", t + ":second"}, {"long", t}, {"chat", t}, {"manager", t}} {
-		s.has(a[0], a[1], pawl.StatusWaiting)
+	s.listens(t + ":listener")
+	s.listens(t + ":second")
+	for _, workflow := range []string{"long", "chat", "manager", "gather"} {
+		s.has(workflow, t, pawl.StatusWaiting)
 	}
 }
 
@@ -66,7 +68,7 @@ func (s *shop) finishWork(t string) (results []string) {
 		note(pawl.Call(ctx, desk(t+":offered"), (*Desk).Listen, t))
 	}
 	must(s.T, admin.Unpause(ctx, "Desk", t+":paused"), admin.Resume(ctx, s.has("Desk", t+":broken", pawl.StatusParked)),
-		admin.TryNow(ctx, s.has("nap", t, pawl.StatusRetrying)), admin.Cancel(ctx, s.has("Desk", t+":listener", pawl.StatusWaiting), "enough"),
+		admin.TryNow(ctx, s.has("nap", t, pawl.StatusRetrying)), admin.Cancel(ctx, s.listens(t+":listener"), "enough"),
 		admin.Redo(ctx, s.has("sale", t, pawl.StatusDone), "book", nil), pawl.Answer(ctx, desk(t+":second"), "news", "second"))
 	for _, w := range []pawl.Workflow[string, string]{Long, Chat, Manager} {
 		must(s.T, pawl.Offer(ctx, w.Ref(t), "news", "two"))
@@ -76,8 +78,9 @@ func (s *shop) finishWork(t string) (results []string) {
 	note(pawl.Request[string](ctx, Chat.Ref(t), "say", t, pawl.Key("2")))
 	note(Nap.Start(ctx, t, "").Wait(ctx))
 	note(Nap.Start(ctx, t+":unborn", "").Wait(ctx))
+	note(Gather.Attach(ctx, t).Wait(ctx))
 	note(Saga.Attach(ctx, t).Wait(ctx))
-	for _, d := range [][2]string{{":broken", "repaired"}, {":saga", "undone"}, {":paused", "undone"}, {":gatherer", "second"}, {":sale", "undone"}, {"", "undone"}} {
+	for _, d := range [][2]string{{":broken", "repaired"}, {":saga", "undone"}, {":paused", "undone"}, {":sale", "undone"}, {"", "undone"}} {
 		note(s.diary(t+d[0], d[1]), nil)
 	}
 	reminders, err := pawl.Schedules(ctx, desk(t))
