@@ -112,7 +112,7 @@ type player struct {
 
 // The beginning of every connection, and the end of every case: no further line has been sent.
 const (
-	greeting = `> {"op":"hello","v":"$version","sdk":"*","full?":true,"defaults?":true,"version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"maps?":["entries"],"forms?":"*","readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"limit_runs?":{"name":"flows","at_once":1000,"share":"tenant","each":500},"inputs?":"*","threads?":"*"}}}
+	greeting = `> {"op":"hello","v":"$version","sdk":"*","full?":true,"erases?":true,"defaults?":true,"version?":"*","runs?":"*","types":{"Suite":{"methods":"*","fields":["sum","items","at","raw","entries"],"logs?":["lines"],"maps?":["entries"],"forms?":"*","readonly":["peek"],"threads?":"*","inputs?":"*","indexes?":["sum"],"limits?":{"limited":{"name":"bank","at_once":2,"rate":100,"per":60,"share":"tenant","each":1}},"was":{"sum":"total"},"idle":60},"flow?":{"methods":["@workflow"],"keep":60,"limit_runs?":{"name":"flows","at_once":1000,"share":"tenant","each":500},"inputs?":"*","threads?":"*"}}}
 < {"op":"hello","v":"$version"}`
 	silence = `< {"op":"ping"}
 > {"op":"pong"}`
