@@ -16,7 +16,7 @@ import (
 type acceptingTx struct{}
 
 func (acceptingTx) ExecContext(context.Context, string, ...any) (sql.Result, error) {
-	return nil, nil //nolint:nilnil // the outbox reads no result
+	return nil, nil
 }
 
 func TestAScenarioLearnsThatNothingSendsItsRow(t *testing.T) {

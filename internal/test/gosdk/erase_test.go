@@ -132,13 +132,13 @@ func TestErasureByLabel(t *testing.T) {
 						if _, err := aSale.Start(ctx, id, in, pawl.NewRun(fmt.Sprint(n))).Wait(ctx); err != nil {
 							t.Fatal(err)
 						}
-						<-time.After(time.Second) //nolint:forbidigo // the time is virtual
+						<-time.After(time.Second)
 					}
 				}
 				aSale.Start(pawl.WithLabel(ctx, "customer", "ann"), "open", secretSale{Secret: "secret-ann-open", Children: 1, Waits: true})
 				for n := 0; n < 60 && c.parameters != ""; n++ { // these push the runs out of the journal
 					aFlow.Start(ctx, fmt.Sprint(n), n).Wait(ctx)
-					<-time.After(c.age / 60) //nolint:forbidigo // the time is virtual
+					<-time.After(c.age / 60)
 				}
 				synctest.Wait()
 				before := everythingShown(t, app)

@@ -38,8 +38,8 @@ const (
 // market is the clients' view. It knows only what the program has acknowledged.
 type market struct {
 	t    *testing.T
-	ctx  context.Context //nolint:containedctx // it bounds the whole test
-	site atomic.Value    // the URL of the living process
+	ctx  context.Context
+	site atomic.Value // the URL of the living process
 	keys atomic.Int64
 
 	repeated atomic.Int64 // requests

@@ -8,7 +8,6 @@ import (
 	"math/rand/v2"
 	"slices"
 	"strings"
-	"sync/atomic"
 	"time"
 
 	"github.com/pawl-go/pawl/internal/contract/engine"
@@ -64,12 +63,12 @@ func (a *asking) eraseCustomer() bool {
 		}
 	}
 	for attempt, isDone := 0, false; !isDone; attempt++ {
-		checks := int64(-1)
+		records := int64(-1)
 		if attempt < 2 {
-			checks = r.Int64N(12)
+			records = 1 + r.Int64N(8)
 		}
 		if !a.w.delay(5*time.Second) || !a.insist(func(ctx context.Context, c *dispatch.Worker) (err error) {
-			isDone, err = a.tryErasure(ctx, c, checks, attempt)
+			isDone, err = a.tryErasure(ctx, c, records, attempt)
 			return err
 		}) {
 			return false
@@ -100,15 +99,18 @@ func (a *asking) startBasket(b *basket) bool {
 	return true
 }
 
-// tryErasure erases the customer. Unless checks is negative, the engine stops after it has asked its context so often, and then crashes.
-func (a *asking) tryErasure(ctx context.Context, c *dispatch.Worker, checks int64, attempt int) (isDone bool, _ error) {
-	caller := &cuttingCaller{Worker: c, checks: checks}
+// tryErasure erases the customer. Unless records is negative, the engine stops after about so many records, and then crashes.
+func (a *asking) tryErasure(ctx context.Context, c *dispatch.Worker, records int64, attempt int) (isDone bool, _ error) {
+	caller := &cuttingCaller{Worker: c, records: records}
 	_, err := erasure.Do(ctx, caller, &pawltype.Erasure{
 		Labels: map[string]string{customerLabel: erasedCustomer}, Actors: []pawltype.ActorName{pawltype.ActorName(profileOf(erasedCustomer))},
 	})
 	switch w := a.w; {
 	case caller.isCut && errors.Is(err, context.Canceled):
 		w.baskets.note(func() { w.res.ErasureCases = append(w.res.ErasureCases, "an erasure that is cut short") })
+		if attempt == 0 { // else the crash may lose those records
+			_ = c.Session().Wait(ctx, c.Session().Last()) // after an error too
+		}
 		if !w.p.Leaders { // those have no single disk, and their own failures
 			w.later(0, "the process crashes in an erasure", func() error { return w.trouble(Failure{Trouble: Crash}, nil, nil) })
 		}
@@ -122,8 +124,8 @@ func (a *asking) tryErasure(ctx context.Context, c *dispatch.Worker, checks int6
 // cuttingCaller is a worker whose engine stops in the middle of an erasure.
 type cuttingCaller struct {
 	*dispatch.Worker
-	checks int64
-	isCut  bool
+	records int64
+	isCut   bool
 }
 
 type cuttingSession struct {
@@ -137,7 +139,7 @@ type cuttingOperator struct {
 }
 
 func (c *cuttingCaller) Session() engine.Session {
-	if _, isSharded := c.Worker.Session().(engine.Sharded); isSharded || c.checks < 0 {
+	if _, isSharded := c.Worker.Session().(engine.Sharded); isSharded || c.records < 0 {
 		return c.Worker.Session()
 	}
 	return cuttingSession{c.Worker.Session(), c}
@@ -151,25 +153,22 @@ func (o cuttingOperator) Report(ctx context.Context, q engine.Inquiry) ([]byte, 
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	counted := &countedContext{Context: ctx, cancel: cancel}
-	counted.left.Store(o.c.checks + checksBeforeErasing)
-	answer, err := o.Operator.Report(counted, q)
+	s := o.c.Worker.Session()
+	answer, err := o.Operator.Report(&cuttingContext{ctx, cancel, s, s.Last() + engine.Position(o.c.records)}, q)
 	o.c.isCut = ctx.Err() != nil
 	return answer, err
 }
 
-// checksBeforeErasing is about how often the engine asks its context before it erases the first invocation.
-const checksBeforeErasing = 3
-
-// countedContext ends when it has been asked some number of times.
-type countedContext struct {
-	context.Context //nolint:containedctx // it is a context
-	cancel          func()
-	left            atomic.Int64
+// cuttingContext ends when it is asked after the engine has written a record.
+type cuttingContext struct {
+	context.Context
+	cancel  func()
+	session engine.Session
+	record  engine.Position
 }
 
-func (c *countedContext) Err() error {
-	if c.left.Add(-1) < 0 {
+func (c *cuttingContext) Err() error {
+	if c.session.Last() >= c.record {
 		c.cancel()
 	}
 	return c.Context.Err()

@@ -21,7 +21,7 @@ const (
 	basketDeskType = "BasketDesk"   // an actor that keeps a note, and echoes any other input
 
 	customerLabel = "customer"
-	basketWait    = 3 * time.Minute // of a basket that stays open
+	basketWait    = 90 * time.Second // of a basket that stays open
 )
 
 func isOfBaskets(actorType string) bool { return strings.HasPrefix(actorType, basketType) }
