@@ -24,7 +24,7 @@ var longHindrance = 10 * time.Minute
 // snapshotWaits is ring.Snapshots for the upkeep of the journal, or of the files.
 type snapshotWaits struct {
 	ring.Snapshots
-	hindrance *atomic.Pointer[error] // is read by database.Hindrance
+	hindrance *atomic.Pointer[error] // see Hindrance
 }
 
 // unneeded returns those of some tables, whose data have ended, that no snapshot needs. Each pass that plans has to call it.
