@@ -22,10 +22,10 @@ class Chat(pawl.Actor):
     history: str = "[]"
 
     @pawl.read_only
-    def load(self) -> str:
+    async def load(self) -> str:
         return self.history
 
-    def save(self, history: str) -> None:
+    async def save(self, history: str) -> None:
         self.history = history
 
 

@@ -20,10 +20,10 @@ class Chat(pawl.Actor):
     history: bytes = b"[]"
 
     @pawl.read_only
-    def load(self) -> bytes:
+    async def load(self) -> bytes:
         return self.history
 
-    def save(self, history: bytes) -> None:
+    async def save(self, history: bytes) -> None:
         self.history = history
 
 

@@ -1,11 +1,11 @@
 """Waits for two approvals and three payments: one comes early and twice, one later, one never."""
 
-from pawl import all_of, ask, delegate, offer, receive, serve, start, workflow
+from pawl import all_of, ask, delegate, offer, serve, start, workflow
 
 
 @workflow
 def bill() -> int:
-    return receive("paid", int, within=3)
+    return ask("paid", int, within=3).wait()
 
 
 @workflow

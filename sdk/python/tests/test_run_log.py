@@ -72,13 +72,17 @@ class RunLogTest(unittest.TestCase):
         report.ref("done")("done")
         first, *rest = pawl.follow(report.ref("done"), of=Line)
         self.assertEqual(first.value, Line("done", b"\0"))
-        self.assertEqual([u.value["text"] for u in pawl.follow(report.ref("done"), first.cursor)], [u.value.text for u in rest])
+        self.assertEqual(
+            [u.value["text"] for u in pawl.follow(report.ref("done"), first.cursor)], [u.value.text for u in rest]
+        )
 
     def test_events_end_with_the_run_also_beside_a_watch(self):
         report.ref("sse")("sse")
 
         async def read():
-            return "".join([text async for text in pawl.sse(pawl.follow(report.ref("sse")), other=pawl.watch(Idle.ref("i").get))])
+            return "".join(
+                [text async for text in pawl.sse(pawl.follow(report.ref("sse")), other=pawl.watch(Idle.ref("i").get))]
+            )
 
         for body in ("".join(pawl.sse(pawl.follow(report.ref("sse")))), asyncio.run(read())):
             kinds = [json.loads(line[6:])["kind"] for line in body.splitlines() if line.startswith("data: {")]
@@ -95,6 +99,9 @@ class ExploredTest(unittest.TestCase):
     def test_no_crash_repeats_an_entry(self):
         def scenario():
             report.ref("x")("x")
-            self.assertEqual([short(u) for u in pawl.follow(report.ref("x"), of=Line)], ["entry x", "entry of the action", "entry draft"])
+            self.assertEqual(
+                [short(u) for u in pawl.follow(report.ref("x"), of=Line)],
+                ["entry x", "entry of the action", "entry draft"],
+            )
 
         explore([report], scenario)

@@ -11,6 +11,7 @@ import { logOf, targetOf, type LogRef } from './actor.js'
 import type { Args, Method } from './calls.js'
 import { link } from './process.js'
 import { endOnSignal } from './signals.js'
+import type { OfRun } from './workflow.js'
 
 /** One change that `follow` yields; check its `kind`. To continue after a disconnect, pass the last `cursor` to `follow`. */
 export type Update<V> = { cursor: string } & (
@@ -113,7 +114,7 @@ export function follow<V>(log: LogRef<V>, after?: string | null): Stream<Update<
  * Streams the log of a workflow's run in the same way: `follow<Line>(report.ref(id))`. The stream ends with the run. It throws the error
  * `not_found` if there is no such run.
  */
-export function follow<V = unknown>(run: (input: never) => Promise<unknown>, after?: string | null): Stream<Update<V>>
+export function follow<V = unknown>(run: OfRun, after?: string | null): Stream<Update<V>>
 export function follow<V>(log: object, after?: string | null): Stream<Update<V>> {
   const { names, ...named } = logOf(log)
   return new Stream({ op: 'follow', ...named, cursor: String(after ?? ''), place: true }, ({ marks, ...sent }) => {

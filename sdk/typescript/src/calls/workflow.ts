@@ -62,7 +62,14 @@ export interface WorkflowOptions {
  * You can also pass it to `start`, `tell`, `delegate`, `schedule`, `undo`, `tail` and `outbox`, which start the run, and to `offer`,
  * `answer` and `cancel`, which address it.
  */
-export type WorkflowRef<I, O> = (...input: undefined extends I ? [input?: I] : [input: I]) => Promise<O>
+export type WorkflowRef<I, O> = ((...input: undefined extends I ? [input?: I] : [input: I]) => Promise<O>) & OfRun
+
+declare const ofRun: unique symbol
+
+/** Tells the type checker that a reference is that of a run, and no method. */
+export interface OfRun {
+  readonly [ofRun]: true
+}
 
 /**
  * The third argument of a workflow's function. You need it only inside a shared queue such as `p-queue`, which may run your task in another
