@@ -37,7 +37,7 @@ func (s *shop) leaveWork(t string) {
 	if _, err := pawl.Request[string](impatient, Chat.Ref(t), "say", t, pawl.Key("2")); !pawl.OutcomeUnknown(err) {
 		s.Fatal(err)
 	}
-	s.listens(t+":answered")
+	s.listens(t + ":answered")
 	must(s.T, pawl.Answer(ctx, desk(t+":answered"), "news", "yes"))
 	s.diary(t+":answered", "yes")
 	s.diary(t+":first", "first")
