@@ -107,7 +107,7 @@ func TestMistakesInFlows(t *testing.T) {
 		`action "a" tried to change`: func(ctx context.Context, s *Script) (string, error) {
 			return pawl.Act(ctx, "a", func(ctx context.Context) (string, error) { return s.Note(ctx, "x") })
 		},
-		`action "a" tried to call`: func(ctx context.Context, _ *Script) (string, error) {
+		`action "a" called Script/s.Note, which is not a read-only method`: func(ctx context.Context, _ *Script) (string, error) {
 			return pawl.Act(ctx, "a", func(ctx context.Context) (string, error) { return pawl.Call(ctx, script, (*Script).Note, "") })
 		},
 		`this call cannot have an Undo`: func(ctx context.Context, _ *Script) (string, error) {

@@ -123,8 +123,12 @@ func (r *rig) Finish(engine.Attempt, *engine.Effects, *engine.Outcome) (engine.P
 
 // Park implements engine.Session: the actor could not be made.
 func (r *rig) Park(_ engine.Attempt, f *engine.Failure) (engine.Position, error) {
-	r.t.Errorf("Context: %s", f.Message)
-	close(r.begun)
+	select {
+	case <-r.over: // the clean-up has ended the method, which after an effect may hold its actor before the worker stops
+	default:
+		r.t.Errorf("Context: %s", f.Message)
+		close(r.begun)
+	}
 	return 0, nil
 }
 
