@@ -116,8 +116,8 @@ func parameter(name, in string) object {
 	if name == "status" {
 		return object{"name": name, "in": in, "explode": false, "schema": schemaOf(reflect.TypeFor[[]engine.Status](), 0)}
 	}
-	if name == "where" {
-		schema = object{"type": "array", "items": schema}
+	if name == "where" { // as an array, it would change the signature in generated clients
+		return object{"name": name, "in": in, "required": false, "schema": schema, "description": "Repeat it for each field of an index."}
 	}
 	return object{"name": name, "in": in, "required": in == "path", "schema": schema}
 }
