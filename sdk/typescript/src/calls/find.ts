@@ -77,8 +77,9 @@ function condition(v: unknown): Fields {
  * the stored state, but the whole iteration is not. With the option `fields`, each result has `fields`, which lacks those that the actor has not stored.
  */
 export async function* find<A extends Actor, F extends Indexable<A>, K extends Returnable<A> = never>(
-  type: abstract new () => A, field: F, value: A[F] | Range<A[F]>, { where, descending, fields, after }: FindOptions<A, K> = {},
+  type: abstract new () => A, field: F, value: A[F] | Range<A[F]>, options: FindOptions<A, K> = {},
 ): AsyncGenerator<Found<A, Recorded<A[F]>> & { readonly fields: Pick<A, K> }> {
+  const { where, descending, fields, after } = options
   const search = {
     ...condition(value),
     having: equalities(where),
