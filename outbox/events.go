@@ -11,7 +11,6 @@ import (
 	"github.com/pawl-go/pawl/internal/worker/outboxfeed"
 )
 
-// The methods of the rows that are no tells.
 // Offer is pawl.Offer as part of your transaction tx: the event is sent if and only if tx commits. The key drops
 // duplicates as pawl.Key does, and may be empty.
 //

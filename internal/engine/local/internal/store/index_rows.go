@@ -8,6 +8,7 @@ import (
 	"errors"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
 	"google.golang.org/protobuf/encoding/protowire"
@@ -159,15 +160,15 @@ func (w *indexWrite) entry(id string, columns [][]byte, by int) {
 	if columns == nil {
 		return
 	}
-	prefix := ""
+	var prefix strings.Builder
 	for i, value := range columns {
 		key, _ := ScalarKey(value)
-		prefix += key
-		row := string(indexRow(w.index, rowsOfCountsOf(i), prefix))
+		prefix.WriteString(key)
+		row := string(indexRow(w.index, rowsOfCountsOf(i), prefix.String()))
 		w.counts[row] = tally{w.counts[row].n + by, value}
 	}
 	w.added += by
-	if row := indexRow(w.index, rowsOfEntries, prefix+id); by > 0 {
+	if row := indexRow(w.index, rowsOfEntries, prefix.String()+id); by > 0 {
 		w.set(row, bytes.Join(columns, []byte{0}))
 	} else {
 		w.check(w.b.SingleDelete(row, nil))
